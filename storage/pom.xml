@@ -21,4 +21,17 @@
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_2.13</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-testkit_2.13</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- What ./dev bench plan runs with. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+        <executions><execution>
+          <id>class-path-of-programs</id><phase>process-test-classes</phase><goals><goal>build-classpath</goal></goals>
+          <configuration><outputFile>${project.build.directory}/test-classpath</outputFile></configuration>
+        </execution></executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
