@@ -61,16 +61,17 @@ public sealed interface Method {
     @SuppressWarnings("unchecked") // the parser of a message of type Q reads messages of type Q
     var parser = (Parser<Q>) prototype.getParserForType();
     return new Unary<>(
-        descriptor.getFullMethodName(), access, parser::parseFrom, collection(prototype), answer);
+        descriptor.getFullMethodName(), access, parser::parseFrom, Method::collection, answer);
   }
 
-  private static <Q extends MessageLite> Function<Q, Optional<String>> collection(Q prototype) {
-    var field =
-        prototype instanceof Message known
-            ? known.getDescriptorForType().findFieldByName("collection_name")
-            : null;
+  /** Asks the message: what describes all messages is made when the first one comes. */
+  private static Optional<String> collection(MessageLite message) {
+    if (!(message instanceof Message known)) {
+      return Optional.empty();
+    }
+    var field = known.getDescriptorForType().findFieldByName("collection_name");
     return field == null || field.getJavaType() != JavaType.STRING || field.isRepeated()
-        ? _ -> Optional.empty()
-        : message -> Optional.of((String) ((Message) message).getField(field));
+        ? Optional.empty()
+        : Optional.of((String) known.getField(field));
   }
 }

@@ -181,7 +181,7 @@ public final class Vectors {
     return Rules.broken("vector." + member, text);
   }
 
-  /** Nothing is embedded here: the local BM25 is not served yet, other models have no service. */
+  /** Texts are embedded by the local BM25; other models have no service. */
   private static VectorValue inferred(Points.Document document, Use use) {
     return Models.infer(
         document.getModel(), document.getText(), Values.toJava(document.getOptionsMap()), use);

@@ -11,8 +11,6 @@ import io.sampo.grpc.call.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Source;
 
 /**
  * Server reflection, v1 and v1alpha, which differ in their names only. Its few messages are read
@@ -45,7 +43,6 @@ public final class ReflectionService {
 
   /** Reflection over exactly these services. */
   public static List<Method> methods(List<ServiceDescriptor> services) {
-    var service = new ReflectionService(services);
     return Stream.of("v1", "v1alpha")
         .<Method>map(
             version ->
@@ -53,12 +50,8 @@ public final class ReflectionService {
                     "grpc.reflection." + version + ".ServerReflection/ServerReflectionInfo",
                     Access.ANY,
                     UnknownFieldSet.getDefaultInstance().getParserForType(),
-                    service::answer))
+                    requests -> requests.map(new ReflectionService(services)::answer)))
         .toList();
-  }
-
-  private Source<UnknownFieldSet, NotUsed> answer(Source<UnknownFieldSet, NotUsed> requests) {
-    return requests.map(this::answer);
   }
 
   private UnknownFieldSet answer(UnknownFieldSet request) {

@@ -58,8 +58,7 @@ public final class PekkoConfig {
           "replicated-event-sourcing");
 
   /** Read once: both actor systems of a peer begin with it. */
-  private static final Config BASE =
-      without(UNUSED_SERIALIZERS, ConfigFactory.load(LibraryDefaults.loader()));
+  private static final Config BASE = without(UNUSED_SERIALIZERS, LibraryDefaults.load());
 
   private PekkoConfig() {}
 
