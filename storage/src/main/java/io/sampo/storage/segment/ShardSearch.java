@@ -45,8 +45,7 @@ final class ShardSearch {
               return;
             }
             var workers = new Workers(searchers, parts, answer);
-            long cost = searchers.stream().mapToLong(Searcher::costNanos).sum();
-            long threads = Math.min(parallelism, 1 + cost / SMALLEST_SHARE_NANOS);
+            long threads = Math.min(parallelism, 1 + sharedNanos(searchers) / SMALLEST_SHARE_NANOS);
             for (int i = 1; i < Math.min(threads, parts.size()); i++) {
               executor.execute(workers::work);
             }
@@ -56,6 +55,20 @@ final class ShardSearch {
           }
         });
     return answer;
+  }
+
+  /**
+   * What further threads could take over: not the longest walk along a graph, which is one part.
+   */
+  private static long sharedNanos(List<Searcher> searchers) {
+    long all = 0;
+    long longest = 0;
+    for (var searcher : searchers) {
+      long nanos = searcher.costNanos();
+      all += nanos;
+      longest = Math.max(longest, searcher.size() <= searcher.part() ? nanos : 0);
+    }
+    return all - longest;
   }
 
   private static List<Part> parts(List<Searcher> searchers) {
