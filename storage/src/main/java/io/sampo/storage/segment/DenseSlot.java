@@ -1,6 +1,5 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.Inheritance;
 import io.sampo.storage.index.graph.Workers;
 import io.sampo.storage.io.AppendFile;
@@ -12,18 +11,15 @@ import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Dense vectors, one after the other, and the graph or the codes that find near ones. */
-final class DenseSlot extends VectorSlot {
+final class DenseSlot extends GraphSlot {
   private final DenseVectors rows;
   private final RowCodes codes;
-  private final SlotGraphs graphs;
 
   private DenseSlot(VectorField field, DenseVectors rows) {
     super(field);
     this.rows = rows;
-    graphs = new SlotGraphs(field);
     codes = new RowCodes(field.size(), field.distance(), row -> rows.get(row, field.distance()));
   }
 
@@ -59,21 +55,6 @@ final class DenseSlot extends VectorSlot {
   /** Codes of the vectors, for where there is no graph. */
   RowCodes codes() {
     return codes;
-  }
-
-  @Override
-  @Nullable GraphIndex graph() {
-    return graphs.main();
-  }
-
-  /** Links within groups beside that graph, {@code null} if there are none. */
-  @Nullable GraphIndex groups() {
-    return graphs.groups();
-  }
-
-  @Override
-  List<GraphIndex> graphs() {
-    return graphs.all();
   }
 
   private VectorRows sealed() {
@@ -136,15 +117,5 @@ final class DenseSlot extends VectorSlot {
       List<Inheritance> known,
       Workers workers) {
     graphs.build(place, indexing, sealed(), bytes(), rowsWithVector, known, workers);
-  }
-
-  @Override
-  long unindexedBytes(VectorIndexing indexing) {
-    return graph() == null && indexing.graph(field(), bytes()) != null ? bytes() : 0;
-  }
-
-  @Override
-  boolean isOutdated(VectorIndexing indexing) {
-    return graphs.areOutdated(indexing, bytes());
   }
 }

@@ -88,6 +88,7 @@ record ExampleHits(VectorField field, ExampleSearch search, ExampleScore score, 
     var scan = new ExampleScan(this, view, segment, slot, filter);
     var graph = view.segment().vectors(slot).graph();
     if (score.positives() == 0
+        || !field.isPlain()
         || graph == null
         || graph.settings().group() != 0
         || search.params().exact()) {

@@ -23,14 +23,13 @@ final class GraphSearch implements Searcher {
 
   /**
    * @param wanted most rows to be found
-   * @param isEstimate whether compact rows are compared instead of the vectors
    * @param skips whether rows that do not match are only looked through
    * @param group to which links and filter keep the search; {@code null} = none
    */
   record Way(
       Breadth breadth,
       int wanted,
-      boolean isEstimate,
+      Steering steering,
       boolean skips,
       @Nullable RoaringBitmap group) {
     int ef() {
@@ -38,7 +37,7 @@ final class GraphSearch implements Searcher {
     }
 
     Way widest() {
-      return new Way(breadth.widest(), wanted, isEstimate, skips, group);
+      return new Way(breadth.widest(), wanted, steering, skips, group);
     }
   }
 
@@ -95,25 +94,16 @@ final class GraphSearch implements Searcher {
 
   @Override
   public long costNanos() {
-    return way.isEstimate() ? graph.estimateNanos(way.ef()) : graph.costNanos(way.ef());
+    return way.steering().costNanos(query, graph, way.ef());
   }
 
   @Override
   public void search(int from, int to, TopHits hits, Tally tally) {
     query.deadline().check();
-    int ef = way.ef();
     int wanted = way.wanted();
     var scope = scope(new MatchingRows(view, plan, tally));
     var found = new Found(Math.min(wanted, graph.linked()));
-    var compact = graph.compact();
-    long bytes = (long) query.dense().length * Float.BYTES;
-    if (way.isEstimate() && compact != null) {
-      graph.estimate(query.dense(), ef, scope, wanted, found);
-      bytes = compact.strideBytes();
-    } else {
-      graph.search(query.dense(), ef, scope, wanted, found);
-    }
-    tally.vectorsCompared(Math.min(ef, graph.linked()) * bytes);
+    tally.vectorsCompared(way.steering().walk(query, graph, way.ef(), scope, wanted, found));
     if (found.count < Math.min(wanted, view.live())) {
       otherwise.search(0, otherwise.size(), hits, tally);
       return;

@@ -21,7 +21,7 @@ final class MultiCodeScan implements Searcher {
   private static final int MOST_PROMISING = 32;
 
   /** To estimate 32 vectors, and to go through what comes out. */
-  private static final long BLOCK_NANOS = 100;
+  private static final long BLOCK_NANOS = 280;
 
   private static final long PART_NANOS = 250_000;
 
@@ -99,9 +99,12 @@ final class MultiCodeScan implements Searcher {
     }
     // The best ones first: the rest then has to be better than these to be looked at.
     var scorer = vectors.scorer(query.vector());
-    long compared = promising.size();
+    long compared = 0;
     for (int i = 0; i < promising.size(); i++) {
-      compare(scorer, promising.row(i), hits);
+      if (highest[promising.row(i) - from] > hits.floor()) {
+        compare(scorer, promising.row(i), hits);
+        compared++;
+      }
       highest[promising.row(i) - from] = Float.NEGATIVE_INFINITY;
     }
     for (int row = from; row < to; row++) {

@@ -8,19 +8,32 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.quantization.SignTable;
 import io.sampo.storage.segment.SegmentFiles.Place;
 import io.sampo.storage.vector.MaxSim;
+import io.sampo.storage.vector.MeanVector;
 import io.sampo.storage.vector.RowEncoding;
 import io.sampo.storage.vector.VariableRows;
+import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Multivectors: for each point its vectors, one after the other. */
-final class MultiSlot extends VectorSlot {
+/**
+ * Multivectors: for each point its vectors, one after the other. Their graph links points whose
+ * {@linkplain MeanVector means} are near.
+ */
+final class MultiSlot extends GraphSlot {
+  /** Means that are written at a time. */
+  private static final int BATCH = 64;
+
   private final VariableRows store;
   private final RowEncoding encoding;
   private final long strideBytes;
   private final RowCodes codes;
+
+  /** There with the graph. */
+  private volatile @Nullable AppendFile means;
 
   private MultiSlot(VectorField field, VariableRows store) {
     super(field);
@@ -103,20 +116,71 @@ final class MultiSlot extends VectorSlot {
     return SegmentFiles.of(field(), store);
   }
 
-  @Override
-  Map<String, AppendFile> indexFiles() {
-    return Map.of();
+  /** What it takes to compare one row with a query, roughly. */
+  long nanosOfOne(VectorValue query) {
+    long effortBytes = bytesOfOne() / strideBytes * encoding.effortBytes(field().size());
+    return SearchCost.rows(VectorField.multi(query).rows(), effortBytes, true);
   }
 
   @Override
-  void openIndex(Place place, SegmentFiles files) {}
+  Map<String, AppendFile> indexFiles() {
+    var files = new HashMap<>(graphs.files());
+    var file = means;
+    if (file != null) {
+      files.put(SegmentFiles.means(field()), file);
+    }
+    return files;
+  }
+
+  @Override
+  void openIndex(Place place, SegmentFiles files) {
+    var name = SegmentFiles.means(field());
+    if (files.extents().containsKey(name)) {
+      var file =
+          AppendFile.openSealed(
+              place.disk(), place.file(name), place.vectorChunkBytes(), files.extent(name));
+      means = file;
+      graphs.open(place, files, rows(file));
+    }
+  }
 
   @Override
   void buildIndex(
-      Place place, VectorIndexing indexing, int[] rows, List<Inheritance> known, Workers workers) {}
+      Place place, VectorIndexing indexing, int[] rows, List<Inheritance> known, Workers workers) {
+    if (indexing.graphFor(field(), bytes()) != null) {
+      var file =
+          AppendFile.create(
+              place.disk(), place.file(SegmentFiles.means(field())), place.vectorChunkBytes());
+      means = file;
+      writeMeans(file, workers);
+      graphs.build(place, indexing, rows(file), bytes(), rows, known, workers);
+    }
+  }
 
-  @Override
-  long unindexedBytes(VectorIndexing indexing) {
-    return 0;
+  private VectorRows rows(AppendFile file) {
+    return new VectorRows(file.whole(), field().size(), MeanVector.distance(field().distance()));
+  }
+
+  private void writeMeans(AppendFile file, Workers workers) {
+    var batch = new WriteBuffer(BATCH * VectorRows.plainBytes(field().size()));
+    for (int from = 0; from < store.count(); from += BATCH) {
+      workers.check();
+      for (int row = from; row < Math.min(store.count(), from + BATCH); row++) {
+        batch.putFloats(mean(row));
+      }
+      file.append(batch.content());
+      batch.clear();
+    }
+    file.seal();
+  }
+
+  private float[] mean(int row) {
+    int dimension = field().size();
+    int first = first(row);
+    var flat = new float[(first(row + 1) - first) * dimension];
+    for (int i = 0; i * dimension < flat.length; i++) {
+      System.arraycopy(vector(first + i), 0, flat, i * dimension, dimension);
+    }
+    return MeanVector.of(flat, dimension, field().distance());
   }
 }

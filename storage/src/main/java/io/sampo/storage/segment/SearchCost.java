@@ -12,6 +12,9 @@ final class SearchCost {
   /** To compare a sparse vector that lies somewhere. */
   static final long SPARSE_ROW = 150;
 
+  /** To wait for a row that a walk has come to. */
+  static final long ROW_APART = 150;
+
   private SearchCost() {}
 
   /** To compare rows as they are. */

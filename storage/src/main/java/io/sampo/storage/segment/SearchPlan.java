@@ -93,26 +93,15 @@ final class SearchPlan {
     };
   }
 
-  private Searcher choose(MultiSlot multi) {
-    var rows = new ScorerScan(query, view, segment, slot, filter, nanos(multi));
-    if (query.search().params().exact()
-        || !SignCodes.supports(query.distance())
-        || multi.first(view.bound()) < FEW) {
+  private @Nullable Searcher choose(MultiSlot multi) {
+    var rows = new ScorerScan(query, view, segment, slot, filter, multi.nanosOfOne(query.vector()));
+    if (query.search().params().exact()) {
       return rows;
     }
-    var codes = new MultiCodeScan(query, view, segment, multi, filter, nanos(multi));
-    return codes.costNanos() < rows.costNanos() ? codes : rows;
-  }
-
-  /** What it takes to compare one multivector with the query. */
-  private long nanos(MultiSlot multi) {
-    long bytes = multi.bytes() / Math.max(1, multi.count());
-    int size = query.field().size();
-    var encoding = query.field().encoding();
-    return SearchCost.rows(
-        VectorField.multi(query.vector()).rows(),
-        bytes / encoding.bytes(size) * encoding.effortBytes(size),
-        true);
+    return isLeftOut()
+        ? null
+        : cheapest(
+            multi, query.search().limit(), new Steering.Multivectors(multi), scan(rows, multi));
   }
 
   /** Both ways are exact. */
@@ -130,19 +119,25 @@ final class SearchPlan {
     if (params.exact()) {
       return exact(rows, dense);
     }
-    if (params.indexedOnly() && view.isLeftOut(query.field(), slot, matching.max())) {
+    if (isLeftOut()) {
       return null;
     }
     var compact = graph == null || CompactVectors.areIgnored(params) ? null : graph.compact();
     int limit = query.search().limit();
     if (compact == null) {
-      return cheapest(dense, limit, false, scan(rows, dense, matching));
+      return cheapest(dense, limit, new Steering.Vectors(), scan(rows, dense, matching));
     }
-    int wanted = CompactVectors.oversampled(limit, params);
-    var estimating = cheapest(dense, wanted, true, scan(compact));
-    return CompactVectors.areRescored(compact.bits(), params)
+    boolean isRescored = CompactVectors.areRescored(compact.bits(), params);
+    int wanted = CompactVectors.oversampled(isRescored ? widened() : limit, params);
+    var estimating = cheapest(dense, wanted, new Steering.Quantized(), scan(compact));
+    return isRescored
         ? new Rescoring(estimating, wanted, dense, query.vector(), segment)
         : estimating;
+  }
+
+  private boolean isLeftOut() {
+    return query.search().params().indexedOnly()
+        && view.isLeftOut(query.field(), slot, filter.estimate().max());
   }
 
   private Searcher exact(RowScan rows, DenseSlot dense) {
@@ -168,18 +163,14 @@ final class SearchPlan {
         () -> new CompactQuery(compact, query.dense())::score);
   }
 
-  /**
-   * The graph, or a scan where that is cheaper.
-   *
-   * @param isEstimate whether compact rows are compared
-   */
-  private Searcher cheapest(DenseSlot dense, int wanted, boolean isEstimate, Searcher scan) {
-    long vectorBytes = Math.min(filter.estimate().max(), view.live()) * dense.rows().strideBytes();
+  /** The graph, or a scan where that is cheaper. */
+  private Searcher cheapest(GraphSlot vectors, int wanted, Steering steering, Searcher scan) {
+    long vectorBytes = Math.min(filter.estimate().max(), view.live()) * vectors.bytesOfOne();
     if (vectorBytes < view.indexing().fullScanBytes(query.field())) {
       return scan;
     }
-    var along = along(dense.graph(), wanted, isEstimate, scan);
-    var within = along(dense.groups(), wanted, isEstimate, scan);
+    var along = along(vectors.graph(), wanted, steering, scan);
+    var within = along(vectors.groups(), wanted, steering, scan);
     if (within != null && (along == null || within.costNanos() < along.costNanos())) {
       along = within;
     }
@@ -188,7 +179,7 @@ final class SearchPlan {
 
   /** A walk, {@code null} where the links do not lead to all that match. */
   private @Nullable GraphSearch along(
-      @Nullable GraphIndex graph, int wanted, boolean isEstimate, Searcher scan) {
+      @Nullable GraphIndex graph, int wanted, Steering steering, Searcher scan) {
     int key = graph == null ? 0 : graph.settings().group();
     var group = key == 0 ? null : Groups.of(query.search().filter(), view, key);
     if (graph == null || (key != 0 && (group == null || graph.linked() == 0))) {
@@ -202,7 +193,7 @@ final class SearchPlan {
     var breadth =
         Breadth.of(given == null ? graph.settings().ef() : given, wanted, share)
             .among(skips ? 1 : accepted, graph.linked());
-    var way = new GraphSearch.Way(breadth, wanted, isEstimate, skips, group);
+    var way = new GraphSearch.Way(breadth, wanted, steering, skips, group);
     return new GraphSearch(query, view, segment, filter, graph, way, scan);
   }
 
@@ -252,5 +243,15 @@ final class SearchPlan {
         table,
         blocks,
         graph == null || graph.settings().group() != 0 ? ALL_BUT_CERTAIN : MOST_LIKELY);
+  }
+
+  /** The same of multivectors. */
+  private Searcher scan(ScorerScan rows, MultiSlot multi) {
+    if (!SignCodes.supports(query.distance()) || multi.first(view.bound()) < FEW) {
+      return rows;
+    }
+    var codes =
+        new MultiCodeScan(query, view, segment, multi, filter, multi.nanosOfOne(query.vector()));
+    return codes.costNanos() < rows.costNanos() ? codes : rows;
   }
 }

@@ -36,6 +36,11 @@ record SegmentFiles(Map<String, Extent> extents) {
     return "postings-" + field.number();
   }
 
+  /** Of multivectors that have a graph: the mean of each row's vectors. */
+  static String means(VectorField field) {
+    return "means-" + field.number();
+  }
+
   static String graph(VectorField field) {
     return "graph-" + field.number();
   }

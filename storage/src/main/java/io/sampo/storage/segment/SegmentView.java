@@ -42,9 +42,9 @@ record SegmentView(
 
   /** Whether a search for indexed vectors alone passes over so many that may match. */
   boolean isLeftOut(VectorField field, int slot, long matching) {
-    return segment.vectors(slot) instanceof DenseSlot dense
-        && dense.graph() == null
-        && matching * dense.rows().strideBytes() > indexing.smallScanBytes(field);
+    return segment.vectors(slot) instanceof GraphSlot vectors
+        && vectors.graph() == null
+        && matching * vectors.bytesOfOne() > indexing.smallScanBytes(field);
   }
 
   @Override

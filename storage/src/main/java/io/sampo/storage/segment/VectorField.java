@@ -45,7 +45,7 @@ record VectorField(int number, String name, NewVector definition) {
     };
   }
 
-  /** Whether points have one dense vector each, which is what graphs are for. */
+  /** Whether points have one dense vector each. */
   boolean isPlain() {
     return definition instanceof NewVector.Dense && !isMulti();
   }

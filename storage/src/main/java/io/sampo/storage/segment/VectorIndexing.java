@@ -6,6 +6,7 @@ import io.sampo.storage.quantization.SignCodes;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,7 @@ record VectorIndexing(CollectionConfig config, long mostCodedBytes, FieldIndexes
   }
 
   private @Nullable GraphSettings graph(VectorField field, long vectorBytes, long m, int group) {
-    if (m == 0 || !field.isPlain()) {
+    if (m == 0 || !(field.definition() instanceof NewVector.Dense)) {
       return null;
     }
     var hnsw = hnsw(field);
@@ -96,7 +97,7 @@ record VectorIndexing(CollectionConfig config, long mostCodedBytes, FieldIndexes
    * times faster as long as it is in memory.
    */
   private boolean isCoded(VectorField field, HnswConfig hnsw) {
-    if (!SignCodes.supports(field.distance())) {
+    if (!field.isPlain() || !SignCodes.supports(field.distance())) {
       return false;
     }
     if (hnsw.inlineStorage() != null) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The vectors of one name in one segment: each row's as it is kept, and what finds the nearest of
  * them. One thread appends, any thread reads rows below a bound that was published to it.
  */
-abstract sealed class VectorSlot permits DenseSlot, MultiSlot, SparseSlot {
+abstract sealed class VectorSlot permits GraphSlot, SparseSlot {
   private final VectorField field;
 
   /** Rows that have the vector, ended ones included. */

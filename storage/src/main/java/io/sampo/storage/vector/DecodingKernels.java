@@ -14,12 +14,24 @@ final class DecodingKernels implements Kernels {
 
   @Override
   public float score(Distance distance, float[] query, MemorySegment rows, long offsetBytes) {
+    return kernels.score(distance, query, decoded(distance, query.length, rows, offsetBytes), 0);
+  }
+
+  @Override
+  public void scoreAll(
+      Distance distance, float[][] queries, MemorySegment rows, long offsetBytes, float[] scores) {
+    kernels.scoreAll(
+        distance, queries, decoded(distance, queries[0].length, rows, offsetBytes), 0, scores);
+  }
+
+  private MemorySegment decoded(
+      Distance distance, int dimension, MemorySegment rows, long offsetBytes) {
     var scratch = Scratch.own();
-    var values = scratch.values(query.length);
+    var values = scratch.values(dimension);
     encoding.decode(distance, rows, offsetBytes, values);
     var memory = scratch.memory(Float32.INSTANCE.bytes(values.length));
     Float32.INSTANCE.encode(values, memory);
-    return kernels.score(distance, query, memory, 0);
+    return memory;
   }
 
   @Override

@@ -35,6 +35,17 @@ public interface Kernels {
   float score(Distance distance, float[] query, MemorySegment rows, long offsetBytes);
 
   /**
+   * The scores of one row for several queries of one length, into {@code scores}. Their last bits
+   * may differ from those of the other methods.
+   */
+  default void scoreAll(
+      Distance distance, float[][] queries, MemorySegment rows, long offsetBytes, float[] scores) {
+    for (int i = 0; i < queries.length; i++) {
+      scores[i] = score(distance, queries[i], rows, offsetBytes);
+    }
+  }
+
+  /**
    * Like {@link #gather}, for rows that lie far apart: several are read at a time, which hides the
    * wait for memory. The last bits of a score may differ from those of the other methods.
    */

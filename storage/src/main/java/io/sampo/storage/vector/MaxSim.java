@@ -10,13 +10,13 @@ import java.util.Arrays;
  * up (ColBERT, Khattab and Zaharia 2020, §3.3). One thread.
  */
 public final class MaxSim {
-  private static final int BLOCK = 256;
 
   private final Kernels kernels;
   private final Distance distance;
   private final float[][] query;
   private final long strideBytes;
-  private final float[] scores = new float[BLOCK];
+  private final float[] scores;
+  private final float[] best;
 
   /**
    * @param encoding of the rows that the query is compared with
@@ -30,22 +30,22 @@ public final class MaxSim {
       this.query[row] = Arrays.copyOfRange(query.flat(), row * dimension, (row + 1) * dimension);
     }
     strideBytes = encoding.bytes(dimension);
+    scores = new float[query.rows()];
+    best = new float[query.rows()];
   }
 
   /** The inner similarity to rows that lie one after the other, never on the heap. */
   public float score(MemorySegment rows) {
-    int count = (int) (rows.byteSize() / strideBytes);
-    float sum = 0;
-    for (var part : query) {
-      float best = Float.NEGATIVE_INFINITY;
-      for (int from = 0; from < count; from += BLOCK) {
-        int length = Math.min(BLOCK, count - from);
-        kernels.scan(distance, part, rows, from * strideBytes, length, scores);
-        for (int i = 0; i < length; i++) {
-          best = Math.max(best, scores[i]);
-        }
+    Arrays.fill(best, Float.NEGATIVE_INFINITY);
+    for (long at = 0; at < rows.byteSize(); at += strideBytes) {
+      kernels.scoreAll(distance, query, rows, at, scores);
+      for (int i = 0; i < best.length; i++) {
+        best[i] = Math.max(best[i], scores[i]);
       }
-      sum += best;
+    }
+    float sum = 0;
+    for (float one : best) {
+      sum += one;
     }
     return sum;
   }

@@ -40,6 +40,11 @@ public record VariableRows(AppendFile content, AppendFile ends) {
         AppendFile.openSealed(disk, ends, ENDS_CHUNK, rows));
   }
 
+  /** How many rows there are; for the appending thread, or once no more come. */
+  public int count() {
+    return (int) (ends.lengthBytes() / Long.BYTES);
+  }
+
   /** Where in the content a row ends. */
   public long end(int row) {
     var at = (long) row * Long.BYTES;

@@ -2,6 +2,7 @@ package io.sampo.storage.vector;
 
 import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorMask;
@@ -24,6 +25,8 @@ public final class VectorApiKernels implements Kernels {
   static final int LANES = SPECIES.length();
   private static final int STEP = 4 * LANES;
   private static final long LANE_BYTES = (long) LANES * Float.BYTES;
+  private static final ValueLayout.OfFloat FLOAT =
+      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final VectorShuffle<Float> BY_8 = turnedBy(8);
   private static final VectorShuffle<Float> BY_4 = turnedBy(4);
   private static final VectorShuffle<Float> BY_2 = turnedBy(2);
@@ -92,6 +95,55 @@ public final class VectorApiKernels implements Kernels {
       case EUCLID -> -squares(query, rows, offsetBytes);
       case MANHATTAN -> -absolutes(query, rows, offsetBytes);
     };
+  }
+
+  @Override
+  public void scoreAll(
+      Distance distance, float[][] queries, MemorySegment rows, long offsetBytes, float[] scores) {
+    int i = 0;
+    if (distance == Distance.COSINE || distance == Distance.DOT) {
+      for (; i + 4 <= queries.length; i += 4) {
+        dotsOfQueries(queries, i, rows, offsetBytes, scores);
+      }
+    }
+    for (; i < queries.length; i++) {
+      scores[i] = score(distance, queries[i], rows, offsetBytes);
+    }
+  }
+
+  /** Of four queries at a time. */
+  private static void dotsOfQueries(
+      float[][] queries, int first, MemorySegment rows, long offset, float[] scores) {
+    var a = queries[first];
+    var b = queries[first + 1];
+    var c = queries[first + 2];
+    var d = queries[first + 3];
+    var sum0 = FloatVector.zero(SPECIES);
+    var sum1 = sum0;
+    var sum2 = sum0;
+    var sum3 = sum0;
+    int i = 0;
+    long at = offset;
+    int whole = a.length - a.length % LANES;
+    while (i != whole) {
+      var part = row(rows, at);
+      sum0 = part.fma(query(a, i), sum0);
+      sum1 = part.fma(query(b, i), sum1);
+      sum2 = part.fma(query(c, i), sum2);
+      sum3 = part.fma(query(d, i), sum3);
+      i += LANES;
+      at += LANE_BYTES;
+    }
+    scores[first] = total(sum0);
+    scores[first + 1] = total(sum1);
+    scores[first + 2] = total(sum2);
+    scores[first + 3] = total(sum3);
+    for (; i != a.length; i++, at += Float.BYTES) {
+      float value = rows.get(FLOAT, at);
+      for (int query = first; query < first + 4; query++) {
+        scores[query] += value * queries[query][i];
+      }
+    }
   }
 
   @Override
@@ -338,7 +390,11 @@ public final class VectorApiKernels implements Kernels {
   }
 
   private static float sum(FloatVector a, FloatVector b, FloatVector c, FloatVector d) {
-    var sum = a.add(b).add(c.add(d));
+    return total(a.add(b).add(c.add(d)));
+  }
+
+  private static float total(FloatVector lanes) {
+    var sum = lanes;
     if (LANES >= 16) {
       sum = sum.add(sum.rearrange(BY_8));
     }

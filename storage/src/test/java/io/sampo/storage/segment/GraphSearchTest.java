@@ -173,7 +173,8 @@ class GraphSearchTest {
       var segment = view.segments().get(number);
       var plan = FilterPlan.of(Filter.ALL, segment);
       var slot = (DenseSlot) segment.segment().vectors(0);
-      var way = new GraphSearch.Way(Breadth.of(100, 10, 0.001), 10, false, false, null);
+      var way =
+          new GraphSearch.Way(Breadth.of(100, 10, 0.001), 10, new Steering.Vectors(), false, null);
       searcher =
           new GraphSearch(
               query,

@@ -354,7 +354,12 @@ class IndexedWalkTest {
                     i,
                     plan,
                     graph,
-                    new GraphSearch.Way(new Breadth(ef, ef, 1), search.limit(), false, false, null),
+                    new GraphSearch.Way(
+                        new Breadth(ef, ef, 1),
+                        search.limit(),
+                        new Steering.Vectors(),
+                        false,
+                        null),
                     scan);
         try (var tally = view.usage().tally()) {
           searcher.search(0, searcher.size(), hits, tally);

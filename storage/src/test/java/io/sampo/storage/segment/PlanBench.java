@@ -212,7 +212,8 @@ final class PlanBench {
               0,
               plan,
               graph,
-              new GraphSearch.Way(new Breadth(width, width, 1), LIMIT, false, false, null),
+              new GraphSearch.Way(
+                  new Breadth(width, width, 1), LIMIT, new Steering.Vectors(), false, null),
               rest);
         });
     var best = new LinkedHashMap<String, Double>();

@@ -66,6 +66,12 @@ class KernelsTest {
       assertThat((double) scanned[row])
           .as("%s %s row %d seed %d", kernels, distance, row, seed)
           .isCloseTo(sum, Offset.offset(1e-6 * magnitude));
+      // Among five queries, at each place in turn.
+      var queries = new float[5][query.length];
+      var scores = new float[queries.length];
+      queries[row % 5] = query;
+      kernels.scoreAll(distance, queries, rows, 4L * row * query.length, scores);
+      assertThat((double) scores[row % 5]).isCloseTo(sum, Offset.offset(1e-6 * magnitude));
       if (row >= 2) {
         assertThat(later[row - 2]).isEqualTo(scanned[row]);
       }

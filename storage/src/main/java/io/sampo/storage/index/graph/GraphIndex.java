@@ -178,7 +178,26 @@ public final class GraphIndex {
   }
 
   /**
-   * The same by {@linkplain #compact() compact rows}, which there must be: scores are estimates.
+   * Tells the best rows by a measure of the caller's, which also steers the walk; the graph must
+   * have no codes.
+   *
+   * @param near prepared as rows are: the walk begins at rows that are near to it
+   */
+  public void climb(
+      float[] near, Similarity similarity, int ef, Scope scope, int limit, Hits hits) {
+    int most = Math.min(limit, linked());
+    Searches.asFound(
+            graph(), () -> new PlainWalk(graph().rotation(), new GivenComparison(similarity), null))
+        .search(near, Reach.of(width(ef, scope, most)), scope, most, hits);
+  }
+
+  private static int width(int ef, Scope scope, int most) {
+    return Math.max(scope.skips() ? SKIPPING * ef : ef, most);
+  }
+
+  /**
+   * A {@link #search} by {@linkplain #compact() compact rows}, which there must be: scores are
+   * estimates.
    */
   public void estimate(float[] query, int ef, Scope scope, int limit, Hits hits) {
     search(Objects.requireNonNull(estimating), query, widened(ef), scope, limit, hits);
@@ -191,7 +210,7 @@ public final class GraphIndex {
 
   private void search(Searches searches, float[] query, int ef, Scope scope, int limit, Hits hits) {
     int most = Math.min(limit, linked());
-    int wanted = Math.max(scope.skips() ? SKIPPING * ef : ef, most);
+    int wanted = width(ef, scope, most);
     var isRough = searches == estimating && settings().bits() < SURE_BITS;
     var reach =
         scope.accepted() == null && !isRough

@@ -52,6 +52,11 @@ public record Workers(Executor executor, int threads, BooleanSupplier cancelled)
       helping.forEach(Helper::end);
     }
     helping.forEach(Helper::check);
+    check();
+  }
+
+  /** Throws a {@link CancellationException} if the build was cancelled. */
+  public void check() {
     if (cancelled.getAsBoolean()) {
       throw new CancellationException("the build was cancelled");
     }
