@@ -31,8 +31,15 @@ def running(ports=None):
     if ports:
         yield tuple(ports)
         return
+    with scratch() as folder, started(folder) as (_, http, grpc):
+        yield http, grpc
+
+
+@contextmanager
+def started(folder, **variables):
+    """The process of a node that keeps its files in that folder, and its ports of REST and gRPC."""
     http, grpc = free_port(), free_port()
-    with scratch() as folder, open(f"{folder}/log", "w+") as log:
+    with open(f"{folder}/log", "w+") as log:
         env = dict(
             os.environ,
             QDRANT__SERVICE__HOST="127.0.0.1",
@@ -40,11 +47,12 @@ def running(ports=None):
             QDRANT__SERVICE__GRPC_PORT=str(grpc),
             QDRANT__STORAGE__STORAGE_PATH=f"{folder}/storage",
             QDRANT__STORAGE__SNAPSHOTS_PATH=f"{folder}/snapshots",
+            **variables,
         )
         process = subprocess.Popen([HOME / "bin/sampo"], cwd=folder, env=env, stdout=log, stderr=log)
         try:
             _await_ready(process, http, log)
-            yield http, grpc
+            yield process, http, grpc
         finally:
             process.terminate()
             process.wait(30)

@@ -53,9 +53,14 @@ def reference_engine(vectors, folder, quantization=None):
     config, params = quantized[quantization]
 
     size = vectors.nbytes // 1024
+    max_sim = edge.MultiVectorConfig(edge.MultiVectorComparator.MaxSim)
     shard_config = edge.EdgeConfig(
         quantization_config=config,
-        vectors=edge.EdgeVectorParams(size=vectors.shape[1], distance=edge.Distance.Cosine),
+        vectors=edge.EdgeVectorParams(
+            size=vectors.shape[-1],
+            distance=edge.Distance.Cosine,
+            multivector_config=max_sim if vectors.ndim == 3 else None,
+        ),
         hnsw_config=edge.HnswIndexConfig(16, 100, 10, max_indexing_threads=1),
         optimizers=edge.EdgeOptimizersConfig(
             default_segment_number=1, max_segment_size=4 * size, indexing_threshold=100
