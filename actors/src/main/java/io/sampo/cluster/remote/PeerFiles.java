@@ -31,7 +31,7 @@ public final class PeerFiles implements FileClient {
 
   /** Begins to answer other peers. */
   public static void serve(PeerNetwork network, FrozenReplicas frozen, Executor executor) {
-    network.onQuestion(
+    network.onFileQuestion(
         Service.FILE,
         body ->
             CompletableFuture.supplyAsync(
@@ -86,8 +86,9 @@ public final class PeerFiles implements FileClient {
   }
 
   @Override
-  public CompletionStage<byte[]> read(PeerId peer, long transfer, Piece piece, Duration limit) {
-    return peers.ask(peer, Service.FILE, question(transfer, piece), limit);
+  public CompletionStage<ByteBuffer> read(
+      PeerId peer, long transfer, Piece piece, ByteBuffer place, Duration limit) {
+    return peers.askInto(place, peer, question(transfer, piece), limit);
   }
 
   static byte[] question(long transfer, Piece piece) {

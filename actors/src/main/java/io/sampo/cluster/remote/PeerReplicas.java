@@ -7,6 +7,7 @@ import io.sampo.cluster.collection.routing.ShardFigures;
 import io.sampo.cluster.collection.routing.ShardWrite;
 import io.sampo.cluster.metadata.Metadata;
 import io.sampo.cluster.telemetry.ReplicaCalls;
+import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.Protocol;
 import io.sampo.cluster.wire.Service;
@@ -19,12 +20,14 @@ import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.ShardView;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /** Replicas on other peers, over the network between them. */
 public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
@@ -151,13 +154,23 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
                   "this takes more than %d bytes for one shard"
                       .formatted(PeerNetwork.LARGEST_BYTES))));
     }
+    return reach(peer, at -> network.ask(at, service, body, limit.plus(TRAVEL)));
+  }
+
+  /** The same for a piece of a file, see {@link PeerNetwork#askInto}. */
+  CompletionStage<ByteBuffer> askInto(ByteBuffer place, PeerId peer, byte[] body, Duration limit) {
+    return reach(peer, at -> network.askInto(place, at, Service.FILE, body, limit.plus(TRAVEL)));
+  }
+
+  private <T> CompletionStage<T> reach(
+      PeerId peer, Function<PeerAddress, CompletionStage<T>> question) {
     var at = metadata.state().peers().of(peer);
     if (at.isEmpty()) {
       return CompletableFuture.failedFuture(
           new RefusedException(new Refusal.Internal("no address found for peer " + peer)));
     }
-    return network
-        .ask(network.at(at.get().uri()), service, body, limit.plus(TRAVEL))
+    return question
+        .apply(network.at(at.get().uri()))
         .handle(
             (answer, failure) -> {
               if (failure != null) {

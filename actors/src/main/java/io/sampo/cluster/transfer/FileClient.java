@@ -3,6 +3,7 @@ package io.sampo.cluster.transfer;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.segment.IncomingShard.Piece;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +24,11 @@ public interface FileClient {
   /** How far the replica of that peer has come; empty where it takes over no files. */
   CompletionStage<Optional<FileProgress>> progress(PeerId peer, ReplicaId replica, Duration limit);
 
-  /** Content of frozen files; empty where they are not kept any more. */
-  CompletionStage<byte[]> read(PeerId peer, long transfer, Piece piece, Duration limit);
+  /**
+   * Content of frozen files; empty where they are not kept any more.
+   *
+   * @param place for it; after a failure it may still be written to
+   */
+  CompletionStage<ByteBuffer> read(
+      PeerId peer, long transfer, Piece piece, ByteBuffer place, Duration limit);
 }

@@ -10,9 +10,9 @@ import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.segment.IncomingShard;
 import io.sampo.storage.segment.IncomingShard.Piece;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,13 +37,7 @@ public final class FileCopy {
   /** Beside the replica's own files. */
   private static final String INCOMING = "incoming";
 
-  /** Asked for before the first of them is written, so that disk and link work at a time. */
-  static final int PIECES_AT_ONCE = 16;
-
   private static final Duration LONGEST_STEP = Duration.ofSeconds(10);
-
-  /** On a slow link; a peer that is gone is noticed earlier. */
-  private static final Duration LONGEST_PIECE = Duration.ofSeconds(30);
 
   private static final Duration LONGEST_FREEZE = Duration.ofSeconds(30);
 
@@ -222,39 +216,28 @@ public final class FileCopy {
       FileCopy.this.tell(id, transfer, said -> said.at(shard.hereBytes(), shard.totalBytes()));
     }
 
-    private record Asked(Piece piece, CompletionStage<byte[]> content) {}
-
     /** Whether all is here. */
     private boolean receive(IncomingShard shard) {
       var pieces = shard.pieces();
-      var asked = new ArrayDeque<Asked>();
+      var window = new PieceWindow(new RemoteFiles(line, throttle), source, transfer);
       while (true) {
-        boolean inTime = nanoTime.getAsLong() - untilNanos < 0;
-        while (inTime
-            && asked.size() < PIECES_AT_ONCE
-            && pieces.hasNext()
-            && (asked.isEmpty() || throttle.isFree())) {
-          var piece = pieces.next();
-          throttle.take(piece.lengthBytes());
-          asked.add(new Asked(piece, line.read(source, transfer, piece, LONGEST_PIECE)));
+        if (nanoTime.getAsLong() - untilNanos < 0) {
+          window.fill(pieces);
         }
-        var next = asked.poll();
-        if (next == null) {
+        if (window.isEmpty()) {
           return !pieces.hasNext();
         }
-        var content = join(next.content());
-        if (content.length == 0) {
+        if (!window.take((piece, content) -> add(shard, piece, content))) {
           progress.remove(id);
           shard.close();
           throw new RefusedException(
               new Refusal.ShardUnavailable("peer " + source + " has begun anew"));
         }
-        add(shard, next.piece(), content);
         tell(shard);
       }
     }
 
-    private void add(IncomingShard shard, Piece piece, byte[] content) {
+    private void add(IncomingShard shard, Piece piece, ByteBuffer content) {
       try {
         shard.add(piece, content);
       } catch (StorageException e) {

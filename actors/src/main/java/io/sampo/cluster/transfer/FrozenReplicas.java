@@ -7,10 +7,12 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.KeyedQueue;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.WholeFiles;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.segment.IncomingShard.Piece;
 import io.sampo.storage.shard.FrozenFiles;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +38,6 @@ public final class FrozenReplicas {
   private static final long LONGEST_HOLD_NANOS = Duration.ofDays(1).toNanos();
 
   private static final Disk DISK = LocalDisk.INSTANCE;
-  private static final byte[] NOTHING = {};
 
   private final ReplicaRegistry replicas;
   private final Catalog catalog;
@@ -46,7 +47,8 @@ public final class FrozenReplicas {
   private final Map<Long, Frozen> frozen = new ConcurrentHashMap<>();
   private final KeyedQueue<Long> turns = new KeyedQueue<>();
 
-  private record Frozen(FrozenFiles files, long sinceNanos) {}
+  /** Each file is mapped when its first piece is asked for. */
+  private record Frozen(FrozenFiles files, long sinceNanos, Map<String, MemorySegment> mapped) {}
 
   /**
    * None yet.
@@ -91,7 +93,7 @@ public final class FrozenReplicas {
   }
 
   private byte[] keep(long transfer, FrozenFiles files) {
-    frozen.put(transfer, new Frozen(files, nanoTime.getAsLong()));
+    frozen.put(transfer, new Frozen(files, nanoTime.getAsLong(), new ConcurrentHashMap<>()));
     if (over(catalog.state()).contains(transfer)) {
       remove(transfer);
       throw new RefusedException(new Refusal.Precondition("transfer " + transfer + " is over"));
@@ -99,22 +101,26 @@ public final class FrozenReplicas {
     return DISK.read(files.manifest());
   }
 
-  /** Reads a piece; empty where the files are not kept any more. Blocks. */
-  public byte[] read(long transfer, Piece piece) {
+  /** A piece as it lies in the page cache; empty where the files are not kept any more. Blocks. */
+  public ByteBuffer read(long transfer, Piece piece) {
     var kept = frozen.get(transfer);
     if (kept == null) {
-      return NOTHING;
+      return ByteBuffer.allocate(0);
     }
     var files = kept.files();
     long length = files.lengths().getOrDefault(piece.file(), 0L);
     if (piece.offsetBytes() < 0 || piece.offsetBytes() + piece.lengthBytes() > length) {
       throw new IllegalArgumentException("there is no " + piece);
     }
-    var content = new byte[piece.lengthBytes()];
-    try (var file = DISK.open(files.folder().resolve(piece.file()))) {
-      file.read(ByteBuffer.wrap(content), piece.offsetBytes());
+    var content =
+        kept.mapped()
+            .computeIfAbsent(
+                piece.file(), name -> WholeFiles.map(files.folder().resolve(name), length))
+            .asSlice(piece.offsetBytes(), piece.lengthBytes());
+    if (!content.isLoaded()) {
+      content.load(); // or a connection's thread would wait for the disk
     }
-    return content;
+    return content.asByteBuffer();
   }
 
   /** Lets files go that nobody needs any more. */

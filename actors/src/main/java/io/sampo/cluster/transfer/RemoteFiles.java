@@ -6,18 +6,15 @@ import io.sampo.storage.io.ReceivedFile;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
-import io.sampo.storage.segment.IncomingShard;
 import io.sampo.storage.segment.IncomingShard.Piece;
 import io.sampo.storage.segment.ShardFile;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.concurrent.CompletionStage;
 
 /** Whole files of other peers' replicas, at the rate of transfers. Any thread. */
 public record RemoteFiles(FileClient line, Throttle throttle) {
-  private static final Duration LONGEST_PIECE = Duration.ofSeconds(30);
+
   private static final Duration LONGEST_FREEZE = Duration.ofSeconds(30);
 
   /**
@@ -42,23 +39,15 @@ public record RemoteFiles(FileClient line, Throttle throttle) {
       LocalDisk.INSTANCE.create(to).close();
       return;
     }
-    var asked = new ArrayDeque<CompletionStage<byte[]>>();
-    long next = 0;
+    var window = new PieceWindow(this, from, hold);
+    var pieces = Piece.of(file.path(), 0, length).iterator();
     try (var received = ReceivedFile.open(LocalDisk.INSTANCE, to, file.extent())) {
-      boolean whole = false;
-      while (!whole) {
-        while (asked.size() < FileCopy.PIECES_AT_ONCE && next < length) {
-          int size = (int) Math.min(IncomingShard.PIECE_BYTES, length - next);
-          throttle.take(size);
-          asked.add(line.read(from, hold, new Piece(file.path(), next, size), LONGEST_PIECE));
-          next += size;
-        }
-        var content = asked.remove().toCompletableFuture().join();
-        if (content.length == 0) {
+      while (received.lengthBytes() < length) {
+        window.fill(pieces);
+        if (!window.take((_, content) -> received.append(content))) {
           throw new RefusedException(
               new Refusal.ShardUnavailable("peer " + from + " has begun anew"));
         }
-        whole = received.append(ByteBuffer.wrap(content));
       }
     }
   }

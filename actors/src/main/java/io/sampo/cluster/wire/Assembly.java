@@ -1,5 +1,6 @@
 package io.sampo.cluster.wire;
 
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -67,9 +68,9 @@ final class Assembly {
   }
 
   /** The whole body, if this was its last part. */
-  Optional<byte[]> add(Frame frame) {
+  Optional<ByteBuffer> add(Frame frame) {
     if (frame.parts() == 1) {
-      return Optional.of(frame.body());
+      return Optional.of(frame.content());
     }
     var key = new Key(frame.kind(), frame.number());
     var parts = open.computeIfAbsent(key, _ -> new Parts(frame.parts()));
@@ -79,7 +80,7 @@ final class Assembly {
     bytes += frame.body().length + PART_BYTES;
     if (parts.bodies.size() == parts.all) {
       close(key);
-      return Optional.of(parts.joined());
+      return Optional.of(ByteBuffer.wrap(parts.joined()));
     }
     while (open.size() > MOST_MESSAGES || bytes > mostBytes) {
       close(open.keySet().iterator().next());

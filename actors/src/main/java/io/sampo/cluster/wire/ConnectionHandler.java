@@ -8,8 +8,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +40,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     void understands(PeerAddress peer, int protocol);
 
     /** A whole message of that peer. */
-    void received(Frame last, byte[] body, PeerAddress sender, ConnectionHandler from);
+    void received(Frame last, ByteBuffer body, PeerAddress sender, ConnectionHandler from);
   }
 
   private final Party party;
@@ -63,15 +63,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     this.self = self;
     this.peer = peer;
     this.assembly = new Assembly(mostBytes);
-    this.outbox = new Outbox(channel, socketOf(channel), mostBytes);
-  }
-
-  /** To write to from any thread, unless what is written has to be encrypted. */
-  private static Outbox.@Nullable Socket socketOf(Channel channel) {
-    return channel instanceof DirectChannel plain
-            && channel.pipeline().get(SslHandler.class) == null
-        ? plain
-        : null;
+    this.outbox = new Outbox(channel, DirectChannel.unencrypted(channel), mostBytes);
   }
 
   /**

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -25,6 +26,21 @@ final class DirectChannel extends NioSocketChannel implements Outbox.Socket {
 
   private DirectChannel(Channel server, SocketChannel socket) {
     super(server, socket);
+  }
+
+  /** The same channel, if what its socket carries need not pass through TLS. */
+  static @Nullable DirectChannel unencrypted(Channel channel) {
+    return channel instanceof DirectChannel plain
+            && channel.pipeline().get(SslHandler.class) == null
+        ? plain
+        : null;
+  }
+
+  /**
+   * Reads what has come; on the connection's thread, when all that it has read before is used up.
+   */
+  void readNow(ByteBuffer into) throws IOException {
+    javaChannel().read(into);
   }
 
   /** Only while nothing waits in the channel to be written. */

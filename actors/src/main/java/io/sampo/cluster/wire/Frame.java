@@ -1,8 +1,9 @@
 package io.sampo.cluster.wire;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -12,8 +13,9 @@ import java.util.stream.IntStream;
  * @param number chosen by who asks, repeated in the answer; also tells the parts of messages apart;
  *     of a greeting and an echo the {@link Protocol} that the sender understands
  * @param part counts from 0
+ * @param content all of it, which nobody consumes; may be a mapped file
  */
-record Frame(Kind kind, byte service, long number, int part, int parts, byte[] body) {
+record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuffer content) {
   /** What stands before the body: kind, service, number, part, parts; big-endian. */
   static final int HEAD_BYTES = 1 + 1 + Long.BYTES + 2 * Integer.BYTES;
 
@@ -61,6 +63,27 @@ record Frame(Kind kind, byte service, long number, int part, int parts, byte[] b
     }
   }
 
+  Frame(Kind kind, byte service, long number, int part, int parts, byte[] body) {
+    this(kind, service, number, part, parts, ByteBuffer.wrap(body));
+  }
+
+  /** The content; where it is a whole array, that very one. */
+  byte[] body() {
+    return array(content);
+  }
+
+  /** What remains in a buffer, copied only where it is not a whole array. */
+  static byte[] array(ByteBuffer content) {
+    if (content.hasArray()
+        && content.arrayOffset() == 0
+        && content.array().length == content.remaining()) {
+      return content.array();
+    }
+    var copy = new byte[content.remaining()];
+    content.duplicate().get(copy);
+    return copy;
+  }
+
   /** Asks for an echo. */
   static Frame probe() {
     return new Frame(Kind.PROBE, (byte) 0, 0, 0, 1, NOTHING);
@@ -72,7 +95,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, byte[] b
   }
 
   int bytes() {
-    return HEAD_BYTES + body.length;
+    return HEAD_BYTES + content.remaining();
   }
 
   /** As {@link #begun} reads it, and the body behind that. */
@@ -86,30 +109,37 @@ record Frame(Kind kind, byte service, long number, int part, int parts, byte[] b
             .putInt(part)
             .putInt(parts)
             .flip();
-    return new ByteBuffer[] {start, ByteBuffer.wrap(body)};
+    return new ByteBuffer[] {start, content.duplicate()};
   }
 
   /**
    * Reads the start, length and head; the body is as long as it says, and has yet to be filled.
    *
+   * @param places where the answer of that number is wanted; empty = in a new array
    * @throws IllegalArgumentException where it is none
    */
-  static Frame begun(ByteBuffer start) {
+  static Frame begun(ByteBuffer start, LongFunction<Optional<ByteBuffer>> places) {
     int bodyBytes = start.getInt() - HEAD_BYTES;
     var kind = Kind.of(start.get());
     byte service = start.get();
     long number = start.getLong();
     int part = start.getInt();
     int parts = start.getInt();
-    return new Frame(
-        kind, service, number, part, parts, bodyBytes == 0 ? NOTHING : new byte[bodyBytes]);
+    var place =
+        kind == Kind.ANSWER && parts == 1 ? places.apply(number) : Optional.<ByteBuffer>empty();
+    var content =
+        place
+            .filter(room -> room.capacity() >= bodyBytes)
+            .map(room -> room.slice(0, bodyBytes))
+            .orElseGet(() -> ByteBuffer.allocate(bodyBytes));
+    return new Frame(kind, service, number, part, parts, content);
   }
 
   /** A message in frames that are as large as its lane allows. */
   static List<Frame> parts(
-      Frame.Kind kind, byte service, Service.Lane lane, long number, byte[] body) {
+      Frame.Kind kind, byte service, Service.Lane lane, long number, ByteBuffer body) {
     int size = lane.partBytes();
-    int parts = Math.max(1, Math.ceilDiv(body.length, size));
+    int parts = Math.max(1, Math.ceilDiv(body.remaining(), size));
     if (parts == 1) {
       return List.of(new Frame(kind, service, number, 0, 1, body));
     }
@@ -122,8 +152,9 @@ record Frame(Kind kind, byte service, long number, int part, int parts, byte[] b
                     number,
                     part,
                     parts,
-                    Arrays.copyOfRange(
-                        body, part * size, Math.min(body.length, (part + 1) * size))))
+                    body.slice(
+                        body.position() + part * size,
+                        Math.min(size, body.remaining() - part * size))))
         .toList();
   }
 }

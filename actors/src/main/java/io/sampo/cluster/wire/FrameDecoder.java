@@ -4,8 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.TooLongFrameException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
+  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+
   private final int longest;
+  private final LongFunction<Optional<ByteBuffer>> places;
 
   /** What stands before a body; the limit is behind the length until that is found good. */
   private final ByteBuffer start = ByteBuffer.allocate(Frame.START_BYTES).limit(Integer.BYTES);
@@ -23,8 +28,8 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   /** Whose body comes now. */
   private @Nullable Frame frame;
 
-  /** Of its body. */
-  private int filledBytes;
+  /** What of its body is still to come. */
+  private ByteBuffer rest = NOTHING;
 
   private boolean failed;
 
@@ -32,20 +37,30 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
    * At the start of a frame.
    *
    * @param longest bytes of head and body
+   * @param places see {@link Frame#begun}
    */
-  FrameDecoder(int longest) {
+  FrameDecoder(int longest, LongFunction<Optional<ByteBuffer>> places) {
     super(ByteBuf.class);
+    this.places = places;
     this.longest = longest;
   }
 
   @Override
-  protected void channelRead0(ChannelHandlerContext context, ByteBuf in) {
+  protected void channelRead0(ChannelHandlerContext context, ByteBuf in) throws IOException {
     if (failed) {
       return;
     }
     failed = true; // unless all of it can be read
     while (in.isReadable()) {
       readOn(in).ifPresent(context::fireChannelRead);
+    }
+    if (frame != null && rest.isDirect()) {
+      var plain = DirectChannel.unencrypted(context.channel());
+      if (plain != null) {
+        plain.readNow(
+            rest); // which spares a piece of a file the way through the connection's buffers
+        whole(frame).ifPresent(context::fireChannelRead);
+      }
     }
     failed = false;
   }
@@ -71,7 +86,9 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
       start.limit(Frame.START_BYTES);
       return null;
     }
-    return Frame.begun(start.flip());
+    var begun = Frame.begun(start.flip(), places);
+    rest = begun.content().duplicate();
+    return begun;
   }
 
   private void check(int length) {
@@ -84,15 +101,18 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   }
 
   private Optional<Frame> filled(Frame begun, ByteBuf in) {
-    var body = begun.body();
-    int bytes = Math.min(in.readableBytes(), body.length - filledBytes);
-    in.readBytes(body, filledBytes, bytes);
-    filledBytes += bytes;
-    if (filledBytes < body.length) {
+    int end = rest.limit();
+    in.readBytes(rest.limit(Math.min(end, rest.position() + in.readableBytes())));
+    rest.limit(end);
+    return whole(begun);
+  }
+
+  private Optional<Frame> whole(Frame begun) {
+    if (rest.hasRemaining()) {
       return Optional.empty();
     }
     frame = null;
-    filledBytes = 0;
+    rest = NOTHING;
     start.clear().limit(Integer.BYTES);
     return Optional.of(begun);
   }

@@ -3,6 +3,8 @@ package io.sampo.cluster.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sampo.cluster.wire.Services.Answers;
+import io.sampo.storage.shard.Failures;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +46,8 @@ public final class PeerNetwork implements AutoCloseable {
   private final Map<Destination, PeerLink> lines = new ConcurrentHashMap<>();
   private final Map<String, PeerAddress> addresses = new ConcurrentHashMap<>();
   private final Map<PeerAddress, Integer> protocols = new ConcurrentHashMap<>();
-  private final Map<Long, CompletableFuture<byte[]>> waiting = new ConcurrentHashMap<>();
+  private final Map<Long, CompletableFuture<ByteBuffer>> waiting = new ConcurrentHashMap<>();
+  private final Map<Long, ByteBuffer> places = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
 
   private record Destination(PeerAddress address, Service.Lane lane) {}
@@ -53,7 +56,9 @@ public final class PeerNetwork implements AutoCloseable {
     this.failureDetector = new FailureDetector(nanoTime, Thread::startVirtualThread);
     this.sockets =
         new Sockets(
-            settings, channel -> ConnectionHandler.taken(inbound, channel, MOST_PENDING_BYTES));
+            settings,
+            channel -> ConnectionHandler.taken(inbound, channel, MOST_PENDING_BYTES),
+            number -> Optional.ofNullable(places.remove(number)));
     var self = settings.self();
     this.self = self.port() == 0 ? new PeerAddress(self.host(), sockets.port()) : self;
     this.nanoTime = nanoTime;
@@ -109,6 +114,12 @@ public final class PeerNetwork implements AutoCloseable {
     services.serve(service, (_, body) -> Answers.once(answer.apply(body)));
   }
 
+  /** The same with parts of mapped files, which go to the socket from where they lie. */
+  public void onFileQuestion(
+      Service service, Function<byte[], CompletionStage<ByteBuffer>> answer) {
+    services.serve(service, (_, body) -> new Answers(answer.apply(body), Optional.empty()));
+  }
+
   /** Answers the questions to a service, each twice; must not block. */
   public void onSteps(Service service, Function<byte[], Steps> answers) {
     services.serve(service, (_, body) -> Answers.twice(answers.apply(body)));
@@ -122,7 +133,12 @@ public final class PeerNetwork implements AutoCloseable {
     }
     line(to, service.lane())
         .send(
-            Frame.parts(Frame.Kind.MESSAGE, service.code(), service.lane(), nextNumber(), body),
+            Frame.parts(
+                Frame.Kind.MESSAGE,
+                service.code(),
+                service.lane(),
+                nextNumber(),
+                ByteBuffer.wrap(body)),
             List.of());
   }
 
@@ -139,6 +155,19 @@ public final class PeerNetwork implements AutoCloseable {
     var answer = wait(number, to, service, limit);
     ask(to, service, body, number, List.of(number));
     return answer;
+  }
+
+  /**
+   * The same of another peer, with the answer in that buffer where it fits. After a failure the
+   * buffer may still be written to.
+   */
+  public CompletionStage<ByteBuffer> askInto(
+      ByteBuffer place, PeerAddress to, Service service, byte[] body, Duration limit) {
+    long number = nextNumber();
+    places.put(number, place);
+    var answer = expect(number, to, service, limit);
+    ask(to, service, body, number, List.of(number));
+    return answer.whenComplete((_, _) -> places.remove(number));
   }
 
   /**
@@ -180,13 +209,13 @@ public final class PeerNetwork implements AutoCloseable {
     return new Steps(first, last);
   }
 
-  private static void pass(CompletionStage<byte[]> from, CompletableFuture<byte[]> to) {
+  private static void pass(CompletionStage<ByteBuffer> from, CompletableFuture<byte[]> to) {
     from.whenComplete(
         (answer, failure) -> {
           if (failure == null) {
-            to.complete(answer);
+            to.complete(Frame.array(answer));
           } else {
-            to.completeExceptionally(new PeerFailure(String.valueOf(failure.getMessage())));
+            to.completeExceptionally(new PeerFailure(reason(failure)));
           }
         });
   }
@@ -194,13 +223,19 @@ public final class PeerNetwork implements AutoCloseable {
   private void ask(PeerAddress to, Service service, byte[] body, long number, List<Long> answers) {
     line(to, service.lane())
         .send(
-            Frame.parts(Frame.Kind.QUESTION, service.code(), service.lane(), number, body),
+            Frame.parts(
+                Frame.Kind.QUESTION, service.code(), service.lane(), number, ByteBuffer.wrap(body)),
             answers);
   }
 
   private CompletableFuture<byte[]> wait(
       long number, PeerAddress to, Service service, Duration limit) {
-    var answer = new CompletableFuture<byte[]>();
+    return expect(number, to, service, limit).thenApply(Frame::array);
+  }
+
+  private CompletableFuture<ByteBuffer> expect(
+      long number, PeerAddress to, Service service, Duration limit) {
+    var answer = new CompletableFuture<ByteBuffer>();
     waiting.put(number, answer);
     if (service.isWatched()) {
       failureDetector.watch(to, answer);
@@ -218,6 +253,10 @@ public final class PeerNetwork implements AutoCloseable {
     if (waiter != null) {
       waiter.completeExceptionally(new PeerFailure(why));
     }
+  }
+
+  private static String reason(Throwable failure) {
+    return String.valueOf(Failures.cause(failure).getMessage());
   }
 
   private long nextNumber() {
@@ -256,12 +295,12 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     @Override
-    public void received(Frame frame, byte[] body, PeerAddress sender, ConnectionHandler from) {
+    public void received(Frame frame, ByteBuffer body, PeerAddress sender, ConnectionHandler from) {
       switch (frame.kind()) {
-        case MESSAGE -> services.answer(Service.of(frame.service()), sender, body);
+        case MESSAGE -> services.answer(Service.of(frame.service()), sender, Frame.array(body));
         case QUESTION ->
             services
-                .answer(Service.of(frame.service()), sender, body)
+                .answer(Service.of(frame.service()), sender, Frame.array(body))
                 .ifPresent(
                     steps -> {
                       replyTo(from, frame, frame.number(), steps.first());
@@ -270,18 +309,21 @@ public final class PeerNetwork implements AutoCloseable {
                           .ifPresent(last -> replyTo(from, frame, frame.number() + 1, last));
                     });
         case ANSWER -> answered(frame, body);
-        case FAILURE -> lost(frame.number(), new String(body, UTF_8));
+        case FAILURE -> lost(frame.number(), new String(Frame.array(body), UTF_8));
         case GREETING, PROBE, ECHO -> {}
       }
     }
 
-    /** What is done with a small answer takes less than to wake another thread for it. */
-    private void answered(Frame frame, byte[] body) {
+    /**
+     * What is done with a small answer, or one that is in its place, takes less than to wake
+     * another thread for it.
+     */
+    private void answered(Frame frame, ByteBuffer body) {
       var waiter = waiting.get(frame.number());
       if (waiter == null) {
         return;
       }
-      if (body.length <= MOST_BYTES_HERE) {
+      if (body.remaining() <= MOST_BYTES_HERE || body.isDirect()) {
         waiter.complete(body);
       } else {
         waiter.completeAsync(() -> body);
@@ -289,16 +331,14 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     private void replyTo(
-        ConnectionHandler asker, Frame question, long number, CompletionStage<byte[]> stage) {
+        ConnectionHandler asker, Frame question, long number, CompletionStage<ByteBuffer> stage) {
       stage.whenComplete(
           (answer, failure) -> {
-            boolean good = failure == null && answer.length <= LARGEST_BYTES;
+            boolean good = failure == null && answer.remaining() <= LARGEST_BYTES;
             var body =
                 good
                     ? answer
-                    : failure == null
-                        ? "the answer is too large".getBytes(UTF_8)
-                        : String.valueOf(failure.getMessage()).getBytes(UTF_8);
+                    : UTF_8.encode(failure == null ? "the answer is too large" : reason(failure));
             var lane = Service.of(question.service()).map(Service::lane).orElse(Service.Lane.SMALL);
             asker.send(
                 Frame.parts(

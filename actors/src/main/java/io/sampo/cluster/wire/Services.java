@@ -1,5 +1,6 @@
 package io.sampo.cluster.wire;
 
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,13 +23,15 @@ final class Services {
   }
 
   /** What a service has to say to a question. */
-  record Answers(CompletionStage<byte[]> first, Optional<CompletionStage<byte[]>> last) {
+  record Answers(CompletionStage<ByteBuffer> first, Optional<CompletionStage<ByteBuffer>> last) {
     static Answers once(CompletionStage<byte[]> only) {
-      return new Answers(only, Optional.empty());
+      return new Answers(only.thenApply(ByteBuffer::wrap), Optional.empty());
     }
 
     static Answers twice(Steps steps) {
-      return new Answers(steps.first(), Optional.of(steps.last()));
+      return new Answers(
+          steps.first().thenApply(ByteBuffer::wrap),
+          Optional.of(steps.last().thenApply(ByteBuffer::wrap)));
     }
   }
 

@@ -20,10 +20,12 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import javax.net.ssl.SSLEngine;
 
 /** The connections of a peer, and the threads that serve them. */
@@ -54,6 +56,7 @@ final class Sockets implements AutoCloseable {
   private static final long LONGEST_END_MILLIS = 2_000;
 
   private final NetworkSettings settings;
+  private final LongFunction<Optional<ByteBuffer>> places;
   private final EventLoopGroup threads =
       new MultiThreadIoEventLoopGroup(
           THREADS, new DefaultThreadFactory("sampo-wire", true), NioIoHandler.newFactory());
@@ -65,9 +68,14 @@ final class Sockets implements AutoCloseable {
    * Listens.
    *
    * @param taken the conversation in a connection that another peer makes
+   * @param places see {@link Frame#begun}
    * @throws NetworkFailure where that cannot be listened on
    */
-  Sockets(NetworkSettings settings, Function<Channel, ConnectionHandler> taken) {
+  Sockets(
+      NetworkSettings settings,
+      Function<Channel, ConnectionHandler> taken,
+      LongFunction<Optional<ByteBuffer>> places) {
+    this.places = places;
     this.settings = settings;
     var listening =
         new ServerBootstrap()
@@ -155,7 +163,7 @@ final class Sockets implements AutoCloseable {
             .pipeline()
             .addLast(
                 new IdleStateHandler(SILENCE_SECONDS, 0, 0),
-                new FrameDecoder(LONGEST_FRAME),
+                new FrameDecoder(LONGEST_FRAME, places),
                 conversation.apply(channel));
       }
     };

@@ -155,6 +155,13 @@ class FileCopyTest {
   }
 
   @Test
+  void aLinkThatIsStillBrokenIsAskedForOnePiece() {
+    link.breakAfter = 0;
+    assertThatThrownBy(() -> take(5)).hasMessageContaining("broken");
+    assertThat(link.sent).as("asked for behind the one that failed").isEmpty();
+  }
+
+  @Test
   void onlyWhatLacksIsSentWhenTheSourceOrThisPeerBeginsAnew() {
     link.breakAfter = 10;
     assertThatThrownBy(() -> take(5)).hasMessageContaining("broken");
@@ -228,18 +235,19 @@ class FileCopyTest {
     }
 
     @Override
-    public CompletionStage<byte[]> read(PeerId peer, long transfer, Piece piece, Duration limit) {
+    public CompletionStage<ByteBuffer> read(
+        PeerId peer, long transfer, Piece piece, ByteBuffer place, Duration limit) {
       if (frozen.isEmpty()) {
-        return CompletableFuture.completedFuture(new byte[0]);
+        return CompletableFuture.completedFuture(place.slice(0, 0));
       }
       if (breakAfter-- <= 0) {
         breakAfter = Integer.MAX_VALUE;
         return CompletableFuture.failedFuture(new IllegalStateException("the link is broken"));
       }
       sent.add(piece);
-      var content = new byte[piece.lengthBytes()];
+      var content = place.slice(0, piece.lengthBytes());
       try (var file = LocalDisk.INSTANCE.open(frozen.get().folder().resolve(piece.file()))) {
-        file.read(ByteBuffer.wrap(content), piece.offsetBytes());
+        file.read(content.duplicate(), piece.offsetBytes());
       }
       return CompletableFuture.completedFuture(content);
     }

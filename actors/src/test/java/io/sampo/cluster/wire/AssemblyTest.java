@@ -52,6 +52,6 @@ class AssemblyTest {
   private Optional<String> add(long number, int part, int parts, String body) {
     return assembly
         .add(new Frame(Frame.Kind.MESSAGE, (byte) 1, number, part, parts, body.getBytes(UTF_8)))
-        .map(bytes -> new String(bytes, UTF_8));
+        .map(bytes -> UTF_8.decode(bytes).toString());
   }
 }

@@ -12,6 +12,7 @@ import io.netty.handler.codec.TooLongFrameException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,8 @@ class FrameDecoderTest {
       new Frame(Frame.Kind.ANSWER, (byte) 0, 8, 0, 1, random(LONGEST - Frame.HEAD_BYTES));
   private static final Frame BARE = Frame.probe();
 
-  private final EmbeddedChannel channel = new EmbeddedChannel(new FrameDecoder(LONGEST));
+  private final EmbeddedChannel channel =
+      new EmbeddedChannel(new FrameDecoder(LONGEST, _ -> Optional.empty()));
   private final List<ByteBuf> given = new ArrayList<>();
 
   @AfterEach

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A connection whose socket has as much room as a test gives it, and fails where a test wants it
@@ -40,7 +41,7 @@ final class ScriptedChannel extends EmbeddedChannel implements Outbox.Socket {
 
   /** Numbers of the whole frames that the socket has taken. */
   List<Long> numbers() {
-    var reader = new EmbeddedChannel(new FrameDecoder(Integer.MAX_VALUE));
+    var reader = new EmbeddedChannel(new FrameDecoder(Integer.MAX_VALUE, _ -> Optional.empty()));
     reader.writeInbound(taken.copy());
     var numbers = new ArrayList<Long>();
     for (Frame frame = reader.readInbound(); frame != null; frame = reader.readInbound()) {

@@ -2,19 +2,26 @@ package io.sampo.node.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.wire.LineSecurity;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.Service;
+import io.sampo.storage.io.WholeFiles;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Peers that talk over TLS, on this machine. */
 class EncryptedNetworkTest {
@@ -26,16 +33,14 @@ class EncryptedNetworkTest {
 
   @TempDir Path folder = Path.of(".");
 
-  private static PeerNetwork peer(PeerTls tls) {
+  private static PeerNetwork peer(Optional<LineSecurity> tls) {
     return PeerNetwork.start(
-        new NetworkSettings(new PeerAddress(HOST, 0), HOST, 0, PATIENCE, Optional.of(tls)),
-        System::nanoTime);
+        new NetworkSettings(new PeerAddress(HOST, 0), HOST, 0, PATIENCE, tls), System::nanoTime);
   }
 
   @Test
   void bodiesOfAllSizesArriveAsTheyAreAlsoAllAtOnce() throws Exception {
-    var files = TestCertificates.authority("ca").issue("peer", "EC").write(folder);
-    var tls = new PeerTls(files, Optional.empty(), System::nanoTime);
+    var tls = tls();
     try (var one = peer(tls);
         var other = peer(tls)) {
       other.onQuestion(Service.PROPOSE, CompletableFuture::completedFuture);
@@ -54,6 +59,43 @@ class EncryptedNetworkTest {
       for (int i = 0; i < bodies.size(); i++) {
         assertThat(answers.get(i).get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
             .isEqualTo(bodies.get(i));
+      }
+    }
+  }
+
+  private Optional<LineSecurity> tls() throws Exception {
+    var files = TestCertificates.authority("ca").issue("peer", "EC").write(folder);
+    return Optional.of(new PeerTls(files, Optional.empty(), System::nanoTime));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void piecesOfAMappedFileComeIntoTheBuffersThatWereGiven(boolean encrypted) throws Exception {
+    var content = new byte[1 << 20];
+    new Random(1).nextBytes(content);
+    var file = WholeFiles.map(Files.write(folder.resolve("file"), content), content.length);
+    var tls = encrypted ? tls() : Optional.<LineSecurity>empty();
+    int[] lengths = {1 << 20, 0, 1, 1 << 20, 17_000, 1 << 20, 1 << 20, 300_000};
+    try (var one = peer(tls);
+        var other = peer(tls)) {
+      // Its frames are as large as pieces, and its answers may take their time without heartbeats.
+      other.onFileQuestion(
+          Service.RAFT,
+          which ->
+              CompletableFuture.completedFuture(file.asSlice(0, lengths[which[0]]).asByteBuffer()));
+
+      var places = new ArrayList<ByteBuffer>();
+      var answers = new ArrayList<CompletionStage<ByteBuffer>>();
+      for (int i = 0; i < lengths.length; i++) {
+        places.add(ByteBuffer.allocateDirect(content.length));
+        answers.add(
+            one.askInto(
+                places.getLast(), other.address(), Service.RAFT, new byte[] {(byte) i}, PATIENCE));
+      }
+      for (int i = 0; i < lengths.length; i++) {
+        assertThat(answers.get(i).toCompletableFuture().get())
+            .isEqualTo(ByteBuffer.wrap(content, 0, lengths[i]))
+            .isEqualTo(places.get(i).slice(0, lengths[i]));
       }
     }
   }

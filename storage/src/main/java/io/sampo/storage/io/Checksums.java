@@ -8,7 +8,8 @@ import java.util.zip.CRC32C;
 
 /** Running checksums of a file that grows, one for each {@link Extent#BLOCK}. One thread. */
 final class Checksums {
-  private static final int PIECE = 1 << 20;
+  /** Little enough to stay in a cache of the processor until it is summed up. */
+  private static final int PIECE = 256 << 10;
 
   /** Little enough to be still in memory when it is read. */
   private static final long FETCHED = 32L << 20;
@@ -49,8 +50,8 @@ final class Checksums {
    */
   static Checksums ofGoodBlocks(DiskFile file, Extent extent) {
     var checksums = new Checksums();
-    var buffer = ByteBuffer.allocateDirect(PIECE);
     long whole = Math.min(file.size(), extent.lengthBytes()) / Extent.BLOCK * Extent.BLOCK;
+    var buffer = ByteBuffer.allocateDirect((int) Math.min(PIECE, whole));
     for (long at = 0; at < whole; at += PIECE) {
       file.read(buffer.clear(), at);
       checksums.update(buffer.flip());

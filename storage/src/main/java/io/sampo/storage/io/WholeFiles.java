@@ -3,6 +3,9 @@ package io.sampo.storage.io;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -40,6 +43,18 @@ public final class WholeFiles {
     try {
       in.skipNBytes(offsetBytes);
       return new FirstBytes(in, lengthBytes);
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+
+  /**
+   * Maps the beginning of a file, which must have it, for as long as something refers to the
+   * result.
+   */
+  public static MemorySegment map(Path file, long lengthBytes) {
+    try (var channel = FileChannel.open(file)) {
+      return channel.map(FileChannel.MapMode.READ_ONLY, 0, lengthBytes, Arena.ofAuto());
     } catch (IOException e) {
       throw StorageException.of(file, e);
     }

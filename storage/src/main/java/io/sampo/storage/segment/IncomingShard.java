@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * earlier attempt has left is used, and segments that the shard has itself. One thread at a time.
  */
 public final class IncomingShard implements AutoCloseable {
-  /** Small enough that the JVM clears it away with all that lives as short. */
-  public static final int PIECE_BYTES = 256 << 10;
+  /** The most that travels in one frame. */
+  private static final int PIECE_BYTES = 1 << 20;
 
   private static final Disk DISK = LocalDisk.INSTANCE;
 
@@ -47,7 +48,13 @@ public final class IncomingShard implements AutoCloseable {
    *
    * @param file its path, with {@code /} between names
    */
-  public record Piece(String file, long offsetBytes, int lengthBytes) {}
+  public record Piece(String file, long offsetBytes, int lengthBytes) {
+    /** Those of a file from one offset to another. */
+    public static Stream<Piece> of(String file, long from, long end) {
+      return LongStream.iterate(from, at -> at < end, at -> at + PIECE_BYTES)
+          .mapToObj(at -> new Piece(file, at, (int) Math.min(PIECE_BYTES, end - at)));
+    }
+  }
 
   private IncomingShard(Path folder, byte[] manifest) {
     this.folder = folder;
@@ -149,13 +156,11 @@ public final class IncomingShard implements AutoCloseable {
   public Iterator<Piece> pieces() {
     return List.copyOf(lacking.entrySet()).stream()
         .flatMap(
-            entry -> {
-              long end = entry.getValue().extent().lengthBytes();
-              return LongStream.iterate(
-                      entry.getValue().file().lengthBytes(), at -> at < end, at -> at + PIECE_BYTES)
-                  .mapToObj(
-                      at -> new Piece(entry.getKey(), at, (int) Math.min(PIECE_BYTES, end - at)));
-            })
+            entry ->
+                Piece.of(
+                    entry.getKey(),
+                    entry.getValue().file().lengthBytes(),
+                    entry.getValue().extent().lengthBytes()))
         .iterator();
   }
 
@@ -165,14 +170,14 @@ public final class IncomingShard implements AutoCloseable {
    * @throws StorageException {@code Corrupt} where it is not what it should be: {@link #pieces()}
    *     begins with the damaged block then. After any other this is worth nothing
    */
-  public void add(Piece piece, byte[] content) {
+  public void add(Piece piece, ByteBuffer content) {
     var of = lacking.get(piece.file());
     if (of == null || of.file().lengthBytes() != piece.offsetBytes()) {
       throw new IllegalArgumentException(piece + " does not follow what is here");
     }
     long before = of.file().lengthBytes();
     try {
-      if (of.file().append(ByteBuffer.wrap(content))) {
+      if (of.file().append(content)) {
         lacking.remove(piece.file());
       }
     } finally {

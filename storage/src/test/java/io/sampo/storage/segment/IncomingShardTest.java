@@ -18,6 +18,7 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.segment.IncomingShard.Piece;
 import io.sampo.storage.shard.FrozenFiles;
 import io.sampo.storage.shard.ShardRead;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,7 +98,7 @@ class IncomingShardTest {
           .forEachRemaining(
               piece -> {
                 asked.add(piece.file());
-                incoming.add(piece, read(piece));
+                incoming.add(piece, ByteBuffer.wrap(read(piece)));
               });
       assertThat(incoming.hereBytes()).isEqualTo(incoming.totalBytes());
       incoming.finish();
@@ -146,7 +147,7 @@ class IncomingShardTest {
       var pieces = first.pieces();
       for (int i = 0; i < 5; i++) {
         var piece = pieces.next();
-        first.add(piece, read(piece));
+        first.add(piece, ByteBuffer.wrap(read(piece)));
       }
     }
     try (var second = incoming()) {
@@ -180,7 +181,7 @@ class IncomingShardTest {
       var piece = incoming.pieces().next();
       var content = read(piece);
       content[0]++;
-      assertThatThrownBy(() -> incoming.add(piece, content))
+      assertThatThrownBy(() -> incoming.add(piece, ByteBuffer.wrap(content)))
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("checksum");
       assertThat(incoming.pieces().next()).isEqualTo(piece);
