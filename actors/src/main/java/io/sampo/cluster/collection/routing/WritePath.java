@@ -37,6 +37,9 @@ final class WritePath {
   /** Right after a start replicas make sure that they have all; a write waits for it so long. */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
+  /** Peers that work hear of an agreement within so long of each other. */
+  private static final Duration LONGEST_NEWS = Duration.ofSeconds(1);
+
   private static final Duration POLL = Duration.ofMillis(20);
 
   private final ReplicaId id;
@@ -45,7 +48,7 @@ final class WritePath {
   private final WriteOptions options;
   private final int hops;
   private final Optional<Handover> handover;
-  private final long waitUntilNanos;
+  private final long begunNanos;
 
   /**
    * Has not begun yet.
@@ -66,7 +69,7 @@ final class WritePath {
     this.options = options;
     this.hops = hops;
     this.handover = handover;
-    this.waitUntilNanos = dependencies.scheduler().nanoTime() + LONGEST_WAIT.toNanos();
+    this.begunNanos = dependencies.scheduler().nanoTime();
   }
 
   /** Takes it there; the answer is the client's. */
@@ -102,6 +105,10 @@ final class WritePath {
       }
       return hasNext(order, at) ? go(order, at + 1) : notHere();
     }
+    if (hops == 0 && hasMovedAway()) {
+      return refuse(
+          new Refusal.ShardUnavailable("the replica of shard " + id.shard() + " has moved away"));
+    }
     if (hops == 0) {
       return later( // one of them is just about to hear what was agreed on, or to begin with it
           new Refusal.Internal("the peers do not agree on who leads shard " + id.shard()));
@@ -111,6 +118,21 @@ final class WritePath {
         .others()
         .write(leader, id, write, options, hops - 1, next, LONGEST_UPDATE)
         .exceptionallyCompose(failure -> lost(order, at, next, Failures.cause(failure)));
+  }
+
+  /**
+   * Whether to give a write back to a peer that had not heard of the move, and looks for its way
+   * anew then. One in an order is held until that peer has heard, which would else take this one
+   * for failed.
+   */
+  private boolean hasMovedAway() {
+    var sets = dependencies.sets();
+    return !sets.of(id).states().containsKey(sets.self())
+        && (options.ordering() == Ordering.WEAK || hasWaited(LONGEST_NEWS));
+  }
+
+  private boolean hasWaited(Duration time) {
+    return dependencies.scheduler().nanoTime() - begunNanos > time.toNanos();
   }
 
   /** A large write begins once, and then goes on in pieces, unless its points have moved. */
@@ -233,9 +255,7 @@ final class WritePath {
 
   private CompletionStage<UpdateResult> later(Refusal orElse) {
     var timeout = Objects.requireNonNullElse(options.timeout(), LONGEST_WAIT);
-    long now = dependencies.scheduler().nanoTime();
-    if (now - waitUntilNanos > 0
-        || now - (waitUntilNanos - LONGEST_WAIT.toNanos() + timeout.toNanos()) > 0) {
+    if (hasWaited(LONGEST_WAIT) || hasWaited(timeout)) {
       return refuse(orElse);
     }
     return dependencies.scheduler().pause(POLL).thenCompose(_ -> go());

@@ -1,0 +1,87 @@
+package io.sampo.cluster.replication;
+
+import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.catalog.CatalogCommand;
+import io.sampo.cluster.collection.routing.ShardWrite;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.transfer.model.TransferMethod;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The only replica moves round the peers, of which none fails. */
+class UndisturbedMoveSimTest {
+  private static final long MILLI = 1_000_000;
+  private static final int MOVES = 9;
+
+  /**
+   * Peers hear of the end one after the other, and may hand a write back to where the replica was.
+   */
+  @ParameterizedTest
+  @EnumSource(WriteOptions.Ordering.class)
+  void everyWriteSucceeds(WriteOptions.Ordering ordering) {
+    var cluster = new SimulatedCluster(new SplittableRandom(1), 3, 1_000_000, 1, Set.of(), null);
+    ReplicationSimulation.begin(cluster, 1, 1);
+    var peers = cluster.peers();
+    var options = new WriteOptions(true, ordering, null);
+    for (int move = 0; move < MOVES; move++) {
+      var from = peers.get(move % 3);
+      var to = peers.get((move + 1) % 3);
+      var start =
+          new CatalogCommand.StartTransfer(
+              SHARD.collection(),
+              SHARD.shard(),
+              from.id(),
+              to.id(),
+              false,
+              TransferMethod.SNAPSHOT);
+      from.process().run(() -> from.life().gateway.execute(start, Duration.ofSeconds(5)));
+      var outcomes = new ArrayList<String>();
+      int written = 0;
+      for (int millis = 0;
+          !peers.stream().allMatch(peer -> knowsAt(cluster, peer, to));
+          millis += 2) {
+        assertThat(millis).as("time of the move").isLessThan(10_000);
+        peers.forEach(peer -> write(peer, options, outcomes));
+        written += peers.size();
+        cluster.pass(2 * MILLI);
+      }
+      cluster.pass(10_000 * MILLI);
+      assertThat(outcomes).hasSize(written).filteredOn(outcome -> !outcome.isEmpty()).isEmpty();
+    }
+  }
+
+  private static boolean knowsAt(
+      SimulatedCluster cluster, SimulatedPeer peer, SimulatedPeer holder) {
+    return cluster
+        .consensus()
+        .states(peer.knows(), SHARD.shard())
+        .keySet()
+        .equals(Set.of(holder.id()));
+  }
+
+  /** Takes down why it failed, or an empty text. */
+  private static void write(SimulatedPeer at, WriteOptions options, List<String> outcomes) {
+    var update =
+        new UpdateOperation.Upsert(List.of(new Point(PointId.num(1), Map.of(), Payload.EMPTY)));
+    at.process()
+        .run(
+            () ->
+                at.life()
+                    .router
+                    .write(new ShardWrite.Schema(update), options)
+                    .whenComplete(
+                        (_, failure) -> outcomes.add(failure == null ? "" : failure.toString())));
+  }
+}
