@@ -35,7 +35,8 @@ public record CatalogReplicas(Catalog catalog) implements AgreedReplicas {
                     entry.transfers().stream()
                         .filter(transfer -> transfer.target() == id.shard().value())
                         .map(TransferEntry::number)
-                        .collect(Collectors.toUnmodifiableSet())));
+                        .collect(Collectors.toUnmodifiableSet()),
+                    entry.copiedAnew(id.shard())));
   }
 
   private static Map<PeerId, ReplicaState> replicas(Map<Long, ReplicaState> byPeer) {

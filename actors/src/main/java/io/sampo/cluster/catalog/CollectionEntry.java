@@ -8,14 +8,17 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.ShardingMethod;
+import io.sampo.transfer.model.TransferMethod;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -254,5 +257,16 @@ public record CollectionEntry(
             .toList();
     return new CollectionEntry(
         name, uuid, config, indexes, changed, left, keys, lastKeyed, resharding, ring);
+  }
+
+  /**
+   * Peers whose replica of that shard a transfer replaces, by the files or points of another one.
+   */
+  public Set<PeerId> copiedAnew(ShardId shard) {
+    return transfers.stream()
+        .filter(transfer -> transfer.shard() == shard.value() && transfer.toShard() == null)
+        .filter(transfer -> transfer.method() != TransferMethod.WAL_DELTA)
+        .map(transfer -> new PeerId(transfer.to()))
+        .collect(Collectors.toUnmodifiableSet());
   }
 }

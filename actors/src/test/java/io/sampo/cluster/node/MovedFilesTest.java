@@ -164,6 +164,9 @@ class MovedFilesTest {
       long source = holder(running.of(1)).value();
       transfer(running.of(1), running.of(source), running.of(3 - source), true);
       awaitSome(running.of(1));
+      assertThat(report(running.of(3 - source)).local())
+          .as("nothing comes from the log beside the files")
+          .allMatch(replica -> replica.points() == 0);
 
       long restarted = isSource ? source : 3 - source;
       running.of(restarted).close();

@@ -56,7 +56,7 @@ class ReplicationSimTest {
     "STALL, 4, ReadsSeeAcked",
     "LACKING, 27, ReadsSeeAcked",
     "FILLED, 92, ReadsSeeAcked",
-    "KNOWN, 34, ActiveIsComplete",
+    "KNOWN, 49, ActiveIsComplete",
     "LAST_COPY, 12, LastCopyStays",
     "PARTITION_HEALING, 71, ReadsSeeAcked",
     "CLAIM, 474, ReadsSeeAcked",

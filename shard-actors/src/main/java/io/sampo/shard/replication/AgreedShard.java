@@ -14,10 +14,12 @@ import java.util.Set;
  * @param indexes of payloads, by path
  * @param movesPoints whether points of its collection are given to other shards
  * @param transfers numbers of the transfers that go on to its replicas
+ * @param copiedAnew peers whose replicas these replace, by the files or points of another one
  */
 public record AgreedShard(
     Map<PeerId, ReplicaState> replicas,
     CollectionParams params,
     Map<String, FieldSchema> indexes,
     boolean movesPoints,
-    Set<Long> transfers) {}
+    Set<Long> transfers,
+    Set<PeerId> copiedAnew) {}

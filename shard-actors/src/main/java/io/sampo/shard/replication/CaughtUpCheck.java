@@ -122,6 +122,12 @@ public final class CaughtUpCheck {
       scheduler.later(PAUSE, executor, () -> attempt(id));
       return;
     }
+    if (sets.isCopiedAnew(id)) {
+      // To ask now would fetch from the others' logs all that the copy brings.
+      replicas.find(id).filter(ReplicaHandle::isCaughtUp).ifPresent(ReplicaHandle::markStale);
+      sets.awaitCopy(id, LATER_PAUSE).whenCompleteAsync((_, _) -> attempt(id), executor);
+      return;
+    }
     int epoch = replicas.find(id).map(ReplicaHandle::leadershipEpoch).orElse(0);
     var asked =
         set.states().entrySet().stream()

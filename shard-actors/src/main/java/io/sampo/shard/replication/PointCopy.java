@@ -189,24 +189,27 @@ public final class PointCopy {
     }
 
     CompletionStage<Boolean> pages(Progress now) {
-      if (nanoTime.getAsLong() - untilNanos > 0) {
-        return CompletableFuture.completedFuture(false);
-      }
+      return page(now).thenCompose(points -> take(now, points));
+    }
+
+    private CompletionStage<List<PointState>> page(Progress now) {
       return client
           .page(source, id, now.after(), PAGE, LONGEST_PAGE)
-          .thenCompose(
-              page ->
-                  page.points().isEmpty()
-                      ? end(now)
-                      : merge(page.points())
-                          .thenCompose(
-                              _ ->
-                                  pages(
-                                      remember(
-                                          new Progress(
-                                              now.transfer(),
-                                              now.holding(),
-                                              page.points().getLast().id())))));
+          .thenApply(ReplicaClient.Page::points);
+    }
+
+    /** The source reads the next page while this one is written here. */
+    private CompletionStage<Boolean> take(Progress before, List<PointState> points) {
+      if (points.isEmpty()) {
+        return end(before);
+      }
+      var now = new Progress(transfer, before.holding(), points.getLast().id());
+      var merged = merge(points).thenApply(_ -> remember(now));
+      if (nanoTime.getAsLong() - untilNanos > 0) {
+        return merged.thenApply(_ -> false);
+      }
+      var next = page(now);
+      return merged.thenCompose(_ -> next).thenCompose(more -> take(now, more));
     }
 
     private CompletionStage<?> merge(List<PointState> points) {

@@ -8,11 +8,13 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -71,6 +73,16 @@ public final class ReplicaSets {
   /** Whether that transfer to a replica of the shard still goes on, as far as this peer knows. */
   public boolean isFilledBy(ReplicaId id, long transfer) {
     return agreed.shard(id).filter(shard -> shard.transfers().contains(transfer)).isPresent();
+  }
+
+  /** Whether a transfer replaces this peer's replica by the files or points of another one. */
+  boolean isCopiedAnew(ReplicaId id) {
+    return agreed.shard(id).filter(shard -> shard.copiedAnew().contains(self)).isPresent();
+  }
+
+  /** Completes when none does any more; fails after that time. */
+  CompletionStage<Void> awaitCopy(ReplicaId id, Duration limit) {
+    return agreed.await(() -> !isCopiedAnew(id), limit);
   }
 
   private Known known(ReplicaId id) {

@@ -37,7 +37,7 @@ final class ThreeReplicas implements AgreedReplicas {
 
   private static AgreedShard shard(ReplicaState... states) {
     var replicas = Map.of(SELF, states[0], OTHER, states[1], new PeerId(3), states[2]);
-    return new AgreedShard(replicas, PARAMS, Map.of(), false, Set.of());
+    return new AgreedShard(replicas, PARAMS, Map.of(), false, Set.of(), Set.of());
   }
 
   /** All agree on these states. */
