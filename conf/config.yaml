@@ -21,6 +21,7 @@ storage:
     snapshots_storage: local # s3: finished snapshots go to a bucket, and none stays in snapshots_path
     s3_config:
       bucket: null
+      prefix: null # a folder in the bucket
       region: us-east-1
       access_key: null
       secret_key: null
@@ -34,6 +35,9 @@ storage:
     release_margin_percent: null # how far usage must fall below the limit again; null: 5
 
   on_disk_payload: true
+  payload:
+    memory: null # of new collections: cold or cached
+  shard_transfer_method: null # stream_records, snapshot or wal_delta; null: the log for a Dead replica, files for a new one
   node_type: Normal # Listener: replicas here follow the others' writes and answer nobody
   recovery_mode: null # a text: no shard is opened, and who asks for points is told this text
   handle_collection_load_errors: false # true: a shard that cannot be opened is left out, and brought back from another peer
@@ -51,8 +55,12 @@ storage:
 
   performance:
     max_search_threads: 0 # 0: by the number of processors
-    optimizer_cpu_budget: 0 # 0: automatic; negative: leave that many processors free
+    optimizer_cpu_budget: 0 # 0: half of the processors, and all while nobody searches or writes; negative: leave that many processors free
     update_rate_limit: null # requests of clients that change points, at one time; others wait; null: no limit
+    incoming_shard_transfers_limit: 1 # of a collection to one peer, beyond which no Dead replica is brought back; null: no limit
+    outgoing_shard_transfers_limit: 1 # the same from one peer
+
+  optimizers_overwrite: null # keys of optimizers that hold on this node, whatever collections say
 
   # What a collection gets where its creator says nothing.
   optimizers:
@@ -69,7 +77,12 @@ storage:
     full_scan_threshold_kb: 10000
     max_indexing_threads: 0
     on_disk: false
+    memory: null # cold, cached or pinned
   collection:
+    vectors:
+      on_disk: null
+      memory: null # cold or cached
+    quantization: null # as quantization_config, such as {scalar: {type: int8}}
     replication_factor: 1
     write_consistency_factor: 1
     shard_number: null # of a collection, or of each of its shard keys; null: by the number of peers, 1 for a shard key
@@ -99,6 +112,7 @@ cluster:
   enabled: false
   peer_id: null # of the very first start; null: a random one
   p2p:
+    host: null # the interface for other peers; null: service.host
     port: 6335
     control_port: 0 # of membership and metadata; 0: any free one, which peers tell each other
     max_transfer_mb_per_sec: 0 # of files of replicas that come from other peers; 0: no limit

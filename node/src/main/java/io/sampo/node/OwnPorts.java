@@ -21,7 +21,9 @@ final class OwnPorts {
     var listening = new ArrayDeque<ServerSocket>();
     try {
       for (var port : of(settings).entrySet()) {
-        listening.add(listen(settings.service().host(), port.getKey(), port.getValue()));
+        var host =
+            isForPeers(port.getKey()) ? settings.cluster().host() : settings.service().host();
+        listening.add(listen(host, port.getKey(), port.getValue()));
       }
     } finally {
       listening.forEach(OwnPorts::close);
@@ -65,7 +67,7 @@ final class OwnPorts {
     var reason =
         "%s %d cannot be listened on (%s): another process may use it"
             .formatted(key, port, cause.getMessage());
-    return key.startsWith("cluster.")
+    return isForPeers(key)
         ? StartFailure.consensus(reason, cause)
         : new StartFailure(reason, cause);
   }
@@ -76,5 +78,9 @@ final class OwnPorts {
     } catch (IOException _) {
       // It was only looked at.
     }
+  }
+
+  private static boolean isForPeers(String key) {
+    return key.startsWith("cluster.");
   }
 }

@@ -3,7 +3,6 @@ package io.sampo.node;
 import io.sampo.cluster.access.AuditLog;
 import io.sampo.cluster.access.Entrance;
 import io.sampo.cluster.access.Existence;
-import io.sampo.cluster.collection.change.CollectionDefaults;
 import io.sampo.cluster.node.ClusterSetup;
 import io.sampo.cluster.node.LocalNode;
 import io.sampo.cluster.node.NodeMetrics;
@@ -31,12 +30,10 @@ import io.sampo.node.telemetry.ProcessStatus;
 import io.sampo.node.telemetry.UsageMeter;
 import io.sampo.node.tls.PeerTls;
 import io.sampo.node.tls.ServiceTls;
-import io.sampo.storage.schema.StrictModeConfig;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -58,29 +55,19 @@ final class Wiring {
     var storage = settings.storage();
     var peerId = settings.cluster().peerId();
     var processors = Runtime.getRuntime().availableProcessors();
-    var given = storage.defaults();
+    int background = backgroundThreads(storage.optimizerCpuBudget(), processors);
     return new LocalNode.Settings(
         storage.storagePath(),
         new SnapshotSettings(
             storage.snapshotsPath(),
             settings.service().fetchesSnapshots(),
             storage.snapshotsBucket()),
-        new CollectionDefaults(
-            given.shardNumber(),
-            Objects.requireNonNullElse(given.shardsPerPeer(), 1),
-            given.replicationFactor(),
-            given.writeConsistencyFactor(),
-            given.onDiskPayload(),
-            null,
-            given.hnsw(),
-            given.optimizers(),
-            given.wal(),
-            null,
-            given.strictMode().equals(StrictModeConfig.UNSET) ? null : given.strictMode()),
+        storage.defaults(),
         storage.maxCollections(),
         storage.searchTimeout(),
         readThreads(storage),
-        backgroundThreads(storage.optimizerCpuBudget(), processors),
+        background,
+        storage.optimizerCpuBudget() == 0 ? processors : background,
         InstantSource.system(),
         UUID::randomUUID,
         () -> peerId.orElseGet(() -> new SecureRandom().nextLong(1, PEER_ID_BOUND)),
@@ -92,6 +79,8 @@ final class Wiring {
             storage.startsDamaged(),
             storage.updatesAtOnce(),
             settings.cluster().resharding(),
+            storage.transfers(),
+            storage.optimizersOverwrite(),
             new Upkeep.Settings(
                 storage.quotas(),
                 new UsageMeter(storage.storagePath()),
@@ -126,7 +115,7 @@ final class Wiring {
     var cluster = settings.cluster();
     return new NetworkSettings(
         new PeerAddress(self.host(), self.port()),
-        settings.service().host(),
+        cluster.host(),
         cluster.port(),
         cluster.connectTimeout(),
         cluster.tls().isPresent() ? Optional.of(security(cluster.tls().get())) : Optional.empty());

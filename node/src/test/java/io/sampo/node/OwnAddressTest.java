@@ -58,6 +58,7 @@ class OwnAddressTest {
     return new ClusterSettings(
         true,
         OptionalLong.empty(),
+        "0.0.0.0",
         6399,
         0,
         0,

@@ -13,6 +13,7 @@ import io.sampo.node.config.Configuration;
 import io.sampo.node.config.Loaded;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PeerUri;
+import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.tls.TestCertificates;
 import io.sampo.node.tls.TestCertificates.Authority;
 import io.sampo.node.tls.TestCertificates.Issued;
@@ -146,6 +147,19 @@ class PeerSecurityTest {
                 6399,
                 Duration.ofMillis(700),
                 Optional.empty()));
+  }
+
+  @Test
+  void peersMayHaveAnInterfaceOfTheirOwn() throws Exception {
+    var environment = Map.of("QDRANT__CLUSTER__P2P__HOST", "10.0.0.8");
+    var settings =
+        ((Loaded.Usable) Configuration.load(folder, environment, Optional.empty())).settings();
+    assertThat(Wiring.network(settings, PeerUri.parse("http://node-0:7335")).bindHost())
+        .isEqualTo("10.0.0.8");
+    assertThat(
+            PekkoConfig.control(settings, "node-0", 0)
+                .getString("pekko.remote.artery.bind.hostname"))
+        .isEqualTo("10.0.0.8");
   }
 
   private void assertTalk(Peer one, Peer other) throws Exception {

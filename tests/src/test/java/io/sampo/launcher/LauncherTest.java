@@ -150,15 +150,15 @@ class LauncherTest {
         Run.of(
             folder,
             Map.of(
+                "QDRANT__CLUSTER__ENABLED",
+                "true",
                 "QDRANT__SERVICE__ENFORCE_INTERNAL_AUTH",
                 "true",
                 "QDRANT__SERVICE__API_KEY",
                 "geheim"));
 
     assertThat(run.exitCode()).isEqualTo(1);
-    assertThat(run.output())
-        .contains("QDRANT__SERVICE__ENFORCE_INTERNAL_AUTH")
-        .doesNotContain("geheim");
+    assertThat(run.output()).contains("service.enforce_internal_auth").doesNotContain("geheim");
   }
 
   @Test

@@ -97,12 +97,14 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {}
 
   /**
-   * Bring a Dead replica back by the log, where the limits allow another transfer.
+   * Bring a Dead replica back, where the limits allow another transfer.
    *
    * @param collection identity of the collection
    * @param from whose replica is complete
+   * @param policy {@code null} = the default, which coordinators of earlier builds keep in any case
    */
-  record RecoverReplica(UUID collection, ShardId shard, PeerId from, PeerId to)
+  record RecoverReplica(
+      UUID collection, ShardId shard, PeerId from, PeerId to, @Nullable TransferPolicy policy)
       implements CatalogCommand {}
 
   /**

@@ -41,4 +41,8 @@ interface LaterMembers {
   /** Of any payload index. */
   @JsonInclude(Include.NON_NULL)
   @Nullable String nested();
+
+  /** Of the order to bring a replica back. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable TransferPolicy policy();
 }

@@ -20,6 +20,7 @@ import io.sampo.transfer.model.TransferMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -146,7 +147,8 @@ final class TransferRules {
           "The replica of shard %s on peer %s is not dead"
               .formatted(recover.shard(), recover.to()));
     }
-    if (entry != null && !TransferLimits.allow(entry, recover.from(), recover.to())) {
+    var policy = Objects.requireNonNullElse(recover.policy(), TransferPolicy.DEFAULT);
+    if (entry != null && !policy.allows(entry, recover.from(), recover.to())) {
       return refuse(
           "Another transfer of %s from peer %s or to peer %s goes on"
               .formatted(entry.name(), recover.from(), recover.to()));
@@ -159,7 +161,7 @@ final class TransferRules {
             recover.from(),
             recover.to(),
             true,
-            TransferMethod.WAL_DELTA));
+            Objects.requireNonNullElse(policy.method(), TransferMethod.WAL_DELTA)));
   }
 
   static TransferStarted started(long index, CollectionEntry entry, StartTransfer start) {

@@ -42,6 +42,7 @@ final class ValueForms extends SimpleModule {
     setMixInAnnotation(FieldSchema.TextParams.class, LaterMembers.class);
     setMixInAnnotation(FieldSchema.Params.class, LaterMembers.class);
     setMixInAnnotation(TransferEntry.class, LaterMembers.class);
+    setMixInAnnotation(CatalogCommand.RecoverReplica.class, LaterMembers.class);
     setMixInAnnotation(CollectionEntry.class, LaterMembers.class);
     setMixInAnnotation(CollectionParams.class, LaterMembers.class);
     setMixInAnnotation(CollectionDiff.ParamsDiff.class, LaterMembers.class);

@@ -1,6 +1,7 @@
 package io.sampo.cluster.collection;
 
 import io.sampo.cluster.catalog.Catalog;
+import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.cluster.collection.api.CollectionsApi;
 import io.sampo.cluster.collection.api.PointsApi;
 import io.sampo.cluster.collection.change.CollectionDefaults;
@@ -54,6 +55,7 @@ public record LocalApis(
       Replication replication,
       ActorRef<ReplicaHost.Command> host,
       CollectionDefaults defaults,
+      TransferPolicy transfers,
       PeerId self,
       Supplier<UUID> uuids,
       Executor reads,
@@ -107,6 +109,7 @@ public record LocalApis(
                 infos,
                 dependencies.host(),
                 dependencies.defaults(),
+                dependencies.transfers(),
                 dependencies.self(),
                 dependencies.uuids(),
                 dependencies.others()::form,

@@ -17,7 +17,9 @@ public record CopiedShards(Executor reads, InstantSource clock) implements Engin
   @Override
   public ShardEngine open(Path folder, CollectionConfig config) {
     return SegmentedShard.open(
-        folder, config, EngineSettings.of(reads, 1, Runnable::run, _ -> {}, 1, clock));
+        folder,
+        config,
+        EngineSettings.of(reads, 1, Runnable::run, _ -> {}, Runnable::run, 1, clock));
   }
 
   @Override

@@ -2,10 +2,14 @@ package io.sampo.cluster.hosting;
 
 import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.catalog.CatalogState;
+import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.shard.actor.DesiredReplica;
 import io.sampo.shard.actor.ReplicaHost;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.OptimizersConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +20,14 @@ import java.util.function.Predicate;
 /**
  * Tells the host which replicas this peer is to have.
  *
+ * @param optimizers what holds on this peer, whatever collections say
  * @param liesHere whether there are data of that replica on the disk
  */
 public record DesiredReplicas(
     Catalog catalog,
     ShardFolders folders,
     PeerId self,
+    OptimizersConfig optimizers,
     Consumer<ReplicaHost.Command.Want> host,
     DepartingReplicas departing,
     Predicate<DesiredReplica> liesHere) {
@@ -44,7 +50,7 @@ public record DesiredReplicas(
                         new DesiredReplica(
                             entry.replica(shard),
                             folders.of(entry, shard),
-                            entry.config(),
+                            config(entry, shard),
                             replica,
                             entry.shards().getOrDefault(shard.value(), Map.of()).size() == 1)));
       }
@@ -56,6 +62,17 @@ public record DesiredReplicas(
             state,
             () -> tell(new CompletableFuture<>())));
     host.accept(new ReplicaHost.Command.Want(wanted, outcome));
+  }
+
+  /**
+   * Nobody searches a replica that is being copied: graphs of its first points would only be built
+   * over.
+   */
+  private CollectionConfig config(CollectionEntry entry, ShardId shard) {
+    var config = entry.config().withOptimizers(optimizers);
+    return entry.copiedAnew(shard).contains(self)
+        ? config.withOptimizers(OptimizersConfig.OFF)
+        : config;
   }
 
   /** Replicas whose shard has none on this peer any more, and that still lie here. */
@@ -70,7 +87,7 @@ public record DesiredReplicas(
                             new DesiredReplica(
                                 entry.replica(shard),
                                 folders.of(entry, shard),
-                                entry.config(),
+                                config(entry, shard),
                                 ReplicaState.DEAD,
                                 false)))
         .filter(liesHere)

@@ -375,8 +375,12 @@ final class ClusterPlane implements MetadataPlane {
   }
 
   private Recoveries.Dependencies recoveries() {
+    var policy = settings.mode().transfers();
     return new Recoveries.Dependencies(
-        this::silence, recover -> gateway.execute(recover, LONGEST_PROPOSAL), settings.nanoTime());
+        () -> peers.takeFiles() ? policy : policy.withoutFiles(),
+        this::silence,
+        recover -> gateway.execute(recover, LONGEST_PROPOSAL),
+        settings.nanoTime());
   }
 
   private CompletionStage<Boolean> replace(PeerId gone) {

@@ -79,6 +79,8 @@ public final class LocalNode {
    * @param storagePath an existing folder that nobody else uses
    * @param readThreads threads that read and search
    * @param backgroundThreads threads that seal, merge and vacuum segments
+   * @param buildThreads threads that build a graph while nobody searches or writes; at least as
+   *     many
    * @param peerIds gives this node its id on its very first start
    * @param nanoTime a clock that is never set
    * @param mode how far it takes part
@@ -94,6 +96,7 @@ public final class LocalNode {
       Duration searchTimeout,
       int readThreads,
       int backgroundThreads,
+      int buildThreads,
       InstantSource clock,
       Supplier<UUID> uuids,
       LongSupplier peerIds,
@@ -150,7 +153,10 @@ public final class LocalNode {
     Disk disk = LocalDisk.INSTANCE;
     disk.createFolder(settings.storagePath());
     var self = peerId(disk, settings);
-    var executors = NodeExecutors.start(settings.readThreads(), settings.backgroundThreads());
+    var executors =
+        NodeExecutors.start(
+            settings.readThreads(), settings.backgroundThreads(), settings.buildThreads());
+    var idle = new IdleProcessors(executors.background(), executors.spare(), settings.nanoTime());
     settings.metrics().watch(executors);
     ReplicaLog.get(system).listen(settings.metrics().journal());
     var plane = MetadataBoot.start(system, settings, self, disk, executors.joins());
@@ -160,15 +166,18 @@ public final class LocalNode {
     var folders = new ShardFolders(settings.storagePath());
     var copies =
         new ReadableCopies(
-            disk, folders, self, settings.configJson(), catalog::state, executors.background());
+            disk, folders, self, settings.configJson(), catalog::state, executors.chores());
     var engines =
         new LocalEngines(
             EngineSettings.of(
-                executors.reads(),
+                idle.watching(executors.reads()),
                 settings.readThreads(),
                 executors.flushes(),
                 executors.background(),
-                settings.backgroundThreads(),
+                settings.buildThreads() > settings.backgroundThreads()
+                    ? idle
+                    : executors.background(),
+                settings.buildThreads(),
                 settings.clock()),
             copies);
     var client = plane.client(self, executors.gathers());
@@ -190,7 +199,14 @@ public final class LocalNode {
                 executors.gathers()));
     var flushInterval =
         Duration.ofSeconds(
-            Math.max(1, orDefault(settings.defaults().optimizers().flushIntervalSec())));
+            Math.max(
+                1,
+                orDefault(
+                    settings
+                        .mode()
+                        .optimizers()
+                        .over(settings.defaults().optimizers())
+                        .flushIntervalSec())));
     var space = space(settings);
     var host =
         system.systemActorOf(
@@ -211,22 +227,18 @@ public final class LocalNode {
                     new ReplicaHost.Damages(
                         settings.mode().recoveryMode(), settings.mode().startsDamaged()),
                     executors.opens(),
-                    executors.applies())),
+                    idle.watching(executors.applies()))),
             "replica-host",
             Props.empty());
     var departing =
         new DepartingReplicas(
-            registry,
-            client,
-            plane.peers(),
-            self,
-            SystemScheduler.INSTANCE,
-            executors.background());
+            registry, client, plane.peers(), self, SystemScheduler.INSTANCE, executors.chores());
     var desired =
         new DesiredReplicas(
             catalog,
             folders,
             self,
+            settings.mode().optimizers(),
             host::tell,
             departing,
             replica -> WholeFiles.isFolder(replica.folder()));
@@ -260,6 +272,7 @@ public final class LocalNode {
                 replication,
                 host,
                 settings.defaults(),
+                settings.mode().transfers(),
                 self,
                 settings.uuids(),
                 executors.reads(),
@@ -282,7 +295,7 @@ public final class LocalNode {
         upkeep.issues(),
         executors.reads(),
         executors.gathers());
-    var keeper = new SchemaKeeper(catalog, registry, apis.updates(), self, executors.background());
+    var keeper = new SchemaKeeper(catalog, registry, apis.updates(), self, executors.chores());
     var loaded = new CompletableFuture<Void>();
     var report = new CollectionReport(catalog, registry, self);
     var cluster =
@@ -322,7 +335,7 @@ public final class LocalNode {
                       self,
                       plane.group(),
                       plane.metadata(),
-                      executors.background())
+                      executors.chores())
                   .follow();
               openings.know(catalog.state());
               catalog.listen(openings::know);

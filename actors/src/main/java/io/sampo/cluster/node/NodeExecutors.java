@@ -11,14 +11,17 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The threads that touch data, each kind bounded by itself, so that none starves another: reads and
- * searches, applying updates, flushing, background optimisation, opening shards, what waits for
- * other peers, and copying snapshots.
+ * searches, applying updates, flushing, background optimisation and its help on idle processors,
+ * short chores that no build may hold up, opening shards, what waits for other peers, and copying
+ * snapshots.
  */
 record NodeExecutors(
     ThreadPoolExecutor reads,
     ExecutorService applies,
     ExecutorService flushes,
     ExecutorService background,
+    ExecutorService spare,
+    ExecutorService chores,
     ExecutorService opens,
     ExecutorService joins,
     ExecutorService gathers,
@@ -32,12 +35,14 @@ record NodeExecutors(
 
   private static final Duration LONGEST_END = Duration.ofSeconds(5);
 
-  static NodeExecutors start(int readThreads, int backgroundThreads) {
+  static NodeExecutors start(int readThreads, int backgroundThreads, int buildThreads) {
     return new NodeExecutors(
         pool("reads", readThreads),
         pool("applies", APPLY_THREADS),
         pool("flushes", 1),
         pool("background", backgroundThreads),
+        pool("background-idle", Math.max(1, buildThreads - 1)),
+        pool("chores", 1),
         pool("opens", 2),
         pool("joins", 1),
         Executors.newVirtualThreadPerTaskExecutor(),
@@ -61,7 +66,8 @@ record NodeExecutors(
 
   /** Ends all threads; what they still had to do is lost, so nothing may wait for it. */
   void stop() {
-    var all = List.of(copies, gathers, joins, opens, background, applies, flushes, reads);
+    var all =
+        List.of(copies, gathers, joins, opens, chores, background, spare, applies, flushes, reads);
     all.forEach(ExecutorService::shutdownNow);
     try {
       for (var pool : all) {

@@ -1,6 +1,8 @@
 package io.sampo.cluster.node;
 
+import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.cluster.upkeep.Upkeep;
+import io.sampo.storage.schema.OptimizersConfig;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -14,6 +16,8 @@ import java.util.OptionalInt;
  * @param startsDamaged a shard that cannot be opened is left out, instead of ending the start
  * @param updatesAtOnce requests of clients that change points, at one time; empty = no limit
  * @param resharding whether clients may have the number of shards changed
+ * @param transfers how replicas are brought back and moved
+ * @param optimizers what holds for its replicas, whatever their collections say
  * @param upkeep what it watches for its operators
  */
 public record NodeMode(
@@ -22,9 +26,18 @@ public record NodeMode(
     boolean startsDamaged,
     OptionalInt updatesAtOnce,
     boolean resharding,
+    TransferPolicy transfers,
+    OptimizersConfig optimizers,
     Upkeep.Settings upkeep) {
   /** Takes part in everything. */
   public static final NodeMode NORMAL =
       new NodeMode(
-          false, Optional.empty(), false, OptionalInt.empty(), true, Upkeep.Settings.DEFAULTS);
+          false,
+          Optional.empty(),
+          false,
+          OptionalInt.empty(),
+          true,
+          TransferPolicy.DEFAULT,
+          OptimizersConfig.UNSET,
+          Upkeep.Settings.DEFAULTS);
 }

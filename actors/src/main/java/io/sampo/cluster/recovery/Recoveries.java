@@ -3,6 +3,7 @@ package io.sampo.cluster.recovery;
 import io.sampo.cluster.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -16,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,7 @@ public final class Recoveries {
    * @param propose asks the coordinator, which keeps the limits and refuses what is out of date
    */
   public record Dependencies(
+      Supplier<TransferPolicy> policy,
       Function<PeerId, Optional<Duration>> silence,
       Function<RecoverReplica, CompletionStage<Boolean>> propose,
       LongSupplier nanoTime) {}
@@ -78,7 +81,9 @@ public final class Recoveries {
             _ -> new ShardRecovery(shard, dependencies.silence(), dependencies.nanoTime()));
     recovery.follow(entry);
     if (!asking.contains(entry.uuid())) {
-      recovery.next(entry).ifPresent(recover -> ask(recover, recovery));
+      recovery
+          .next(entry, dependencies.policy().get())
+          .ifPresent(recover -> ask(recover, recovery));
     }
   }
 

@@ -2,7 +2,7 @@ package io.sampo.cluster.recovery;
 
 import io.sampo.cluster.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.catalog.CollectionEntry;
-import io.sampo.cluster.catalog.TransferLimits;
+import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -23,15 +23,19 @@ final class RecoveryRule {
    * @param mayBegin peers to which a transfer is not put off
    */
   static Optional<RecoverReplica> next(
-      CollectionEntry entry, ShardId shard, Predicate<PeerId> alive, Predicate<PeerId> mayBegin) {
+      CollectionEntry entry,
+      ShardId shard,
+      TransferPolicy policy,
+      Predicate<PeerId> alive,
+      Predicate<PeerId> mayBegin) {
     return inState(entry, shard, ReplicaState.DEAD).stream()
         .filter(alive.and(mayBegin))
         .flatMap(
             dead ->
                 inState(entry, shard, ReplicaState.ACTIVE).stream()
                     .filter(alive)
-                    .filter(from -> TransferLimits.allow(entry, from, dead))
-                    .map(from -> new RecoverReplica(entry.uuid(), shard, from, dead)))
+                    .filter(from -> policy.allows(entry, from, dead))
+                    .map(from -> new RecoverReplica(entry.uuid(), shard, from, dead, policy)))
         .findFirst();
   }
 

@@ -2,6 +2,7 @@ package io.sampo.cluster.recovery;
 
 import io.sampo.cluster.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -54,8 +55,9 @@ final class ShardRecovery {
   }
 
   /** What is to be asked of the coordinator now. */
-  Optional<RecoverReplica> next(CollectionEntry entry) {
-    return RecoveryRule.next(entry, shard, peer -> silence.apply(peer).isPresent(), this::mayBegin);
+  Optional<RecoverReplica> next(CollectionEntry entry, TransferPolicy policy) {
+    return RecoveryRule.next(
+        entry, shard, policy, peer -> silence.apply(peer).isPresent(), this::mayBegin);
   }
 
   private boolean mayBegin(PeerId to) {

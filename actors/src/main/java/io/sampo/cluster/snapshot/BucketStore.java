@@ -62,7 +62,7 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
 
   @Override
   public List<Kept> list(String folder) {
-    var prefix = folder.isEmpty() ? "" : folder + "/";
+    var prefix = key(folder.isEmpty() ? "" : folder + "/");
     return asked(
         () ->
             client
@@ -70,7 +70,12 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
                     request -> request.bucket(settings.bucket()).prefix(prefix).delimiter("/"))
                 .contents()
                 .stream()
-                .map(found -> new Kept(found.key(), found.size(), found.lastModified()))
+                .map(
+                    found ->
+                        new Kept(
+                            found.key().substring(settings.prefix().length()),
+                            found.size(),
+                            found.lastModified()))
                 .sorted(Comparator.comparing(Kept::name))
                 .toList());
   }
@@ -80,7 +85,8 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
     return asked(
         () -> {
           try {
-            var found = client.headObject(request -> request.bucket(settings.bucket()).key(name));
+            var found =
+                client.headObject(request -> request.bucket(settings.bucket()).key(key(name)));
             return Optional.of(new Kept(name, found.contentLength(), found.lastModified()));
           } catch (NoSuchKeyException _) {
             return Optional.empty();
@@ -90,7 +96,8 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
 
   @Override
   public InputStream read(String name) {
-    return asked(() -> client.getObject(request -> request.bucket(settings.bucket()).key(name)));
+    return asked(
+        () -> client.getObject(request -> request.bucket(settings.bucket()).key(key(name))));
   }
 
   @Override
@@ -100,7 +107,8 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
       asked(
           () ->
               client.putObject(
-                  request -> request.bucket(settings.bucket()).key(name), part(file, 0, size)));
+                  request -> request.bucket(settings.bucket()).key(key(name)),
+                  part(file, 0, size)));
     } else {
       addInParts(file, size, name);
     }
@@ -111,7 +119,8 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
         asked(
             () ->
                 client
-                    .createMultipartUpload(request -> request.bucket(settings.bucket()).key(name))
+                    .createMultipartUpload(
+                        request -> request.bucket(settings.bucket()).key(key(name)))
                     .uploadId());
     boolean complete = false;
     try {
@@ -122,7 +131,7 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
                   request ->
                       request
                           .bucket(settings.bucket())
-                          .key(name)
+                          .key(key(name))
                           .uploadId(upload)
                           .multipartUpload(all -> all.parts(parts))));
       complete = true;
@@ -146,7 +155,7 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
                       request ->
                           request
                               .bucket(settings.bucket())
-                              .key(name)
+                              .key(key(name))
                               .uploadId(upload)
                               .partNumber(number),
                       content));
@@ -159,7 +168,7 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
   private void giveUp(String name, String upload) {
     try {
       client.abortMultipartUpload(
-          request -> request.bucket(settings.bucket()).key(name).uploadId(upload));
+          request -> request.bucket(settings.bucket()).key(key(name)).uploadId(upload));
     } catch (SdkException _) {
       // what went wrong before is told
     }
@@ -176,13 +185,17 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
     asked(
         () ->
             client.putObject(
-                request -> request.bucket(settings.bucket()).key(name),
+                request -> request.bucket(settings.bucket()).key(key(name)),
                 RequestBody.fromBytes(content)));
   }
 
   @Override
   public void remove(String name) {
-    asked(() -> client.deleteObject(request -> request.bucket(settings.bucket()).key(name)));
+    asked(() -> client.deleteObject(request -> request.bucket(settings.bucket()).key(key(name))));
+  }
+
+  private String key(String name) {
+    return settings.prefix() + name;
   }
 
   private <T> T asked(Supplier<T> question) {

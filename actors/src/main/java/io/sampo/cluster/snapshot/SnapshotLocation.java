@@ -6,6 +6,7 @@ import io.sampo.storage.model.RefusedException;
 import java.net.URI;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +27,12 @@ final class SnapshotLocation {
 
   /** The name of a file in the bucket, which must be the one that is configured. */
   static String inBucket(URI location, BucketSettings bucket) {
-    if (!bucket.bucket().equals(location.getRawAuthority())) {
+    var key = Objects.requireNonNullElse(location.getPath(), "").replaceFirst("^/", "");
+    if (!bucket.bucket().equals(location.getRawAuthority()) || !key.startsWith(bucket.prefix())) {
       throw new RefusedException(
           new Refusal.Forbidden("Snapshots are only taken from the bucket " + bucket));
     }
-    return location.getPath().replaceFirst("^/", "");
+    return key.substring(bucket.prefix().length());
   }
 
   /** A file of this peer, which must lie in the folder of snapshots, wherever links lead. */

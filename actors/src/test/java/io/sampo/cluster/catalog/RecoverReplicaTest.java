@@ -61,17 +61,36 @@ class RecoverReplicaTest {
   }
 
   @Test
+  void limitsAndMethodAreThoseThatWereConfigured() {
+    var state = after(TWO_DEAD, recover(0, 1, 3));
+    assertThat(refusal(state, second(new TransferPolicy(2, 1, null)))).contains("goes on");
+    assertThat(refusal(state, second(new TransferPolicy(1, null, null)))).contains("goes on");
+    var wide = new TransferPolicy(null, 2, TransferMethod.SNAPSHOT);
+    assertThat(entry(after(state, second(wide))).transfers())
+        .map(TransferEntry::method)
+        .containsExactly(TransferMethod.WAL_DELTA, TransferMethod.SNAPSHOT);
+    assertThat(entry(after(state, second(wide.withoutFiles()))).transfers())
+        .map(TransferEntry::method)
+        .containsExactly(TransferMethod.WAL_DELTA, TransferMethod.WAL_DELTA);
+  }
+
+  private static RecoverReplica second(TransferPolicy policy) {
+    return new RecoverReplica(LIFE, new ShardId(1), new PeerId(1), new PeerId(3), policy);
+  }
+
+  @Test
   void whatIsOutOfDateIsRefused() {
     assertThat(refusal(TWO_DEAD, recover(0, 1, 2)))
         .isEqualTo("Bad request: The replica of shard 0 on peer 2 is not dead");
     assertThat(refusal(TWO_DEAD, recover(0, 3, 3))).contains("not active on peer 3");
     assertThat(refusal(TWO_DEAD, recover(7, 1, 3))).contains("shard 7");
-    var other = new RecoverReplica(new UUID(9, 9), new ShardId(0), new PeerId(1), new PeerId(3));
+    var other =
+        new RecoverReplica(new UUID(9, 9), new ShardId(0), new PeerId(1), new PeerId(3), null);
     assertThat(refusal(TWO_DEAD, other)).contains("no such collection");
   }
 
   private static RecoverReplica recover(int shard, long from, long to) {
-    return new RecoverReplica(LIFE, new ShardId(shard), new PeerId(from), new PeerId(to));
+    return new RecoverReplica(LIFE, new ShardId(shard), new PeerId(from), new PeerId(to), null);
   }
 
   private static String refusal(CatalogState state, CatalogCommand command) {

@@ -6,6 +6,7 @@ import static io.sampo.shard.model.ReplicaState.DEAD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.catalog.Catalog;
+import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.cluster.recovery.Recoveries;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.model.PeerId;
@@ -39,6 +40,7 @@ class EarlierCoordinatorTest {
     var recoveries =
         new Recoveries(
             new Recoveries.Dependencies(
+                () -> TransferPolicy.DEFAULT,
                 _ -> Optional.of(Duration.ZERO),
                 _ -> {
                   asked++;

@@ -103,6 +103,7 @@ class LocalNodeTest {
                     Duration.ofSeconds(10),
                     2,
                     1,
+                    1,
                     InstantSource.system(),
                     UUID::randomUUID,
                     () -> 4711,

@@ -111,6 +111,7 @@ class LocalSnapshotsTest {
                     Duration.ofSeconds(10),
                     2,
                     1,
+                    1,
                     InstantSource.system(),
                     UUID::randomUUID,
                     () -> 4711,

@@ -81,6 +81,7 @@ class SolePeerTest {
                     Duration.ofSeconds(10),
                     1,
                     1,
+                    1,
                     InstantSource.system(),
                     UUID::randomUUID,
                     SELF::value,

@@ -85,6 +85,7 @@ record TestNode(PeerId id, int port, String uri, LocalNode node, ActorSystem<Voi
                     Duration.ofSeconds(10),
                     1,
                     1,
+                    1,
                     InstantSource.system(),
                     UUID::randomUUID,
                     () -> id,

@@ -13,6 +13,7 @@ import io.sampo.cluster.catalog.CatalogCommand.FinishTransfer;
 import io.sampo.cluster.catalog.CatalogCommand.OpenTransfer;
 import io.sampo.cluster.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.catalog.CatalogState;
+import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
@@ -38,13 +39,16 @@ class RecoveriesTest {
   private final Set<Long> silent = new HashSet<>();
   private long nanos = 5;
   private final Recoveries recoveries =
-      new Recoveries(new Recoveries.Dependencies(this::silence, this::propose, () -> nanos));
+      new Recoveries(
+          new Recoveries.Dependencies(
+              () -> TransferPolicy.DEFAULT, this::silence, this::propose, () -> nanos));
 
   private CatalogState state =
       with(List.of(Map.of(1L, ACTIVE, 2L, DEAD), Map.of(1L, ACTIVE, 2L, DEAD)), List.of());
 
   private static RecoverReplica recover(int shard) {
-    return new RecoverReplica(LIFE, new ShardId(shard), new PeerId(1), new PeerId(2));
+    return new RecoverReplica(
+        LIFE, new ShardId(shard), new PeerId(1), new PeerId(2), TransferPolicy.DEFAULT);
   }
 
   private Optional<Duration> silence(PeerId peer) {

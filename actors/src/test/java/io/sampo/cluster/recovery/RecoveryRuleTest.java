@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.catalog.CatalogCommand.RecoverReplica;
 import io.sampo.cluster.catalog.TransferEntry;
+import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -46,8 +47,13 @@ class RecoveryRuleTest {
         with(
             List.of(Map.of(1L, ACTIVE, 2L, ACTIVE, 3L, DEAD), Map.of(1L, ACTIVE, 4L, PARTIAL)),
             List.of(new TransferEntry(7, 1, 1, 4, true, TransferMethod.WAL_DELTA)));
-    assertThat(RecoveryRule.next(entry(state), new ShardId(0), _ -> true, _ -> true))
+    assertThat(
+            RecoveryRule.next(
+                entry(state), new ShardId(0), TransferPolicy.DEFAULT, _ -> true, _ -> true))
         .contains(recover(2, 3));
+    var wider = new TransferPolicy(1, 2, null);
+    assertThat(RecoveryRule.next(entry(state), new ShardId(0), wider, _ -> true, _ -> true))
+        .contains(new RecoverReplica(LIFE, new ShardId(0), new PeerId(1), new PeerId(3), wider));
   }
 
   @Test
@@ -55,12 +61,17 @@ class RecoveryRuleTest {
     assertThat(next(Map.of(1L, ACTIVE, 2L, PARTIAL), ALL, ALL)).isEmpty();
     assertThat(
             RecoveryRule.next(
-                entry(with(List.of(), List.of())), new ShardId(0), _ -> true, _ -> true))
+                entry(with(List.of(), List.of())),
+                new ShardId(0),
+                TransferPolicy.DEFAULT,
+                _ -> true,
+                _ -> true))
         .isEmpty();
   }
 
   private static RecoverReplica recover(long from, long to) {
-    return new RecoverReplica(LIFE, new ShardId(0), new PeerId(from), new PeerId(to));
+    return new RecoverReplica(
+        LIFE, new ShardId(0), new PeerId(from), new PeerId(to), TransferPolicy.DEFAULT);
   }
 
   private static Optional<RecoverReplica> next(
@@ -68,6 +79,7 @@ class RecoveryRuleTest {
     return RecoveryRule.next(
         entry(with(List.of(replicas), List.of())),
         new ShardId(0),
+        TransferPolicy.DEFAULT,
         peer -> alive.contains(peer.value()),
         peer -> mayBegin.contains(peer.value()));
   }

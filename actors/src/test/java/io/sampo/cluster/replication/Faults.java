@@ -59,6 +59,23 @@ final class Faults {
     }
   }
 
+  /** What can befall one peer. */
+  enum Kind {
+    KILL,
+    PAUSE,
+    PARTITION
+  }
+
+  /** Just that. */
+  void strike(Kind kind, SimulatedPeer peer) {
+    count++;
+    switch (kind) {
+      case KILL -> crash(peer);
+      case PAUSE -> pause(peer);
+      case PARTITION -> split(List.of(peer));
+    }
+  }
+
   /** Now and then something happens to who has a part in a transfer, in each of its stages. */
   void agreed(CatalogEvent event) {
     if (event instanceof CatalogEvent.TransferStarted(_, _, var transfer)) {
@@ -76,19 +93,14 @@ final class Faults {
       return;
     }
     var peer = cluster.peer(new PeerId(random.nextBoolean() ? transfer.from() : transfer.to()));
-    int kind = random.nextInt(3);
+    var kind = any(List.of(Kind.values()));
     cluster
         .time()
         .after(
             random.nextLong(random.nextBoolean() ? 20 * MILLI : 2_000 * MILLI),
             () -> {
               if (!over) {
-                count++;
-                switch (kind) {
-                  case 0 -> crash(peer);
-                  case 1 -> pause(peer);
-                  default -> split(List.of(peer));
-                }
+                strike(kind, peer);
               }
             });
   }

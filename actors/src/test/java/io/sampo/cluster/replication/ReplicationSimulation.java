@@ -2,11 +2,8 @@ package io.sampo.cluster.replication;
 
 import io.sampo.cluster.catalog.CatalogCommand;
 import io.sampo.cluster.catalog.CatalogEvent;
-import io.sampo.shard.actor.ModelledPoints;
-import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
@@ -16,12 +13,9 @@ import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,9 +45,6 @@ final class ReplicationSimulation {
 
   /** Clients go on for so long without faults. */
   private static final long CALM = 6 * SECOND;
-
-  /** Nothing takes longer after the last fault: a replica that goes waits for a minute or two. */
-  private static final int HEALING_SECONDS = 240;
 
   private final SplittableRandom random;
   private final SimulatedCluster cluster;
@@ -124,7 +115,7 @@ final class ReplicationSimulation {
     sometime(10, CALM, clients::write);
     sometime(40, CALM, clients::read);
     cluster.pass(CALM);
-    heal();
+    new Healing(cluster).await();
     return new Counts(
         faults.count(),
         cluster.consensus().transfers(),
@@ -144,62 +135,5 @@ final class ReplicationSimulation {
     for (int i = 0; i < 3; i++) {
       cluster.time().after(random.nextLong(SECOND / 50), clients::write);
     }
-  }
-
-  private void heal() {
-    String open = "";
-    for (int second = 0; second < HEALING_SECONDS; second++) {
-      cluster.pass(SECOND);
-      open = open();
-      if (open.isEmpty()) {
-        cluster.book().survives(contents().values().iterator().next());
-        return;
-      }
-    }
-    throw new AssertionError(open);
-  }
-
-  private SortedMap<Long, ModelledPoints> contents() {
-    var contents = new TreeMap<Long, ModelledPoints>();
-    for (var peer : cluster.peers()) {
-      peer.life()
-          .replicas
-          .readable(SHARD)
-          .ifPresent(points -> contents.put(peer.id().value(), points));
-    }
-    return contents;
-  }
-
-  /** What is not yet as it should be. */
-  private String open() {
-    var latest = cluster.consensus().latest();
-    var states = cluster.consensus().states(latest, SHARD.shard());
-    if (!states.values().stream().allMatch(ReplicaState.ACTIVE::equals)
-        || latest.collections().values().stream().anyMatch(entry -> !entry.transfers().isEmpty())) {
-      return "NoWedge: replicas are " + states;
-    }
-    for (var peer : cluster.peers()) {
-      if (peer.process().isPaused()
-          || peer.life().registry.all().size() != (states.containsKey(peer.id()) ? 1 : 0)) {
-        return "NoWedge: peer %s is not yet as %s says".formatted(peer.id(), states);
-      }
-    }
-    var contents = contents();
-    if (contents.size() != states.size()) {
-      return "NoWedge: of %s only %s serve".formatted(states, contents.keySet());
-    }
-    if (contents.values().stream().map(ModelledPoints::alive).distinct().count() > 1) {
-      return "ReplicasConverge: " + contents;
-    }
-    return knowledge().distinct().count() == 1
-        ? ""
-        : "ReplicasConverge: they have had " + knowledge().toList();
-  }
-
-  /** Later writes of the same points hide what a replica lacks. */
-  private Stream<VersionVector> knowledge() {
-    return cluster.peers().stream()
-        .flatMap(peer -> peer.disk().logged(SHARD).stream())
-        .map(Replica::knowledge);
   }
 }

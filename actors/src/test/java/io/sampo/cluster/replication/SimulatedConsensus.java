@@ -6,6 +6,7 @@ import io.sampo.cluster.catalog.CatalogDecision;
 import io.sampo.cluster.catalog.CatalogEvent;
 import io.sampo.cluster.catalog.CatalogMachine;
 import io.sampo.cluster.catalog.CatalogState;
+import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.cluster.consensus.MemberId;
 import io.sampo.cluster.coordinator.Coordinator;
 import io.sampo.cluster.coordinator.CoordinatorRequest;
@@ -14,11 +15,13 @@ import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.model.TransferState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -45,6 +48,7 @@ final class SimulatedConsensus {
   private CatalogState latest = CatalogState.EMPTY;
   private @Nullable Host host;
   private Consumer<CatalogEvent> listener = _ -> {};
+  private Consumer<TransferState.Live> stages = _ -> {};
   private int transfers;
   private int looksWithout;
 
@@ -68,6 +72,16 @@ final class SimulatedConsensus {
   /** From now on it is told what all agree on. */
   void listen(Consumer<CatalogEvent> events) {
     listener = events;
+  }
+
+  /** It is told when the work of a stage begins, in transfers that begin from now on. */
+  void onStage(Consumer<TransferState.Live> begun) {
+    stages = begun;
+  }
+
+  /** The peer that coordinates, which there must be. */
+  SimulatedPeer coordinator() {
+    return Objects.requireNonNull(host).peer;
   }
 
   void start() {
@@ -158,6 +172,7 @@ final class SimulatedConsensus {
       this.recoveries =
           new Recoveries(
               new Recoveries.Dependencies(
+                  () -> TransferPolicy.DEFAULT,
                   peer.life()::silence,
                   recover -> peer.life().gateway.execute(recover, LONGEST_PROPOSAL),
                   cluster.time()::nowNanos));
@@ -226,7 +241,8 @@ final class SimulatedConsensus {
             var target =
                 entry.stateAt(whole.to(), new ShardId(transfer.target())).orElse(ReplicaState.DEAD);
             running.put(
-                transfer.number(), new TransferRun(whole, target, peer.life().transfers, process));
+                transfer.number(),
+                new TransferRun(whole, target, peer.life().transfers, process, stages));
           }
         }
       }

@@ -35,6 +35,7 @@ import io.sampo.shard.replication.Replication;
 import io.sampo.shard.replication.SetCopying;
 import io.sampo.shard.replication.SetDeletions;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.transfer.port.TransferPort;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,6 +136,7 @@ final class SimulatedLife {
             catalog,
             folders,
             peer.id(),
+            OptimizersConfig.UNSET,
             replicas::want,
             new DepartingReplicas(registry, client, departed(), peer.id(), process, process),
             replica -> peer.disk().logged(replica.id()).isPresent());

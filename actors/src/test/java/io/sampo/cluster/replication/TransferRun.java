@@ -9,6 +9,7 @@ import io.sampo.transfer.model.TransferEffect;
 import io.sampo.transfer.model.TransferState;
 import io.sampo.transfer.port.TransferPort;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /** In the place of the actor of a transfer: goes through its stages by the same rules. */
 final class TransferRun {
@@ -16,10 +17,17 @@ final class TransferRun {
   private final TransferPort port;
   private final TransferDriver driver;
   private final VirtualProcess process;
+  private final Consumer<TransferState.Live> stages;
   private TransferState state;
   private boolean stopped;
 
-  TransferRun(Transfer transfer, ReplicaState target, TransferPort port, VirtualProcess process) {
+  TransferRun(
+      Transfer transfer,
+      ReplicaState target,
+      TransferPort port,
+      VirtualProcess process,
+      Consumer<TransferState.Live> stages) {
+    this.stages = stages;
     this.transfer = transfer;
     this.port = port;
     this.driver = TransferDriver.of(transfer);
@@ -38,6 +46,7 @@ final class TransferRun {
   }
 
   private void work(TransferState.Live stage) {
+    stages.accept(stage);
     driver.attempt(transfer, stage, port).thenAccept(ended -> process.execute(() -> on(ended)));
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.snapshot.SnapshotStore.Kept;
 import io.sampo.storage.model.RefusedException;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,8 +82,22 @@ class SnapshotStoreTest {
   }
 
   @Test
+  void aPrefixKeepsClustersApartThatShareABucket() throws IOException {
+    var settings = bucket.settings("secret", "/eu/one/");
+    var store = BucketStore.open(settings);
+    store.write("c/a", bytes("ours"));
+    assertThat(store.list("c")).extracting(Kept::name).containsExactly("c/a");
+    assertThat(content(store("bucket"), "eu/one/c/a")).isEqualTo(bytes("ours"));
+    assertThat(SnapshotLocation.inBucket(URI.create("s3://backups/eu/one/c/a"), settings))
+        .isEqualTo("c/a");
+    assertThatThrownBy(
+            () -> SnapshotLocation.inBucket(URI.create("s3://backups/eu/two/c/a"), settings))
+        .hasMessageContaining("s3://backups/eu/one/");
+  }
+
+  @Test
   void whoIsNotLetInIsToldWhy() {
-    var store = BucketStore.open(bucket.settings("wrong"));
+    var store = BucketStore.open(bucket.settings("wrong", ""));
 
     assertThatThrownBy(() -> store.list(""))
         .isInstanceOf(RefusedException.class)

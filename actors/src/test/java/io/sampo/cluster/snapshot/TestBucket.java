@@ -39,9 +39,10 @@ public final class TestBucket implements AutoCloseable {
   }
 
   /** For somebody who knows this secret. */
-  public BucketSettings settings(String secret) {
+  public BucketSettings settings(String secret, String prefix) {
     return new BucketSettings(
         NAME,
+        prefix,
         "us-east-1",
         "key",
         secret,
@@ -50,7 +51,7 @@ public final class TestBucket implements AutoCloseable {
 
   /** For somebody who knows the right one. */
   public BucketSettings settings() {
-    return settings("secret");
+    return settings("secret", "");
   }
 
   @Override

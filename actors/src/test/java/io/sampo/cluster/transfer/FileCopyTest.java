@@ -75,6 +75,7 @@ class FileCopyTest {
           1,
           Runnable::run,
           _ -> {},
+          _ -> {},
           1,
           4096,
           512,

@@ -8,14 +8,23 @@ import java.util.stream.Stream;
 final class AccessKeys {
   private AccessKeys() {}
 
-  /** Who asks for tokens means to keep others out, which nobody can without a key. */
+  /** Where others were meant to be kept out, and would not be. */
   static List<Fault> faults(Merged from) {
-    return from.flag("service.jwt_rbac") && full(from).isEmpty()
-        ? List.of(
-            new Fault(
-                "service.jwt_rbac is true, but service.api_key, with which tokens are signed, is not"
-                    + " given"))
-        : List.of();
+    if (from.flag("service.jwt_rbac") && full(from).isEmpty()) {
+      return List.of(
+          new Fault(
+              "service.jwt_rbac is true, but service.api_key, with which tokens are signed, is not"
+                  + " given"));
+    }
+    if (from.flag("service.enforce_internal_auth")
+        && from.flag("cluster.enabled")
+        && of(from).areNeeded()) {
+      return List.of(
+          new Fault(
+              "service.enforce_internal_auth is true, but peers know each other by certificates, not by"
+                  + " API keys: set cluster.p2p.enable_tls in its place"));
+    }
+    return List.of();
   }
 
   static ApiKeys of(Merged from) {

@@ -10,6 +10,7 @@ import java.util.OptionalLong;
  * How this peer takes part in a cluster; without one only {@code peerId} means anything.
  *
  * @param peerId the id that this node takes on its very first start; empty = a random one
+ * @param host of the interface on which it listens for other peers
  * @param port where other peers reach the data plane
  * @param controlPort where other peers reach the control plane; 0 = any free one
  * @param transferBytesPerSecond most that comes as files of replicas; 0 = no limit
@@ -27,6 +28,7 @@ import java.util.OptionalLong;
 public record ClusterSettings(
     boolean enabled,
     OptionalLong peerId,
+    String host,
     int port,
     int controlPort,
     long transferBytesPerSecond,

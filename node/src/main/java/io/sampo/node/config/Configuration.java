@@ -2,15 +2,11 @@ package io.sampo.node.config;
 
 import io.sampo.cluster.balance.Auto;
 import io.sampo.cluster.balance.BalanceSettings;
+import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.cluster.upkeep.QuotaConfig;
 import io.sampo.node.config.LogSettings.Format;
-import io.sampo.node.config.StorageSettings.CollectionDefaults;
 import io.sampo.node.config.StorageSettings.Fsync;
-import io.sampo.storage.schema.HnswConfig;
-import io.sampo.storage.schema.OptimizersConfig;
-import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
-import io.sampo.storage.schema.StrictModeConfig;
-import io.sampo.storage.schema.WalConfig;
+import io.sampo.transfer.model.TransferMethod;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
@@ -66,6 +61,7 @@ public final class Configuration {
     var faults = new ArrayList<>(Certificates.faults(merged, workingFolder));
     faults.addAll(SnapshotBucket.faults(merged));
     faults.addAll(AccessKeys.faults(merged));
+    faults.addAll(CollectionKeys.faults(merged));
     if (!faults.isEmpty()) {
       return new Loaded.Faulty(faults);
     }
@@ -90,6 +86,7 @@ public final class Configuration {
     return new ClusterSettings(
         from.flag("cluster.enabled"),
         peerId == null ? OptionalLong.empty() : OptionalLong.of(peerId),
+        from.optionalText("cluster.p2p.host").orElse(from.text("service.host")),
         (int) from.whole("cluster.p2p.port"),
         (int) from.whole("cluster.p2p.control_port"),
         from.whole("cluster.p2p.max_transfer_mb_per_sec") << 20,
@@ -110,8 +107,8 @@ public final class Configuration {
   }
 
   private static ServiceSettings service(Merged from, Path workingFolder) {
-    var grpcPort = number(from, "service.grpc_port");
-    var metricsPort = number(from, "service.metrics_port");
+    var grpcPort = from.intOrNull("service.grpc_port");
+    var metricsPort = from.intOrNull("service.metrics_port");
     return new ServiceSettings(
         from.text("service.host"),
         (int) from.whole("service.http_port"),
@@ -170,78 +167,15 @@ public final class Configuration {
         limit == null ? OptionalInt.empty() : OptionalInt.of(limit.intValue()),
         new QuotaConfig(
             from.flag("storage.quotas.enabled"),
-            number(from, "storage.quotas.max_resident_memory_percent"),
-            number(from, "storage.quotas.max_disk_usage_percent"),
-            number(from, "storage.quotas.release_margin_percent")),
-        new CollectionDefaults(
-            hnsw(from),
-            optimizers(from),
-            new WalConfig(
-                from.whole("storage.wal.wal_capacity_mb"),
-                from.whole("storage.wal.wal_segments_ahead"),
-                from.whole("storage.wal.wal_retain_closed")),
-            from.flag("storage.on_disk_payload"),
-            (int) from.whole("storage.collection.replication_factor"),
-            (int) from.whole("storage.collection.write_consistency_factor"),
-            number(from, "storage.collection.shard_number"),
-            number(from, "storage.collection.shard_number_per_node"),
-            strictMode(from, "storage.collection.strict_mode.")));
-  }
-
-  private static StrictModeConfig strictMode(Merged from, String section) {
-    return new StrictModeConfig(
-        from.flagOrNull(section + "enabled"),
-        from.wholeOrNull(section + "max_query_limit"),
-        from.wholeOrNull(section + "max_timeout"),
-        from.flagOrNull(section + "unindexed_filtering_retrieve"),
-        from.flagOrNull(section + "unindexed_filtering_update"),
-        from.wholeOrNull(section + "search_max_hnsw_ef"),
-        from.flagOrNull(section + "search_allow_exact"),
-        from.decimalOrNull(section + "search_max_oversampling"),
-        from.wholeOrNull(section + "upsert_max_batchsize"),
-        from.wholeOrNull(section + "search_max_batchsize"),
-        from.wholeOrNull(section + "max_collection_vector_size_bytes"),
-        from.wholeOrNull(section + "max_collection_payload_size_bytes"),
-        from.wholeOrNull(section + "max_points_count"),
-        from.wholeOrNull(section + "read_rate_limit"),
-        from.wholeOrNull(section + "write_rate_limit"),
-        from.wholeOrNull(section + "filter_max_conditions"),
-        from.wholeOrNull(section + "condition_max_size"),
-        null,
-        null,
-        from.wholeOrNull(section + "max_payload_index_count"),
-        from.wholeOrNull(section + "max_resident_memory_percent"));
-  }
-
-  private static @Nullable Integer number(Merged from, String key) {
-    var number = from.wholeOrNull(key);
-    return number == null ? null : number.intValue();
-  }
-
-  private static HnswConfig hnsw(Merged from) {
-    return new HnswConfig(
-        from.whole("storage.hnsw_index.m"),
-        from.whole("storage.hnsw_index.ef_construct"),
-        from.whole("storage.hnsw_index.full_scan_threshold_kb"),
-        from.whole("storage.hnsw_index.max_indexing_threads"),
-        from.flag("storage.hnsw_index.on_disk"),
-        from.wholeOrNull("storage.hnsw_index.payload_m"),
-        from.flagOrNull("storage.hnsw_index.inline_storage"),
-        null);
-  }
-
-  private static OptimizersConfig optimizers(Merged from) {
-    var threads = from.wholeOrNull("storage.optimizers.max_optimization_threads");
-    return new OptimizersConfig(
-        from.decimal("storage.optimizers.deleted_threshold"),
-        from.whole("storage.optimizers.vacuum_min_vector_number"),
-        from.whole("storage.optimizers.default_segment_number"),
-        from.wholeOrNull("storage.optimizers.max_segment_size_kb"),
-        from.wholeOrNull("storage.optimizers.memmap_threshold_kb"),
-        from.whole("storage.optimizers.indexing_threshold_kb"),
-        from.whole("storage.optimizers.flush_interval_sec"),
-        threads == null ? null : new OptimizationThreads.Fixed(threads),
-        from.flagOrNull("storage.optimizers.prevent_unoptimized"));
+            from.intOrNull("storage.quotas.max_resident_memory_percent"),
+            from.intOrNull("storage.quotas.max_disk_usage_percent"),
+            from.intOrNull("storage.quotas.release_margin_percent")),
+        new TransferPolicy(
+            from.intOrNull("storage.performance.incoming_shard_transfers_limit"),
+            from.intOrNull("storage.performance.outgoing_shard_transfers_limit"),
+            from.wordOrNull("storage.shard_transfer_method", TransferMethod.class)),
+        CollectionKeys.optimizers(from, "storage.optimizers_overwrite."),
+        CollectionKeys.defaults(from));
   }
 
   private static LogSettings log(Merged from, Path workingFolder) {

@@ -35,13 +35,5 @@ record Key(
 
     /** It is taken for what it is and has no effect yet; going without does no harm. */
     record NoEffectYet() implements Use {}
-
-    /**
-     * Going without would be unsafe, so the start is refused unless it says what holds anyway.
-     *
-     * @param harmless the value that asks for nothing; {@code null} = none but its absence
-     * @param feature what is not served, as the start of a sentence
-     */
-    record NotServed(@Nullable Object harmless, String feature) implements Use {}
   }
 }

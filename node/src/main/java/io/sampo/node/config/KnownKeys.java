@@ -1,9 +1,13 @@
 package io.sampo.node.config;
 
 import io.sampo.node.config.Key.Use;
+import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.QuantizationConfig;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -46,6 +50,7 @@ final class KnownKeys {
         "local",
         EFFECTIVE);
     optional("storage.snapshots_config.s3_config.bucket", new Kind.Text(), EFFECTIVE);
+    optional("storage.snapshots_config.s3_config.prefix", new Kind.Text(), EFFECTIVE);
     add("storage.snapshots_config.s3_config.region", new Kind.Text(), "us-east-1", EFFECTIVE);
     secret("storage.snapshots_config.s3_config.access_key", EFFECTIVE);
     secret("storage.snapshots_config.s3_config.secret_key", EFFECTIVE);
@@ -73,8 +78,20 @@ final class KnownKeys {
     add("storage.performance.search_timeout_sec", new Kind.Whole(1, 86_400), 60L, EFFECTIVE);
     optional(
         "storage.performance.update_rate_limit", new Kind.Whole(1, Integer.MAX_VALUE), EFFECTIVE);
-    optional("storage.performance.incoming_shard_transfers_limit", new Kind.Whole(0, 1024), LATER);
-    optional("storage.performance.outgoing_shard_transfers_limit", new Kind.Whole(0, 1024), LATER);
+    put(
+        "storage.performance.incoming_shard_transfers_limit",
+        new Kind.Whole(0, 1024),
+        1L,
+        true,
+        false,
+        EFFECTIVE);
+    put(
+        "storage.performance.outgoing_shard_transfers_limit",
+        new Kind.Whole(0, 1024),
+        1L,
+        true,
+        false,
+        EFFECTIVE);
     add("storage.performance.async_scorer", new Kind.Flag(), false, LATER);
     optional("storage.performance.load_concurrency", new Kind.Tree(), LATER);
 
@@ -87,7 +104,7 @@ final class KnownKeys {
     add("storage.optimizers.flush_interval_sec", new Kind.Whole(1, 86_400), 5L, EFFECTIVE);
     optional("storage.optimizers.max_optimization_threads", new Kind.Whole(0, 1024), EFFECTIVE);
     optional("storage.optimizers.prevent_unoptimized", new Kind.Flag(), EFFECTIVE);
-    optional("storage.optimizers_overwrite", new Kind.Tree(), LATER);
+    overwrite("storage.optimizers.", "storage.optimizers_overwrite.");
     add("storage.hnsw_index.m", new Kind.Whole(0, 10_000), 16L, EFFECTIVE);
     add("storage.hnsw_index.ef_construct", new Kind.Whole(4, 1_000_000), 100L, EFFECTIVE);
     add("storage.hnsw_index.full_scan_threshold_kb", new Kind.Whole(10, MAX), 10_000L, EFFECTIVE);
@@ -95,23 +112,26 @@ final class KnownKeys {
     add("storage.hnsw_index.on_disk", new Kind.Flag(), false, EFFECTIVE);
     optional("storage.hnsw_index.payload_m", new Kind.Whole(0, 10_000), EFFECTIVE);
     optional("storage.hnsw_index.inline_storage", new Kind.Flag(), EFFECTIVE);
-    optional("storage.hnsw_index.memory", new Kind.Tree(), LATER);
+    optional("storage.hnsw_index.memory", oneOf(Memory.values()), EFFECTIVE);
     optional("storage.hnsw_global_config", new Kind.Tree(), LATER);
-    sameAs("storage.optimizers.max_segment_size", "storage.optimizers.max_segment_size_kb");
-    sameAs("storage.optimizers.memmap_threshold", "storage.optimizers.memmap_threshold_kb");
-    sameAs("storage.optimizers.indexing_threshold", "storage.optimizers.indexing_threshold_kb");
+    for (var section : List.of("storage.optimizers.", "storage.optimizers_overwrite.")) {
+      for (var size : List.of("max_segment_size", "memmap_threshold", "indexing_threshold")) {
+        sameAs(section + size, section + size + "_kb");
+      }
+    }
     sameAs("storage.hnsw_index.full_scan_threshold", "storage.hnsw_index.full_scan_threshold_kb");
 
     optional(
         "storage.shard_transfer_method",
         new Kind.Word(words("stream_records", "snapshot", "wal_delta")),
-        LATER);
+        EFFECTIVE);
     add("storage.collection.replication_factor", new Kind.Whole(1, 1024), 1L, EFFECTIVE);
     add("storage.collection.write_consistency_factor", new Kind.Whole(1, 1024), 1L, EFFECTIVE);
     optional("storage.collection.shard_number", new Kind.Whole(1, 1024), EFFECTIVE);
     optional("storage.collection.shard_number_per_node", new Kind.Whole(1, 1024), EFFECTIVE);
-    optional("storage.collection.vectors", new Kind.Tree(), LATER);
-    optional("storage.collection.quantization", new Kind.Tree(), LATER);
+    optional("storage.collection.vectors.on_disk", new Kind.Flag(), EFFECTIVE);
+    optional("storage.collection.vectors.memory", oneOf(Memory.COLD, Memory.CACHED), EFFECTIVE);
+    quantization(CollectionKeys.QUANTIZATION);
     strictMode("storage.collection.strict_mode.");
     optional("storage.max_collections", new Kind.Whole(1, MAX), EFFECTIVE);
     add("storage.handle_collection_load_errors", new Kind.Flag(), false, EFFECTIVE);
@@ -119,7 +139,7 @@ final class KnownKeys {
     optional("storage.quotas.max_resident_memory_percent", new Kind.Whole(1, 100), EFFECTIVE);
     optional("storage.quotas.max_disk_usage_percent", new Kind.Whole(1, 100), EFFECTIVE);
     optional("storage.quotas.release_margin_percent", new Kind.Whole(0, 100), EFFECTIVE);
-    optional("storage.payload", new Kind.Tree(), LATER);
+    optional("storage.payload.memory", oneOf(Memory.COLD, Memory.CACHED), EFFECTIVE);
     optional("storage.mmap_advice", new Kind.Text(), LATER);
     optional("storage.low_memory_mode", new Kind.Text(), LATER);
 
@@ -138,11 +158,7 @@ final class KnownKeys {
     secret("service.read_only_api_key", EFFECTIVE);
     add("service.jwt_rbac", new Kind.Flag(), false, EFFECTIVE);
     optional("service.hide_jwt_dashboard", new Kind.Flag(), LATER);
-    add(
-        "service.enforce_internal_auth",
-        new Kind.Flag(),
-        false,
-        new Use.NotServed(false, "Authentication between peers"));
+    add("service.enforce_internal_auth", new Kind.Flag(), false, EFFECTIVE);
     optional("service.hardware_reporting", new Kind.Flag(), LATER);
     add("service.slow_query_secs", new Kind.Decimal(0, 86_400), 1.2, EFFECTIVE);
     optional("service.enable_static_content", new Kind.Flag(), LATER);
@@ -154,6 +170,7 @@ final class KnownKeys {
 
     add("cluster.enabled", new Kind.Flag(), false, EFFECTIVE);
     optional("cluster.peer_id", new Kind.Whole(1, (1L << 53) - 1), EFFECTIVE);
+    optional("cluster.p2p.host", new Kind.Text(), EFFECTIVE);
     add("cluster.p2p.port", new Kind.Whole(1, 65_535), 6335L, EFFECTIVE);
     add("cluster.p2p.enable_tls", new Kind.Flag(), false, EFFECTIVE);
     optional("cluster.p2p.connection_pool_size", new Kind.Whole(1, 1024), LATER);
@@ -254,6 +271,32 @@ final class KnownKeys {
     return row[other.length()];
   }
 
+  /** The keys of one section once more in another, without built-in values. */
+  private static void overwrite(String section, String other) {
+    for (var key : List.copyOf(KEYS.values())) {
+      if (key.path().startsWith(section)) {
+        optional(other + key.path().substring(section.length()), key.kind(), key.use());
+      }
+    }
+  }
+
+  private static void quantization(String section) {
+    for (var kind : CollectionKeys.QUANTIZATIONS) {
+      optional(section + kind + ".always_ram", new Kind.Flag(), EFFECTIVE);
+      optional(section + kind + ".memory", oneOf(Memory.values()), EFFECTIVE);
+    }
+    optional(section + "scalar.type", new Kind.Word(words("int8")), EFFECTIVE);
+    optional(section + "scalar.quantile", new Kind.Decimal(0.5, 1), EFFECTIVE);
+    optional(
+        section + "product.compression", oneOf(QuantizationConfig.Compression.values()), EFFECTIVE);
+    optional(section + "binary.encoding", oneOf(QuantizationConfig.Encoding.values()), EFFECTIVE);
+    optional(
+        section + "binary.query_encoding",
+        oneOf(QuantizationConfig.QueryEncoding.values()),
+        EFFECTIVE);
+    optional(section + "turbo.bits", oneOf(QuantizationConfig.Bits.values()), EFFECTIVE);
+  }
+
   /** Limits of collections that say nothing of them. */
   private static void strictMode(String section) {
     for (var flag :
@@ -315,5 +358,13 @@ final class KnownKeys {
 
   private static Set<String> words(String... words) {
     return new LinkedHashSet<>(List.of(words));
+  }
+
+  private static Kind oneOf(Enum<?>... constants) {
+    return new Kind.Word(
+        words(
+            Arrays.stream(constants)
+                .map(one -> one.name().toLowerCase(Locale.ROOT))
+                .toArray(String[]::new)));
   }
 }

@@ -4,9 +4,12 @@ import io.sampo.node.config.Entry.Written;
 import io.sampo.node.config.Key.Use;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,9 @@ final class Merged {
   private final List<String> unknown = new ArrayList<>();
   private final TreeSet<String> withoutEffect = new TreeSet<>();
 
+  /** Those that a file names, with or without keys below. */
+  private final Set<String> sections = new HashSet<>();
+
   private Merged() {}
 
   /** Lays later layers over earlier ones. Faults of a value count even where a later one wins. */
@@ -25,32 +31,26 @@ final class Merged {
     for (var key : KnownKeys.all()) {
       merged.values.put(key.path(), key.builtIn());
     }
-    var last = new HashMap<Key, Entry>();
+
     for (var layer : layers) {
       merged.faults.addAll(layer.faults());
-      layer.entries().forEach(entry -> merged.lay(entry, last));
+      layer.entries().forEach(merged::lay);
     }
-    KnownKeys.all()
-        .forEach(
-            key -> {
-              var entry = last.get(key);
-              if (entry != null) {
-                merged.judge(key, entry);
-              }
-            });
+    KnownKeys.all().forEach(merged::judge);
     return merged;
   }
 
-  private void lay(Entry entry, Map<Key, Entry> last) {
+  private void lay(Entry entry) {
     var path = entry.path();
     var key = KnownKeys.find(path).or(() -> KnownKeys.treeAbove(path));
     if (key.isPresent()) {
       if (!(key.get().kind() instanceof Kind.Tree) || !(entry.value() instanceof Written.Section)) {
-        read(entry, key.get(), last);
+        read(entry, key.get());
       }
     } else if (KnownKeys.isSection(path)) {
       switch (entry.value()) {
-        case Written.Section _, Written.Nothing _ -> {}
+        case Written.Section _ -> sections.add(path);
+        case Written.Nothing _ -> {}
         case Written.Scalar _, Written.Listed _ ->
             faults.add(
                 new Fault(entry.origin().describe() + ": " + path + " must be a section of keys"));
@@ -65,10 +65,10 @@ final class Merged {
     }
   }
 
-  private void read(Entry entry, Key key, Map<Key, Entry> last) {
+  private void read(Entry entry, Key key) {
     switch (entry.value()) {
       case Written.Scalar(var text) when text.isBlank() && !key.mayBeEmpty() -> {
-        return; // a variable that was passed on and never set; what was said before holds
+        // a variable that was passed on and never set; what was said before holds
       }
       case Written.Scalar(var text) ->
           key.kind()
@@ -84,24 +84,15 @@ final class Merged {
         values.put(key.path(), "a section");
       }
     }
-    last.put(key, entry);
   }
 
-  private void judge(Key key, Entry entry) {
+  private void judge(Key key) {
     var value = values.get(key.path());
     switch (key.use()) {
       case Use.Effective _ -> {}
       case Use.NoEffectYet _ -> {
         if (value != null && !value.equals(key.builtIn())) {
           withoutEffect.add(key.path());
-        }
-      }
-      case Use.NotServed(var harmless, var feature) -> {
-        if (value != null && !value.equals(harmless)) {
-          faults.add(
-              new Fault(
-                  "%s: %s is set. %s is not served by this version yet, and starting without it would not be what you asked for: remove the key to start"
-                      .formatted(entry.origin().describe(), key.path(), feature)));
         }
       }
     }
@@ -139,6 +130,25 @@ final class Merged {
 
   @Nullable Long wholeOrNull(String path) {
     return (Long) values.get(path);
+  }
+
+  @Nullable Integer intOrNull(String path) {
+    var number = wholeOrNull(path);
+    return number == null ? null : number.intValue();
+  }
+
+  <E extends Enum<E>> @Nullable E wordOrNull(String path, Class<E> words) {
+    return optionalText(path)
+        .map(word -> Enum.valueOf(words, word.toUpperCase(Locale.ROOT)))
+        .orElse(null);
+  }
+
+  /** Whether a file names the section, or any key below it has a value. */
+  boolean hasSection(String path) {
+    var below = path + '.';
+    return sections.contains(path)
+        || values.entrySet().stream()
+            .anyMatch(key -> key.getValue() != null && key.getKey().startsWith(below));
   }
 
   @Nullable Double decimalOrNull(String path) {

@@ -127,7 +127,7 @@ public final class PekkoConfig {
     own.put(artery + "transport", cluster.tls().isPresent() ? "tls-tcp" : "tcp");
     own.put(artery + "canonical.hostname", host);
     own.put(artery + "canonical.port", port);
-    own.put(artery + "bind.hostname", settings.service().host());
+    own.put(artery + "bind.hostname", cluster.host());
     own.put(artery + "bind.port", port);
     own.put(artery + "advanced.maximum-frame-size", LARGEST_FRAME);
     own.put(artery + "advanced.inbound-lanes", 1); // frames are read fast; more lanes are a hop

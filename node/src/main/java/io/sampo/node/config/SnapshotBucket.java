@@ -54,6 +54,7 @@ final class SnapshotBucket {
         ? Optional.of(
             new BucketSettings(
                 from.text(S3 + "bucket"),
+                from.optionalText(S3 + "prefix").orElse(""),
                 from.text(S3 + "region"),
                 from.text(S3 + "access_key"),
                 from.text(S3 + "secret_key"),

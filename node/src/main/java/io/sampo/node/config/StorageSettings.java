@@ -1,16 +1,14 @@
 package io.sampo.node.config;
 
+import io.sampo.cluster.catalog.TransferPolicy;
+import io.sampo.cluster.collection.change.CollectionDefaults;
 import io.sampo.cluster.snapshot.BucketSettings;
 import io.sampo.cluster.upkeep.QuotaConfig;
-import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
-import io.sampo.storage.schema.StrictModeConfig;
-import io.sampo.storage.schema.WalConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Where data lies and how it is kept.
@@ -27,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param startsDamaged whether a shard that cannot be opened is left out
  * @param updatesAtOnce changes of clients at one time; empty = no limit
  * @param quotas until others are set over REST
+ * @param optimizersOverwrite what holds on this node, whatever collections say
  */
 public record StorageSettings(
     Path storagePath,
@@ -44,6 +43,8 @@ public record StorageSettings(
     boolean startsDamaged,
     OptionalInt updatesAtOnce,
     QuotaConfig quotas,
+    TransferPolicy transfers,
+    OptimizersConfig optimizersOverwrite,
     CollectionDefaults defaults) {
 
   /** When a logged write is forced to the disk. */
@@ -55,22 +56,4 @@ public record StorageSettings(
     /** When the operating system likes; a power cut may lose many. */
     NEVER
   }
-
-  /**
-   * What a collection gets where its creator says nothing.
-   *
-   * @param shardNumber shards of a collection, or of each of its shard keys
-   * @param shardsPerPeer shards for each peer where {@code shardNumber} is not said either
-   * @param strictMode limits that hold beside those of the collection
-   */
-  public record CollectionDefaults(
-      HnswConfig hnsw,
-      OptimizersConfig optimizers,
-      WalConfig wal,
-      boolean onDiskPayload,
-      int replicationFactor,
-      int writeConsistencyFactor,
-      @Nullable Integer shardNumber,
-      @Nullable Integer shardsPerPeer,
-      StrictModeConfig strictMode) {}
 }

@@ -7,8 +7,11 @@ import io.sampo.cluster.access.Entrance;
 import io.sampo.cluster.access.Rights;
 import io.sampo.cluster.access.Verdict;
 import io.sampo.cluster.balance.BalanceSettings;
+import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.cluster.snapshot.BucketSettings;
 import io.sampo.node.tls.TestCertificates;
+import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.Charset;
@@ -18,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -96,6 +100,7 @@ class ConfigurationTest {
         .contains(
             new BucketSettings(
                 "b",
+                "",
                 "us-east-1",
                 "who",
                 "4242424242",
@@ -188,8 +193,43 @@ class ConfigurationTest {
   @Test
   void whatProtectsDataAndIsNotServedStopsTheStart() {
     var variable = "QDRANT__SERVICE__ENFORCE_INTERNAL_AUTH";
-    assertThat(faults(Map.of(variable, "true"))).hasSize(1);
-    assertThat(usable(Map.of(variable, "false")).warnings()).isEmpty();
+    var key = "QDRANT__SERVICE__API_KEY";
+    var cluster = "QDRANT__CLUSTER__ENABLED";
+    assertThat(faults(Map.of(variable, "true", key, "k", cluster, "true")))
+        .singleElement()
+        .asString()
+        .contains("cluster.p2p.enable_tls");
+    assertThat(usable(Map.of(variable, "true", key, "k")).warnings()).as("without peers").isEmpty();
+    assertThat(usable(Map.of(variable, "true", cluster, "true")).warnings())
+        .as("without keys")
+        .isEmpty();
+  }
+
+  @Test
+  void transfersHaveLimitsAndAMethod() {
+    assertThat(usable(Map.of()).settings().storage().transfers()).isEqualTo(TransferPolicy.DEFAULT);
+    write(
+        "config/config.yaml",
+        """
+        storage:
+          shard_transfer_method: stream_records
+          performance: {incoming_shard_transfers_limit: 3, outgoing_shard_transfers_limit: null}
+        """);
+    assertThat(usable(Map.of()).settings().storage().transfers())
+        .isEqualTo(new TransferPolicy(3, null, TransferMethod.STREAM_RECORDS));
+  }
+
+  @Test
+  void collectionsAreQuantizedInOneWay() {
+    var product = "QDRANT__STORAGE__COLLECTION__QUANTIZATION__PRODUCT__";
+    assertThat(faults(Map.of(product + "ALWAYS_RAM", "true")))
+        .containsExactly("storage.collection.quantization.product.compression is not given");
+    write("config/config.yaml", "storage: {collection: {quantization: {binary: {}}}}");
+    assertThat(usable(Map.of()).settings().storage().defaults().quantization())
+        .isEqualTo(new QuantizationConfig.Binary(null, null, null, null));
+    assertThat(faults(Map.of(product + "COMPRESSION", "x8")))
+        .containsExactly(
+            "storage.collection.quantization must name one kind, but names product and binary");
   }
 
   @Test
@@ -206,11 +246,12 @@ class ConfigurationTest {
         "config/config.yaml",
         "storage: {collection: {strict_mode: {enabled: true, search_max_oversampling: 1.5}}}");
     var strict =
-        usable(Map.of("QDRANT__STORAGE__COLLECTION__STRICT_MODE__MAX_QUERY_LIMIT", "7"))
-            .settings()
-            .storage()
-            .defaults()
-            .strictMode();
+        Objects.requireNonNull(
+            usable(Map.of("QDRANT__STORAGE__COLLECTION__STRICT_MODE__MAX_QUERY_LIMIT", "7"))
+                .settings()
+                .storage()
+                .defaults()
+                .strictMode());
     assertThat(strict.enabled()).isTrue();
     assertThat(strict.searchMaxOversampling()).isEqualTo(1.5);
     assertThat(strict.maxQueryLimit()).isEqualTo(7);
@@ -342,6 +383,7 @@ class ConfigurationTest {
             new ClusterSettings(
                 false,
                 OptionalLong.empty(),
+                "0.0.0.0",
                 6335,
                 0,
                 0,

@@ -21,4 +21,10 @@ public record CollectionConfig(
     return new CollectionConfig(
         params.withShardNumber(shards), hnsw, optimizers, wal, quantization, strictMode, metadata);
   }
+
+  /** The same with these settings of the optimizer, where they say something. */
+  public CollectionConfig withOptimizers(OptimizersConfig over) {
+    return new CollectionConfig(
+        params, hnsw, over.over(optimizers), wal, quantization, strictMode, metadata);
+  }
 }

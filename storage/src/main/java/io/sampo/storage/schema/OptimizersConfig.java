@@ -38,6 +38,11 @@ public record OptimizersConfig(
   public static final OptimizersConfig UNSET =
       new OptimizersConfig(null, null, null, null, null, null, null, null, null);
 
+  /** Says only that nothing is rewritten. */
+  public static final OptimizersConfig OFF =
+      new OptimizersConfig(
+          null, null, null, null, null, null, null, new OptimizationThreads.Fixed(0), null);
+
   public static final OptimizersConfig DEFAULTS =
       new OptimizersConfig(0.2, 1000L, 0L, null, null, 10_000L, 5L, null, null);
 

@@ -14,7 +14,8 @@ import java.util.concurrent.Executor;
  * @param flush forces files to the disk
  * @param background merges, vacuums and builds graphs; its number of threads is the CPU budget of
  *     all shards
- * @param buildThreads of these, how many one graph is built with at most
+ * @param helpers runs the further threads of a graph's build
+ * @param buildThreads how many one graph is built with at most
  * @param vectorChunkBytes how much of a vector file one mapping shows
  * @param sealBytes bytes of vectors, payloads and rows at which the appendable segment is closed
  *     and a new one begun
@@ -26,6 +27,7 @@ public record EngineSettings(
     int searchParallelism,
     Executor flush,
     Executor background,
+    Executor helpers,
     int buildThreads,
     long vectorChunkBytes,
     long sealBytes,
@@ -49,6 +51,7 @@ public record EngineSettings(
       int searchParallelism,
       Executor flush,
       Executor background,
+      Executor helpers,
       int buildThreads,
       InstantSource clock) {
     return new EngineSettings(
@@ -57,6 +60,7 @@ public record EngineSettings(
         searchParallelism,
         flush,
         background,
+        helpers,
         buildThreads,
         DEFAULT_VECTOR_CHUNK_BYTES,
         DEFAULT_SEAL_BYTES,

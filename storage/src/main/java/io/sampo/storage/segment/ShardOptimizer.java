@@ -238,7 +238,7 @@ final class ShardOptimizer {
     now.tracker.begin(Work.INDEX, 0);
     merge.finish(
         writer.indexing(),
-        new Workers(settings.background(), settings.buildThreads(), () -> isOver(now)));
+        new Workers(settings.helpers(), settings.buildThreads(), () -> isOver(now)));
     if (!replace(now)) {
       return false;
     }

@@ -86,6 +86,7 @@ class ConcurrencyTest {
             2,
             threads,
             threads,
+            threads,
             1,
             4096,
             40_000,

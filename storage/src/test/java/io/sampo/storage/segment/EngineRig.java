@@ -62,6 +62,7 @@ final class EngineRig implements AutoCloseable {
             3,
             HERE,
             background::add,
+            background::add,
             1,
             4096,
             sealBytes,

@@ -144,6 +144,7 @@ class InterruptedBuildTest {
             1,
             Runnable::run,
             background::add,
+            background::add,
             4,
             4096,
             1 << 20,

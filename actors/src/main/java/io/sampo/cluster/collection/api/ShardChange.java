@@ -10,6 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** What a client wants done with the replicas of one shard. */
 public sealed interface ShardChange {
+  /** The same, by that method where it is a transfer that names none. */
+  default ShardChange orBy(@Nullable TransferMethod method) {
+    return this instanceof Transfer(var way, var keepsSource, var named) && named == null
+        ? new Transfer(way, keepsSource, method)
+        : this;
+  }
+
   /**
    * Where a transfer comes from and goes to.
    *

@@ -3,6 +3,7 @@ package io.sampo.cluster.collection.change;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.NewCollection;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param shardNumber {@code null} = so many for each peer, or one for each shard key
  * @param shardsPerPeer how many that is
  * @param vectorsOnDisk whether dense vectors are marked {@code on_disk}; {@code null} = as given
+ * @param vectorsMemory where they lie, unless they say it in either way; {@code null} = as given
  */
 public record CollectionDefaults(
     @Nullable Integer shardNumber,
@@ -31,7 +33,9 @@ public record CollectionDefaults(
     int replicationFactor,
     int writeConsistencyFactor,
     boolean onDiskPayload,
+    @Nullable Memory payloadMemory,
     @Nullable Boolean vectorsOnDisk,
+    @Nullable Memory vectorsMemory,
     HnswConfig hnsw,
     OptimizersConfig optimizers,
     WalConfig wal,
@@ -45,6 +49,8 @@ public record CollectionDefaults(
           1,
           1,
           true,
+          null,
+          null,
           null,
           HnswConfig.DEFAULTS,
           OptimizersConfig.DEFAULTS,
@@ -74,10 +80,10 @@ public record CollectionDefaults(
             null,
             null,
             Objects.requireNonNullElse(given.onDiskPayload(), onDiskPayload),
-            given.payloadMemory(),
+            memory(given.payloadMemory(), given.onDiskPayload(), payloadMemory),
             given.idTracker(),
             ChronoUnit.MICROS.between(Instant.EPOCH, created)),
-        given.hnsw().over(hnsw),
+        hnsw(given.hnsw()),
         given.optimizers().over(optimizers),
         given.wal().over(wal),
         given.quantization() == null ? quantization : given.quantization(),
@@ -99,10 +105,26 @@ public record CollectionDefaults(
     return strictMode == null ? given : given.over(strictMode);
   }
 
+  /** A default does not overrule a creator who says {@code on_disk}, as {@code memory} would. */
+  private static @Nullable Memory memory(
+      @Nullable Memory given, @Nullable Boolean onDisk, @Nullable Memory otherwise) {
+    return given == null && onDisk == null ? otherwise : given;
+  }
+
+  private HnswConfig hnsw(HnswConfig given) {
+    var all = given.over(hnsw);
+    return new HnswConfig(
+        all.m(),
+        all.efConstruct(),
+        all.fullScanThreshold(),
+        all.maxIndexingThreads(),
+        all.onDisk(),
+        all.payloadM(),
+        all.inlineStorage(),
+        memory(given.memory(), given.onDisk(), hnsw.memory()));
+  }
+
   private VectorsConfig vectors(VectorsConfig given) {
-    if (vectorsOnDisk == null) {
-      return given;
-    }
     var marked = new LinkedHashMap<String, VectorParams>();
     given
         .byName()
@@ -110,17 +132,15 @@ public record CollectionDefaults(
             (name, params) ->
                 marked.put(
                     name,
-                    params.onDisk() != null
-                        ? params
-                        : new VectorParams(
-                            params.size(),
-                            params.distance(),
-                            params.hnswConfig(),
-                            params.quantizationConfig(),
-                            vectorsOnDisk,
-                            params.memory(),
-                            params.datatype(),
-                            params.multivector())));
+                    new VectorParams(
+                        params.size(),
+                        params.distance(),
+                        params.hnswConfig(),
+                        params.quantizationConfig(),
+                        params.onDisk() == null ? vectorsOnDisk : params.onDisk(),
+                        memory(params.memory(), params.onDisk(), vectorsMemory),
+                        params.datatype(),
+                        params.multivector())));
     return new VectorsConfig(given.single(), marked);
   }
 }

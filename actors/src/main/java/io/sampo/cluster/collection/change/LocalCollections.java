@@ -4,6 +4,7 @@ import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.catalog.CatalogCommand;
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.catalog.KeyEntry;
+import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.cluster.collection.api.CollectionsApi;
 import io.sampo.cluster.collection.api.NewShardKey;
 import io.sampo.cluster.collection.api.Optimizations;
@@ -77,6 +78,7 @@ public final class LocalCollections implements CollectionsApi {
       InfoGather infos,
       ActorRef<ReplicaHost.Command> host,
       CollectionDefaults defaults,
+      TransferPolicy transfers,
       PeerId self,
       Supplier<UUID> ids,
       Function<Filter, String> filters,
@@ -285,7 +287,7 @@ public final class LocalCollections implements CollectionsApi {
                 .execute(
                     ShardPlan.command(
                         entry,
-                        change,
+                        change.orBy(dependencies.transfers().method()),
                         dependencies.peers().known(),
                         dependencies.peers().takeFiles(),
                         this::form),
