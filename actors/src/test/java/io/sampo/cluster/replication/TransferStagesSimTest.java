@@ -1,0 +1,114 @@
+package io.sampo.cluster.replication;
+
+import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.catalog.CatalogCommand;
+import io.sampo.transfer.model.TransferMethod;
+import io.sampo.transfer.model.TransferState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A replica moves under reads and writes, and each fault befalls each party in each stage. */
+class TransferStagesSimTest {
+  private static final long MILLI = 1_000_000;
+  private static final int SEEDS = 3;
+
+  enum Party {
+    SOURCE,
+    TARGET,
+    COORDINATOR
+  }
+
+  static List<Arguments> cases() {
+    var cases = new ArrayList<Arguments>();
+    for (var method :
+        List.of(TransferMethod.SNAPSHOT, TransferMethod.STREAM_RECORDS, TransferMethod.WAL_DELTA)) {
+      for (var stage :
+          List.of(
+              new TransferState.Filling(1),
+              new TransferState.Opening(1),
+              new TransferState.Settling(1),
+              new TransferState.Closing(1))) {
+        for (var party : Party.values()) {
+          for (var fault : Faults.Kind.values()) {
+            cases.add(Arguments.of(fault, party, stage, method));
+          }
+        }
+      }
+    }
+    return cases;
+  }
+
+  @ParameterizedTest(name = "{0} of the {1} in {2} of {3}")
+  @MethodSource("cases")
+  void noWriteIsLostOrDoubled(
+      Faults.Kind fault, Party party, TransferState.Live stage, TransferMethod method) {
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      var random = new SplittableRandom(seed);
+      var cluster = new SimulatedCluster(random.split(), 5, 1_000, 2_000, Set.of(), null);
+      var clients = new Clients(cluster, random.split());
+      var faults = new Faults(cluster, clients, random.split());
+      ReplicationSimulation.begin(cluster, 2, 1);
+      var victim = peer(cluster, party);
+      cluster
+          .consensus()
+          .onStage(
+              begun -> {
+                if (begun.equals(stage) && faults.count() == 0) {
+                  cluster.time().after(0, () -> faults.strike(fault, victim));
+                }
+                work(cluster, clients, random, 10, 20);
+              });
+      work(cluster, clients, random, 80, 8_000);
+      cluster.pass(1_000 * MILLI);
+
+      move(cluster, method);
+      cluster.pass(8_000 * MILLI);
+      faults.end();
+      new Healing(cluster).await();
+
+      assertThat(faults.count()).as("faults with seed %d", seed).isOne();
+      assertThat(cluster.book().acknowledged()).isGreaterThan(40);
+    }
+  }
+
+  /** So many writes and as many reads within that time. */
+  private static void work(
+      SimulatedCluster cluster, Clients clients, SplittableRandom random, int times, long millis) {
+    for (int i = 0; i < times; i++) {
+      cluster.time().after(random.nextLong(millis * MILLI), clients::write);
+      cluster.time().after(random.nextLong(millis * MILLI), clients::read);
+    }
+  }
+
+  /** Three different peers; the first two of the cluster have the replicas. */
+  private static SimulatedPeer peer(SimulatedCluster cluster, Party party) {
+    var coordinator = cluster.consensus().coordinator();
+    var others = cluster.peers().stream().filter(peer -> !peer.equals(coordinator)).toList();
+    return switch (party) {
+      case SOURCE -> others.getFirst();
+      case TARGET -> others.getLast();
+      case COORDINATOR -> coordinator;
+    };
+  }
+
+  private static void move(SimulatedCluster cluster, TransferMethod method) {
+    var source = peer(cluster, Party.SOURCE);
+    var move =
+        new CatalogCommand.StartTransfer(
+            SHARD.collection(),
+            SHARD.shard(),
+            source.id(),
+            peer(cluster, Party.TARGET).id(),
+            false,
+            method);
+    source.process().run(() -> source.life().gateway.execute(move, Duration.ofSeconds(5)));
+  }
+}
