@@ -56,7 +56,7 @@ final class ClusterLoad implements AutoCloseable {
 
     @Override
     public String toString() {
-      return "%d of %d writes and %d of %d reads failed, 99 %% of writes within %.2f s and of reads within %.3f s, slowest write %.2f s, read %.2f s"
+      return "%d of %d writes and %d of %d reads failed, 99 %% of writes within %.3f s and of reads within %.3f s, slowest write %.2f s, read %.2f s"
           .formatted(
               failedWrites,
               writes,

@@ -13,6 +13,9 @@ final class CutTransfer {
 
   static void run(DataSet data, Path folder) {
     try (var cluster = LocalCluster.cuttable(folder, 3)) {
+      // So slowly that the cut comes where it is meant to.
+      cluster.peers().forEach(peer -> peer.set("cluster.p2p.max_transfer_mb_per_sec", "100"));
+      cluster.peers().forEach(peer -> peer.heap(TransferBench.HEAP_MB));
       cluster.start();
       var collection = TransferBench.create(cluster, data);
       collection.store(data, data.size());
@@ -51,8 +54,7 @@ final class CutTransfer {
     }
     long come = network.passedBytes(source.number(), target.number()) - before;
     TransferBench.drop(collection, source, target);
-    TransferBench.await(
-        () -> !TransferBench.hasReplica(target, collection) && collection.isActive());
+
     return come;
   }
 }

@@ -24,9 +24,12 @@ final class TransferBench {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   /** Each look costs all peers some of the processor time that is measured. */
-  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration POLL = Duration.ofMillis(100);
 
   private static final int ROUNDS = 3;
+
+  /** With less, a graph of all points would get no codes. */
+  static final int HEAP_MB = 512;
 
   /** One measurement, which prints its lines. */
   private interface Part {
@@ -35,6 +38,9 @@ final class TransferBench {
 
   /** The part that needs a network of its own. */
   private static final String CUT = "cut";
+
+  /** The part that needs a shard of its own. */
+  private static final String LARGE = "large";
 
   /** Comes before all others, and can be run alone. */
   private static final String DISK = "disk";
@@ -56,17 +62,21 @@ final class TransferBench {
   /** Runs all parts, or those that are named. */
   static void run(DataSet data, Path folder, List<String> names) throws IOException {
     if (!names.stream()
-        .allMatch(name -> PARTS.containsKey(name) || List.of(CUT, DISK).contains(name))) {
-      throw new IllegalArgumentException("parts are cut, disk and " + PARTS.keySet());
+        .allMatch(name -> PARTS.containsKey(name) || List.of(CUT, DISK, LARGE).contains(name))) {
+      throw new IllegalArgumentException("parts are cut, disk, large and " + PARTS.keySet());
     }
     DiskTurns.run(folder);
     if (names.isEmpty() || names.contains(CUT)) {
       CutTransfer.run(data, Files.createDirectory(folder.resolve("cut")));
     }
-    if (names.equals(List.of(CUT)) || names.equals(List.of(DISK))) {
+    if (names.isEmpty() || names.contains(LARGE)) {
+      LargeTransfer.run(Files.createDirectory(folder.resolve("large")));
+    }
+    if (!names.isEmpty() && names.stream().noneMatch(PARTS::containsKey)) {
       return;
     }
     try (var cluster = LocalCluster.direct(Files.createDirectory(folder.resolve("peers")), 3)) {
+      cluster.peers().forEach(peer -> peer.heap(HEAP_MB));
       cluster.start();
       var collection = store(cluster, data);
       for (var part : PARTS.entrySet()) {
@@ -115,12 +125,18 @@ final class TransferBench {
             .formatted(id(source), id(target), method));
   }
 
-  /** Has a peer do without its replica. */
+  /** Has a peer do without its replica, and waits until no later copy can use its files. */
   static void drop(SpreadCollection collection, Peer asked, Peer holder) {
     command(
         collection,
         asked,
         "{\"drop_replica\": {\"shard_id\": 0, \"peer_id\": %d}}".formatted(id(holder)));
+    await(() -> !Files.exists(folder(holder, collection)) && collection.isActive());
+  }
+
+  /** Where a peer keeps the shard. */
+  static Path folder(Peer peer, SpreadCollection collection) {
+    return peer.process().folder().resolve("storage/collections/" + collection.name() + "/0");
   }
 
   private static void copy(LocalCluster cluster, SpreadCollection collection, String method) {
@@ -131,7 +147,7 @@ final class TransferBench {
       var before = cpus.stream().map(ServerCpu::total).toList();
       long start = System.nanoTime();
       replicate(collection, source, target, method);
-      await(() -> hasReplica(target, collection) && collection.isActive());
+      awaitCopy(target, collection);
       double active = seconds(start);
       double ofSource = cpus.get(0).secondsSince(before.get(0));
       double ofTarget = cpus.get(1).secondsSince(before.get(1));
@@ -140,14 +156,21 @@ final class TransferBench {
           "replicate by %s: Active after %.2f s, CPU %.2f s at the source and %.2f s at the target; indexed after %.2f s%n",
           method, active, ofSource, ofTarget, seconds(start));
       drop(collection, source, target);
-      await(() -> !hasReplica(target, collection) && collection.isActive());
     }
   }
 
   /** Round and round under two readers and a writer. */
   private static void move(LocalCluster cluster, SpreadCollection collection, DataSet data) {
+    System.out.println("the first searches and writes of each peer");
+    move(cluster, collection, data, ROUNDS);
+    System.out.println("later");
+    move(cluster, collection, data, 3 * ROUNDS);
+  }
+
+  private static void move(
+      LocalCluster cluster, SpreadCollection collection, DataSet data, int rounds) {
     try (var load = ClusterLoad.start(collection, data, cluster.peers().subList(0, 2))) {
-      for (int round = 0; round < ROUNDS; round++) {
+      for (int round = 0; round < rounds; round++) {
         var source = holder(cluster, collection);
         var target = cluster.peer((source.number() + 1) % cluster.peers().size());
         long start = System.nanoTime();
@@ -165,6 +188,7 @@ final class TransferBench {
 
   private static void snapshot(LocalCluster cluster, SpreadCollection collection) {
     var peer = holder(cluster, collection);
+    backUp(peer);
     var path = "/collections/" + collection.name() + "/snapshots";
     for (int round = 0; round < ROUNDS; round++) {
       long start = System.nanoTime();
@@ -189,7 +213,20 @@ final class TransferBench {
     }
   }
 
-  private static JsonNode require(Answer answer) {
+  /** Each is the first one, and so keeps all files. */
+  private static void backUp(Peer peer) {
+    for (int round = 0; round < ROUNDS; round++) {
+      long start = System.nanoTime();
+      var made = require(peer.send("POST", "/backups", Optional.empty(), LIMIT));
+      System.out.printf(
+          "backup of %,d MB, by links: created in %.2f s%n",
+          made.path("added").asLong() / 1_000_000, seconds(start));
+      require(
+          peer.send("DELETE", "/backups/" + made.path("name").asText(), Optional.empty(), LIMIT));
+    }
+  }
+
+  static JsonNode require(Answer answer) {
     if (!answer.isOk()) {
       throw new IllegalStateException(answer.toString());
     }
@@ -212,6 +249,13 @@ final class TransferBench {
     return !get(peer, "/collections/" + collection.name() + "/cluster")
         .path("local_shards")
         .isEmpty();
+  }
+
+  /** Until the end only the target is asked, once a look. */
+  static void awaitCopy(Peer target, SpreadCollection collection) {
+    var path = "/collections/" + collection.name() + "/cluster";
+    await(() -> get(target, path).at("/local_shards/0/state").asText().equals("Active"));
+    await(collection::isActive);
   }
 
   static Peer holder(LocalCluster cluster, SpreadCollection collection) {

@@ -81,6 +81,11 @@ public final class Peer implements AutoCloseable {
     settings.remove("QDRANT__" + key.toUpperCase(Locale.ROOT).replace(".", "__"));
   }
 
+  /** The heap of the next starts. */
+  public void heap(int megabytes) {
+    settings.put("SAMPO_JAVA_OPTS", "-Xmx" + megabytes + "m");
+  }
+
   /** Starts it without waiting. */
   public void launch() {
     launch(bootstrap, List.of());
@@ -102,7 +107,7 @@ public final class Peer implements AutoCloseable {
     process.arguments(arguments);
     var environment = new TreeMap<>(settings);
     environment.put("SAMPO_BUILD", "never");
-    environment.put("SAMPO_JAVA_OPTS", MEMORY);
+    environment.putIfAbsent("SAMPO_JAVA_OPTS", MEMORY);
     environment.put("QDRANT__CLUSTER__ENABLED", "true");
     environment.put("QDRANT__CLUSTER__P2P__PORT", Integer.toString(p2pPort));
     environment.put("QDRANT__CLUSTER__P2P__CONTROL_PORT", Integer.toString(controlPort));
