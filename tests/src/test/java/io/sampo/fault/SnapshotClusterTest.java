@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
+import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -44,6 +48,81 @@ class SnapshotClusterTest {
     assertThat(collection.number(maker, POINTS)).contains(expected);
     assertThat(collection.number(restorer, 1)).contains(expected);
     assertThat(restorer.create(cluster.newName(), LIMIT)).matches(Answer::isOk);
+  }
+
+  /** The peer of its only replica is gone for good. */
+  @Test
+  void aLostShardComesBackOnAnyPeer() throws IOException {
+    var cluster = clusters.direct(3);
+    cluster.start();
+    var collection = ReplicatedCollection.create(cluster, 1, 1, 1);
+    var lost = collection.holders().getFirst();
+    write(collection, lost, 1);
+    var heir = cluster.peer((lost.number() + 1) % 3);
+    var location = keep(snapshot(collection, lost), heir);
+    long id = ShardCommands.id(lost);
+    lost.kill();
+    remove(cluster, id, heir);
+    assertThat(collection.count(heir).isOk()).isFalse();
+
+    assertThat(recover(collection, heir, location, "snapshot")).matches(Answer::isOk);
+
+    collection.awaitActive();
+    for (var peer : cluster.running()) {
+      assertThat(collection.count(peer).toString()).contains("\"count\":" + POINTS);
+      assertThat(collection.upsert(peer, 1, 2, "weak")).matches(Answer::isOk);
+    }
+  }
+
+  /** All that is left of the shard has missed writes, and has some that the snapshot lacks. */
+  @Test
+  void deadReplicasOfALostShardAreRebuiltFromItsSnapshot() throws IOException {
+    var cluster = clusters.direct(3);
+    cluster.start();
+    var collection = ReplicatedCollection.create(cluster, 1, 2, 1);
+    var lost = collection.holders().getFirst();
+    var dead = collection.holders().getLast();
+    var heir = cluster.peer(3 - lost.number() - dead.number());
+    write(collection, lost, 1);
+    var location = keep(snapshot(collection, lost), heir);
+    write(collection, lost, 2);
+    assertThat(collection.upsert(lost, POINTS + 1, 2, "weak")).matches(Answer::isOk);
+    dead.kill();
+    cluster.awaitTrue(
+        "a Dead replica",
+        LIMIT,
+        () -> collection.upsert(lost, 1, 3, "weak").isOk() && !collection.seesAllActive(heir));
+    long id = ShardCommands.id(lost);
+    lost.kill();
+    dead.launch();
+    remove(cluster, id, heir);
+
+    assertThat(recover(collection, heir, location, "replica")).matches(Answer::isOk);
+
+    collection.awaitActive();
+    collection.awaitEqual();
+    assertThat(collection.number(dead, POINTS)).contains(1L);
+    assertThat(collection.count(dead).toString()).contains("\"count\":" + POINTS);
+  }
+
+  /** Fetches a snapshot into the folder of another peer; where that one finds it. */
+  private static String keep(String url, Peer peer) throws IOException {
+    var file =
+        Files.createDirectories(peer.process().folder().resolve("snapshots")).resolve("kept");
+    try (var in = URI.create(url).toURL().openStream()) {
+      Files.copy(in, file);
+    }
+    return file.toUri().toString();
+  }
+
+  private static void remove(LocalCluster cluster, long id, Peer asked) {
+    cluster.awaitTrue(
+        "the removal",
+        LIMIT.multipliedBy(2),
+        () ->
+            asked
+                .send("DELETE", "/cluster/peer/" + id + "?force=true", Optional.empty(), LIMIT)
+                .isOk());
   }
 
   /** Each peer has one of the shards, and so has its snapshot. */

@@ -2,6 +2,7 @@ package io.sampo.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.contract.SampoProcess;
 import io.sampo.contract.WireHttp;
 import io.sampo.storage.keyvalue.LevelStore;
@@ -61,6 +62,37 @@ class DamageFaultTest {
     Files.write(vectors, content);
 
     startFails(vectors);
+  }
+
+  @Test
+  void aDamagedShardThatWasLeftOutComesBackFromItsSnapshot() throws IOException {
+    var tolerant =
+        Map.of("SAMPO_BUILD", "never", "QDRANT__STORAGE__HANDLE_COLLECTION_LOAD_ERRORS", "true");
+    try (var server = SampoProcess.start(folder, tolerant)) {
+      var made = new ObjectMapper().readTree(post(server, "/snapshots"));
+      var file = folder.resolve("snapshots/kept").resolve(made.at("/result/name").asText());
+      server.stop();
+      Files.write(vectors(), new byte[] {1, 2, 3});
+      server.start();
+      assertThat(post(server, "/points/count")).contains("error");
+
+      try (var http = new WireHttp(server.url())) {
+        send(
+            http,
+            "/collections/kept/snapshots/recover",
+            "{\"location\": \"" + file.toUri() + "\"}");
+      }
+
+      server.kill();
+      server.start();
+      assertThat(post(server, "/points/count")).contains("\"count\":" + POINTS);
+    }
+  }
+
+  private static String post(SampoProcess server, String path) throws IOException {
+    try (var http = new WireHttp(server.url())) {
+      return http.send("POST", "/collections/kept" + path, Optional.of("{}")).text();
+    }
   }
 
   @Test

@@ -120,6 +120,7 @@ public final class CatalogCodec {
         new NamedType(CatalogCommand.EndResharding.class, "end_resharding"),
         new NamedType(CatalogCommand.AbortResharding.class, "abort_resharding"),
         new NamedType(CatalogCommand.DropReplica.class, "drop_replica"),
+        new NamedType(CatalogCommand.ReviveShard.class, "revive_shard"),
         new NamedType(CatalogCommand.RemovePeer.class, "remove_peer"),
         new NamedType(CatalogCommand.SetKey.class, "set_key"));
   }

@@ -162,6 +162,14 @@ public sealed interface CatalogCommand {
   /** Remove a replica; never the last complete one. */
   record DropReplica(UUID collection, ShardId shard, PeerId peer) implements CatalogCommand {}
 
+  /**
+   * Begin a shard anew on a peer, as a Partial replica, where no other peer has a complete one.
+   * What is left of it elsewhere is Dead.
+   *
+   * @param collection identity of the collection
+   */
+  record ReviveShard(UUID collection, ShardId shard, PeerId peer) implements CatalogCommand {}
+
   /** Remove a peer and its replicas; one that holds replicas only by force. */
   record RemovePeer(PeerId peer, boolean force) implements CatalogCommand {}
 

@@ -128,6 +128,7 @@ public final class CatalogMachine {
       case CatalogCommand.AdvanceResharding advance -> ReshardingRules.advance(state, advance);
       case CatalogCommand.EndResharding end -> ReshardingRules.end(state, end);
       case CatalogCommand.AbortResharding abort -> ReshardingRules.abort(state, abort);
+      case CatalogCommand.ReviveShard revive -> ReplicaRules.revive(state, revive);
       case DropReplica drop -> ReplicaRules.drop(state, drop);
       case RemovePeer(var peer, var force) -> removePeer(state, peer, force);
       case SetKey(var key, var json) when json != null ->

@@ -269,4 +269,12 @@ public record CollectionEntry(
         .map(transfer -> new PeerId(transfer.to()))
         .collect(Collectors.toUnmodifiableSet());
   }
+
+  /** Whether another peer has all of that shard, or is just opening it as a new one. */
+  public boolean isWholeBeside(PeerId peer, ShardId shard) {
+    return shards.getOrDefault(shard.value(), Map.of()).entrySet().stream()
+        .filter(replica -> replica.getKey() != peer.value())
+        .map(Map.Entry::getValue)
+        .anyMatch(state -> state.isUpdateTruth() || state == ReplicaState.INITIALIZING);
+  }
 }

@@ -14,7 +14,9 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.TransferMethod;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The rules of the states of replicas, and of their end. */
 final class ReplicaRules {
@@ -112,6 +114,39 @@ final class ReplicaRules {
             entry.uuid(), shard, drop.peer(), drop.peer(), false, TransferMethod.STREAM_RECORDS);
     events.add(TransferRules.started(number, entry, move));
     events.add(new TransferAborted(number + 1, entry.name(), number));
+    return new CatalogDecision(events, true, Optional.empty());
+  }
+
+  /**
+   * Of two peers that begin at the same time the later one goes on: the other's replica is Dead.
+   */
+  static CatalogDecision revive(CatalogState state, CatalogCommand.ReviveShard revive) {
+    var shard = revive.shard();
+    var entry = TransferRules.entry(state, revive.collection()).orElse(null);
+    if (entry == null || !entry.shardIds().contains(shard)) {
+      return TransferRules.gone();
+    }
+    if (entry.isWholeBeside(revive.peer(), shard)) {
+      return TransferRules.refuse("Shard %s is not lost: another peer has it".formatted(shard));
+    }
+    var events = new ArrayList<CatalogEvent>();
+    var now = entry;
+    for (var transfer : entry.transfers()) {
+      if (transfer.target() == shard.value()) {
+        events.add(
+            new TransferAborted(
+                TransferRules.next(state, events), entry.name(), transfer.number()));
+        now = TransferRules.aborted(now, transfer.number());
+      }
+    }
+    var next = new TreeMap<>(now.shards().getOrDefault(shard.value(), Map.of()));
+    next.replaceAll((_, _) -> ReplicaState.DEAD);
+    next.put(revive.peer().value(), ReplicaState.PARTIAL);
+    next.forEach(
+        (peer, to) ->
+            events.add(
+                new ReplicaStateSet(
+                    TransferRules.next(state, events), entry.name(), shard.value(), peer, to)));
     return new CatalogDecision(events, true, Optional.empty());
   }
 }

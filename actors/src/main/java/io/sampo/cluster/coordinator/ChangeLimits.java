@@ -103,6 +103,7 @@ final class ChangeLimits {
           CatalogCommand.EndResharding _,
           CatalogCommand.AbortResharding _,
           CatalogCommand.DropReplica _,
+          CatalogCommand.ReviveShard _,
           CatalogCommand.RemovePeer _ ->
           "This change of the cluster's metadata is";
     };

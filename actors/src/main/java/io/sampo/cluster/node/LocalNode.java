@@ -22,6 +22,7 @@ import io.sampo.cluster.membership.ClusterApi;
 import io.sampo.cluster.membership.CollectionReport;
 import io.sampo.cluster.membership.StandaloneCluster;
 import io.sampo.cluster.snapshot.LocalSnapshots;
+import io.sampo.cluster.snapshot.LostShards;
 import io.sampo.cluster.snapshot.SnapshotSettings;
 import io.sampo.cluster.snapshot.SnapshotsApi;
 import io.sampo.cluster.telemetry.LocalTelemetry;
@@ -317,6 +318,13 @@ public final class LocalNode {
                 registry,
                 apis.collections(),
                 apis.restoration(),
+                new LostShards(
+                    self,
+                    catalog,
+                    plane.gateway(),
+                    registry,
+                    plane.peers(),
+                    settings.mode().recoveryMode().isEmpty()),
                 files,
                 plane.files(),
                 new CopiedShards(executors.reads(), settings.clock()),

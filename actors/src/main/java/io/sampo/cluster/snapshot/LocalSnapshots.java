@@ -65,6 +65,7 @@ public final class LocalSnapshots implements SnapshotsApi {
       ReplicaRegistry replicas,
       CollectionsApi collections,
       Restoration restoration,
+      LostShards lost,
       LocalFiles files,
       Optional<RemoteFiles> others,
       EngineFactory shards,
@@ -105,6 +106,7 @@ public final class LocalSnapshots implements SnapshotsApi {
             dependencies.catalog(),
             dependencies.collections(),
             dependencies.restoration(),
+            dependencies.lost(),
             dependencies.files(),
             dependencies.shards());
     var holds =

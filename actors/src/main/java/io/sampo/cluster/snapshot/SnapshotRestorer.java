@@ -52,6 +52,7 @@ record SnapshotRestorer(
     Catalog catalog,
     CollectionsApi collections,
     Restoration restoration,
+    LostShards lost,
     LocalFiles files,
     EngineFactory shards) {
   private static final Disk DISK = LocalDisk.INSTANCE;
@@ -167,11 +168,15 @@ record SnapshotRestorer(
     var content = wanted.content();
     boolean othersCount =
         recovery.priority() == Recovery.Priority.REPLICA && collections.exists(wanted.collection());
-    var entry = made(wanted.collection(), content);
+    var before = made(wanted.collection(), content);
+    wanted
+        .shards()
+        .forEach(shard -> lost.revive(before, SnapshotFit.target(before, content, shard)));
+    var entry = indexed(before, content);
     var renumbered = wanted.renumbered(entry);
     for (var key : renumbered) {
       var targets = entry.key(key.key()).orElseThrow().shardIds();
-      if (!othersCount || targets.stream().noneMatch(target -> isElsewhere(entry, target))) {
+      if (!othersCount || targets.stream().noneMatch(target -> isElsewhere(before, target))) {
         divide(wanted, key, entry, targets, folder);
       }
     }
@@ -180,7 +185,7 @@ record SnapshotRestorer(
       if (renumbered.stream().anyMatch(key -> key.shards().contains(shard))) {
         continue;
       }
-      if (othersCount && isElsewhere(entry, target)) {
+      if (othersCount && isElsewhere(before, target)) {
         continue;
       }
       var copy = folder.resolve(SnapshotHeader.folder(wanted.place(), shard));
@@ -248,7 +253,7 @@ record SnapshotRestorer(
         .anyMatch(replica -> replica.getValue().isActive() && replica.getKey() != self.value());
   }
 
-  /** The collection with all keys and payload indexes that the snapshot knows. */
+  /** The collection with all keys that the snapshot knows. */
   private CollectionEntry made(String name, Content content) {
     if (!collections.exists(name)) {
       join(restoration.create(name, content.config()));
@@ -261,6 +266,12 @@ record SnapshotRestorer(
                 name, new NewShardKey(key.key(), key.shards().size(), null, null, null), null));
       }
     }
+    return SnapshotPlaces.entry(catalog.state(), name);
+  }
+
+  /** The same with all payload indexes. */
+  private CollectionEntry indexed(CollectionEntry entry, Content content) {
+    var name = entry.name();
     content
         .indexes()
         .forEach(

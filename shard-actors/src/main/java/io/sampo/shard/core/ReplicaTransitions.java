@@ -19,7 +19,7 @@ import java.util.Set;
  * <caption>Changes</caption>
  * <tr><th>from</th><th>to</th><th>when</th></tr>
  * <tr><td>any</td><td>Dead</td><td>it lacks a write, its data are damaged, or its transfer is given up</td></tr>
- * <tr><td>any</td><td>Recovery, Partial, Resharding</td><td>a transfer to it begins</td></tr>
+ * <tr><td>any</td><td>Recovery, Partial, Resharding</td><td>a transfer to it begins, or a lost shard begins anew with it</td></tr>
  * <tr><td>Initializing</td><td>Active</td><td>its peer has opened it</td></tr>
  * <tr><td>Recovery</td><td>Partial</td><td>it has what its source had, and gets new writes</td></tr>
  * <tr><td>Recovery</td><td>ActiveRead</td><td>it has the points that were chosen for another shard key</td></tr>

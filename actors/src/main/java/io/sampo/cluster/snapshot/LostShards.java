@@ -1,0 +1,101 @@
+package io.sampo.cluster.snapshot;
+
+import io.sampo.cluster.catalog.Catalog;
+import io.sampo.cluster.catalog.CatalogCommand;
+import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.cluster.coordinator.MetadataGateway;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives a shard that no peer can serve any more an Active replica on this one, which a snapshot
+ * then fills. Blocks.
+ *
+ * @param opensShards false in recovery mode, where replicas that are not open are not damaged
+ */
+public record LostShards(
+    PeerId self,
+    Catalog catalog,
+    MetadataGateway gateway,
+    ReplicaRegistry replicas,
+    PeerView peers,
+    boolean opensShards) {
+  private static final Logger LOG = LoggerFactory.getLogger(LostShards.class);
+  private static final Duration LONGEST_AGREEMENT = Duration.ofSeconds(10);
+  private static final Duration LONGEST_OPENING = Duration.ofMinutes(1);
+  private static final Duration LONGEST_RECOVERY = Duration.ofMinutes(10);
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /**
+   * Does nothing unless the shard is lost. Dead replicas hand on what they hold when they come
+   * back, so those of living peers are waited for: the snapshot is to have the last word.
+   */
+  void revive(CollectionEntry entry, ShardId shard) {
+    if (!isLost(entry, shard)) {
+      return;
+    }
+    LOG.warn("no peer has shard {} of {} whole: it begins anew here", shard, entry.name());
+    var id = entry.replica(shard);
+    agree(new CatalogCommand.ReviveShard(entry.uuid(), shard, self));
+    await(
+        id, "its new replica does not open", LONGEST_OPENING, () -> is(id, ReplicaHandle::isOpen));
+    agree(
+        new CatalogCommand.SetReplicaStates(
+            entry.uuid(), List.of(shard), self, ReplicaState.PARTIAL, ReplicaState.ACTIVE));
+    await(
+        id, "its new replica does not serve", LONGEST_OPENING, () -> is(id, ReplicaHandle::leads));
+    await(id, "its Dead replicas are not back yet", LONGEST_RECOVERY, () -> areOthersBack(id));
+  }
+
+  private boolean isLost(CollectionEntry entry, ShardId shard) {
+    boolean isHere =
+        entry
+                .stateAt(self, shard)
+                .filter(state -> state.isUpdateTruth() || state == ReplicaState.INITIALIZING)
+                .isPresent()
+            && !is(entry.replica(shard), replica -> replica.damage().isPresent());
+    return opensShards && !isHere && !entry.isWholeBeside(self, shard);
+  }
+
+  private boolean is(ReplicaId id, Predicate<ReplicaHandle> what) {
+    return replicas.find(id).filter(what).isPresent();
+  }
+
+  private boolean areOthersBack(ReplicaId id) {
+    return catalog.state().collection(id.collection()).stream()
+        .flatMap(
+            entry ->
+                peers.alive().stream().flatMap(peer -> entry.stateAt(peer, id.shard()).stream()))
+        .allMatch(ReplicaState::isHealthy);
+  }
+
+  private void agree(CatalogCommand command) {
+    gateway.execute(command, LONGEST_AGREEMENT).toCompletableFuture().join();
+  }
+
+  private static void await(
+      ReplicaId id, String otherwise, Duration limit, BooleanSupplier condition) {
+    for (long left = limit.dividedBy(POLL); !condition.getAsBoolean(); left--) {
+      if (left == 0) {
+        throw new RefusedException(
+            new Refusal.ShardUnavailable(
+                "shard %s is not restored: %s; restore it again".formatted(id.shard(), otherwise)));
+      }
+      SystemScheduler.INSTANCE.pause(POLL).toCompletableFuture().join();
+    }
+  }
+}
