@@ -36,7 +36,11 @@ class MicroRaftGroupTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final RaftSettings SETTINGS = new RaftSettings(Duration.ofSeconds(1), 16);
 
+  /** Who waited for a silence to end would not lead within the limit. */
+  private static final RaftSettings NO_ELECTION = new RaftSettings(Duration.ofMinutes(1), 16);
+
   @TempDir Path temp;
+  private RaftSettings settings = SETTINGS;
   private final Map<MemberId, MicroRaftGroup> groups = new ConcurrentHashMap<>();
   private final Map<MemberId, Register> states = new ConcurrentHashMap<>();
 
@@ -69,7 +73,7 @@ class MicroRaftGroupTest {
     var group =
         MicroRaftGroup.start(
             start,
-            SETTINGS,
+            settings,
             new RaftEnvironment(
                 disk,
                 store -> {
@@ -147,11 +151,10 @@ class MicroRaftGroupTest {
 
   @Test
   void aSingleVoterLeadsAtOnceAndAnswersWhatTheStateAnswered() {
-    var began = System.nanoTime();
+    settings = NO_ELECTION;
     var group = start(new RaftStart.First(member(1), CLUSTER));
     await(group, RaftView::leads);
 
-    assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(2));
     var applied = propose(group, "a");
     assertThat(applied.answer()).isEqualTo("done a");
     assertThat(group.view().applied()).isGreaterThanOrEqualTo(applied.index());
@@ -184,12 +187,11 @@ class MicroRaftGroupTest {
     get(group.change(new MembershipChange.Remove(member(2))));
     get(group(2).stop());
     get(group.stop());
-    var began = System.nanoTime();
+    settings = NO_ELECTION;
 
     var again = start(new RaftStart.Restored(member(1), CLUSTER));
     await(again, RaftView::leads);
 
-    assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(2));
     assertThat(again.view().voters()).containsExactly(member(1));
   }
 

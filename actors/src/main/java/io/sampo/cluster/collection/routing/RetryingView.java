@@ -1,5 +1,6 @@
 package io.sampo.cluster.collection.routing;
 
+import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.shard.Deadline;
@@ -9,7 +10,6 @@ import io.sampo.storage.shard.ShardView;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -19,7 +19,8 @@ import java.util.function.Supplier;
  * @param first the way that was found at the beginning
  * @param next the way as it is at any later time; both refuse while no replica can be asked
  */
-record RetryingView(Supplier<ShardView> first, Supplier<ShardView> next) implements ShardView {
+record RetryingView(Supplier<ShardView> first, Supplier<ShardView> next, Scheduler scheduler)
+    implements ShardView {
   /** Far longer than it takes until all have heard, and short for who waits in vain. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -27,7 +28,7 @@ record RetryingView(Supplier<ShardView> first, Supplier<ShardView> next) impleme
 
   @Override
   public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
-    long giveUpNanos = System.nanoTime() + PATIENCE.toNanos();
+    long giveUpNanos = scheduler.nanoTime() + PATIENCE.toNanos();
     boolean hasLess = deadline.atNanos() - giveUpNanos < 0;
     return read(first, request, deadline, hasLess ? deadline.atNanos() : giveUpNanos);
   }
@@ -42,11 +43,8 @@ record RetryingView(Supplier<ShardView> first, Supplier<ShardView> next) impleme
     }
     return answer.exceptionallyCompose(
         failure ->
-            servesNot(Failures.cause(failure)) && System.nanoTime() - giveUpNanos < 0
-                ? CompletableFuture.supplyAsync(
-                        () -> read(next, request, deadline, giveUpNanos),
-                        CompletableFuture.delayedExecutor(POLL.toMillis(), TimeUnit.MILLISECONDS))
-                    .thenCompose(stage -> stage)
+            servesNot(Failures.cause(failure)) && scheduler.nanoTime() - giveUpNanos < 0
+                ? scheduler.pause(POLL).thenCompose(_ -> read(next, request, deadline, giveUpNanos))
                 : CompletableFuture.failedStage(failure));
   }
 

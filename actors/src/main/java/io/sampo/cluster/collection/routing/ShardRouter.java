@@ -129,10 +129,12 @@ public final class ShardRouter {
     }
     try {
       var now = view(options);
-      return now instanceof LocalView ? now : new RetryingView(() -> now, () -> view(options));
+      return now instanceof LocalView
+          ? now
+          : new RetryingView(() -> now, () -> view(options), dependencies.scheduler());
     } catch (RefusedException e) {
       if (e.refusal() instanceof Refusal.ShardUnavailable) {
-        return new RetryingView(() -> view(options), () -> view(options));
+        return new RetryingView(() -> view(options), () -> view(options), dependencies.scheduler());
       }
       throw e;
     }
