@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -18,44 +17,6 @@ import org.junit.jupiter.api.io.TempDir;
 class RestOracleContractTest {
   /** Steps of the REST files that are answered as recorded. */
   private static final int EQUAL = 3821;
-
-  /** Files about queries. */
-  private static final List<String> QUERIES =
-      List.of(
-          "fusion_formula", "groups_lookup", "query", "recommend_discover", "scroll_count_facet");
-
-  /** Scenarios of which the second tier holds too. */
-  private static final Set<String> WHOLE =
-      Set.of(
-          "telemetry",
-          "explicit_config",
-          "bad_sparse",
-          "bad_multi",
-          "multi_golden",
-          "life",
-          "recover_errors",
-          "metrics",
-          "prefetch",
-          "batch",
-          "matrix",
-          "threshold_edge_dot",
-          "threshold_edge_euclid",
-          "threshold_edge_manhattan",
-          "threshold_edge_cosine",
-          "rrf",
-          "dbsf",
-          "mmr",
-          "formula",
-          "golden",
-          "recommend",
-          "discover_context",
-          "relevance_feedback",
-          "euclid_groups",
-          "lookup",
-          "facet",
-          "order_by",
-          "search",
-          "recommend_discover");
 
   /**
    * Steps that are answered otherwise, by their names. Version 1.20 compares whole words where
@@ -106,19 +67,30 @@ class RestOracleContractTest {
     }
   }
 
-  /** The reference's own answers differ with several shards; those of one are the better ones. */
+  /** Also where those of the reference do: its answers with one shard are the better ones. */
   @Test
-  void answersToQueriesDoNotDependOnTheNumberOfShards(@TempDir Path folder) throws IOException {
+  void answersDoNotDependOnTheNumberOfShards(@TempDir Path folder) throws IOException {
     var threeShards = Map.of("QDRANT__STORAGE__COLLECTION__SHARD_NUMBER", "3");
     try (var server = SampoProcess.start(folder, threeShards);
         var target = new RestTarget(server.url())) {
       var replay = new OracleReplay(target);
       var report = new OracleReport();
-      for (var file : QUERIES) {
+      for (var file : OracleFile.REST) {
         report.add(file, replay.run(OracleFile.load(file)));
       }
-      var failures = report.failures(step -> WHOLE.contains(step.scenario()));
+      var failures =
+          report.failures(step -> !OTHERWISE.contains(step.name()) && !showsShards(step)).stream()
+              .filter(
+                  failed -> !failed.difference().orElseThrow().endsWith("shard_number is 3, not 1"))
+              .toList();
       assertThat(failures).as(OracleReport.details(failures)).isEmpty();
     }
+  }
+
+  /** Each shard counts its own words, and an error says how many shards have failed. */
+  private static boolean showsShards(OracleStep step) {
+    return step.singleShard()
+        && (step.scenario().equals("search_idf")
+            || step.name().equals("batch_conditional update_filter 18"));
   }
 }
