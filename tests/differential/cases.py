@@ -11,6 +11,14 @@ TERMS = 12  # dimensions of sparse vectors
 
 DATATYPES = [models.Datatype.FLOAT32] * 4 + [models.Datatype.FLOAT16, models.Datatype.UINT8]
 
+QUANTIZATIONS = [
+    None,
+    {"scalar": {"type": "int8"}},
+    {"product": {"compression": "x16"}},
+    {"turbo": {"bits": "bits2"}},
+    *({"binary": {"encoding": bits}} for bits in ("one_bit", "one_and_half_bits", "two_bits")),
+]
+
 TEXT = models.TextIndexParams(type="text", phrase_matching=True, scoring=True)
 INDEXES = {
     "n": "integer",
@@ -73,6 +81,8 @@ class Case:
         self.holders = {}  # ids that have a vector, by its name
         self.ids = []
         self.points = [self.point(i) for i in range(1, r.randint(2, 60))]
+        self.has_graphs = r.random() < 0.5
+        self.quantization = r.choice(QUANTIZATIONS) if self.has_graphs else None
 
     def _fields(self):
         r = self.random
@@ -82,6 +92,23 @@ class Case:
         rows = Field("rows", "multi", r.randint(2, 6), **kind())
         terms = Field("terms", "sparse", idf=r.random() < 0.5)
         return [dense, rows, terms] if name else [dense]
+
+    def layout(self):
+        """How Sampo stores the points, which must not change an answer."""
+        return dict(
+            shard_number=self.shards,
+            optimizers_config={"indexing_threshold": 1} if self.has_graphs else None,
+            quantization_config=self.quantization,
+        )
+
+    def rescored(self, asked):
+        """The query, of which each stage compares all points as they are after their codes."""
+        if self.quantization:
+            asked.params = asked.params or models.SearchParams()
+            asked.params.quantization = models.QuantizationSearchParams(rescore=True, oversampling=50)
+            for stage in asked.prefetch or []:
+                self.rescored(stage)
+        return asked
 
     def rounds(self):
         """Whether vectors are kept in fewer bits than they come in."""

@@ -1,5 +1,7 @@
 """An engine that is asked through qdrant-client: in this process, or over the network."""
 
+import time
+
 from qdrant_client import models
 
 from differential import older, writes
@@ -32,6 +34,15 @@ class Client:
         self.client.batch_update_points(self.collection, operations, wait=True)
 
     # ---- Reads
+
+    def optimized(self):
+        """What the collection says of itself once its optimizer rests."""
+        for _ in range(3000):
+            info = self.client.get_collection(self.collection)
+            if info.status == models.CollectionStatus.GREEN:
+                return info
+            time.sleep(0.02)
+        raise TimeoutError(f"the collection stays {info.status}")
 
     def points(self, condition=None, order_by=None):
         records, _ = self.client.scroll(

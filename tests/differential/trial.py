@@ -82,7 +82,7 @@ class Trial:
         self.asked = bench.asked
         self.sampo = {name: Client(client, COLLECTION) for name, client in bench.sampo.items()}
         self.judges = [Client(bench.memory, COLLECTION)]
-        for one, more in ((self.judges[0], {}), (self.sampo["REST"], {"shard_number": case.shards})):
+        for one, more in ((self.judges[0], {}), (self.sampo["REST"], case.layout())):
             one.drop()
             one.create(case, **more)
         self.engine = Engine and Engine(case)
@@ -141,8 +141,9 @@ class Trial:
     # ---- Reads, over both
 
     def read(self):
+        self.asked["rounds with an index"] += self.sampo["REST"].optimized().indexed_vectors_count > 0
         asking = Queries(self.case)
-        yield from self.query([asking.next() for _ in range(self.queries // 2)])
+        yield from self.query([self.case.rescored(asking.next()) for _ in range(self.queries // 2)])
         yield from self.gather(asking)
 
     def query(self, requests):
@@ -203,6 +204,7 @@ class Trial:
             )
         for _ in range(2):
             asked, grouping = asking.groups()
+            asked = case.rescored(asked)
             what = ("groups", asked, grouping)
             yield from self.compare(what, lambda one: one.groups(asked, grouping), comparison.groups)
             endpoint = older.endpoint(asked, {case.dense.name: case.dense})
@@ -211,6 +213,8 @@ class Trial:
                 for name, client in self.sampo.items():
                     found = answer(client.groups_older, endpoint, asked, grouping)
                     yield from self.verdict((name, endpoint, *what), expected, found, comparison.groups)
+        if case.quantization:  # a matrix cannot ask for rescoring
+            return
         using = case.dense.name or None
         yield from self.compare(("pairs", condition), lambda one: one.matrix(condition, using), unequal)
 
