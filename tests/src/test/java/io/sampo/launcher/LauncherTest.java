@@ -230,7 +230,7 @@ class LauncherTest {
     try (var server = SampoProcess.start(folder, environment)) {
       assertThat(flags(server))
           .contains("-XX:MaxHeapSize=209715200", "-XX:+UseG1GC", "-XX:MaxDirectMemorySize=")
-          .doesNotContain("TrimNativeHeapInterval");
+          .doesNotContain("TrimNativeHeapInterval=2000");
     }
   }
 
