@@ -167,7 +167,13 @@ public final class PeerTransfers implements TransferPort {
 
   @Override
   public CompletionStage<Void> known(Transfer transfer) {
-    long index = catalog.state().index();
+    // The coordinator may begin a transfer before the catalog of its own peer has it.
+    return catalog
+        .await(transfer.number(), LONGEST_AGREEMENT)
+        .thenCompose(_ -> known(transfer, catalog.state().index()));
+  }
+
+  private CompletionStage<Void> known(Transfer transfer, long index) {
     var all =
         complete(transfer).stream()
             .map(

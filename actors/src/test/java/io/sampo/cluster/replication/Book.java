@@ -37,6 +37,9 @@ final class Book {
      */
     private boolean alone;
 
+    /** The life of the peer that led it, if the client did not wait. */
+    private @Nullable SimulatedLife unawaitedAt;
+
     Write(PointId point, UpdateOperation update, long begunNanos) {
       this.point = point;
       this.update = update;
@@ -129,6 +132,7 @@ final class Book {
     var stamp = write.stamps.getLast();
     write.acknowledgedNanos = cluster.time().nowNanos();
     write.alone = !awaited || cluster.peer(stamp.peer()).wasAloneSince(write.stampedNanos);
+    write.unawaitedAt = awaited ? null : cluster.peer(stamp.peer()).life();
     acknowledged.add(write);
     if (write.alone) {
       return;
@@ -211,6 +215,7 @@ final class Book {
       if (write.point.equals(point)
           && (write.binds(begunNanos)
               || (calm
+                  && !isLeftToAntiEntropy(write)
                   && complete.contains(write.stamps.getLast().peer())
                   && write.acknowledgedNanos < begunNanos - NEWS_NANOS))) {
         see(write, points, "ReadsSeeAcked: peer " + peer + " answers without the ");
@@ -234,6 +239,11 @@ final class Book {
         || !cluster.network().isWholeFor(NEWS_NANOS)
         || (loss.life() == cluster.peer(peer).life()
             && cluster.time().nowNanos() - loss.nanos() < NEWS_NANOS);
+  }
+
+  /** Its peer has crashed and forgotten who lacks it; {@link #survives} still asks for it. */
+  private boolean isLeftToAntiEntropy(Write write) {
+    return write.unawaitedAt != null && !write.unawaitedAt.process.runs();
   }
 
   /** What clients were told is what there is, whatever happened meanwhile. */

@@ -48,6 +48,16 @@ class ReplicationSimTest {
     run(404498, Set.of());
   }
 
+  @Test
+  void aTransferThatBeginsBeforeItsCoordinatorsPeerKnowsItMissesNoWrite() {
+    run(616624, Set.of());
+  }
+
+  @Test
+  void aWriteThatNobodyWaitedForReachesAllThoughItsPeerCrashes() {
+    run(617341, Set.of());
+  }
+
   /** Else they could be broken, and nobody would see it. */
   @ParameterizedTest
   @CsvSource({
