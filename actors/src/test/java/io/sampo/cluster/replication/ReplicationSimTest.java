@@ -61,7 +61,7 @@ class ReplicationSimTest {
   /** Else they could be broken, and nobody would see it. */
   @ParameterizedTest
   @CsvSource({
-    "TOMBSTONES, 34, ReadsSeeAcked",
+    "TOMBSTONES, 5, ReadsSeeAcked",
     "CAUGHT_UP_CHECK, 24, ReadsSeeAcked",
     "STALL, 4, ReadsSeeAcked",
     "LACKING, 27, ReadsSeeAcked",
