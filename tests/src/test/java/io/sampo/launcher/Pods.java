@@ -1,6 +1,5 @@
 package io.sampo.launcher;
 
-import io.sampo.contract.SampoProcess;
 import io.sampo.peers.Answer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,14 +11,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The pods of {@code k8s/cluster.yaml} as processes of this machine: each has an address of the
- * loopback network, another at every start, and all have the same ports. A file of hosts takes the
- * place of the cluster's names.
+ * The pods of {@code k8s/cluster.yaml} as processes of this machine: each has a network namespace,
+ * with another address at every start. A file of hosts takes the place of the cluster's names.
  */
 final class Pods implements AutoCloseable {
   private static final String SERVICE = "sampo-headless";
@@ -28,17 +27,12 @@ final class Pods implements AutoCloseable {
 
   private final Path folder;
   private final Manifest manifest = Manifest.read("cluster.yaml");
-  private final Map<Integer, String> addresses = new TreeMap<>();
+  private final Map<Integer, PodNetwork.Host> addresses = new TreeMap<>();
   private final Map<Integer, Process> running = new TreeMap<>();
-  private final Map<String, String> ports =
-      Map.of(
-          "QDRANT__SERVICE__HTTP_PORT", port(),
-          "QDRANT__SERVICE__GRPC_PORT", port(),
-          "QDRANT__CLUSTER__P2P__PORT", port(),
-          "QDRANT__CLUSTER__P2P__CONTROL_PORT", port());
-  private int starts;
+  private final PodNetwork network;
 
-  Pods(Path folder) throws IOException {
+  Pods(Path folder, PodNetwork network) throws IOException {
+    this.network = network;
     this.folder = folder;
     var tool = Files.createDirectories(folder.resolve("bin")).resolve("getent");
     Files.writeString(
@@ -50,8 +44,8 @@ final class Pods implements AutoCloseable {
     }
   }
 
-  private static String port() {
-    return Integer.toString(SampoProcess.freePort());
+  private PodNetwork.Host host(int pod) {
+    return Objects.requireNonNull(addresses.get(pod), "the pod does not run");
   }
 
   private Path hosts() {
@@ -64,7 +58,7 @@ final class Pods implements AutoCloseable {
 
   /** Starts a pod at an address that none had before. */
   void start(int pod) throws IOException {
-    addresses.put(pod, "127.77.0." + ++starts);
+    addresses.put(pod, network.add());
     writeHosts();
     var builder = command(pod, "command");
     running.put(pod, builder.start());
@@ -73,8 +67,8 @@ final class Pods implements AutoCloseable {
   private void writeHosts() throws IOException {
     var lines = new StringBuilder("127.0.0.1 localhost\n");
     addresses.forEach(
-        (pod, address) ->
-            lines.append("%s sampo-%d.%s %s\n".formatted(address, pod, SERVICE, SERVICE)));
+        (pod, host) ->
+            lines.append("%s sampo-%d.%s %s\n".formatted(host.address(), pod, SERVICE, SERVICE)));
     Files.writeString(hosts(), lines);
   }
 
@@ -82,7 +76,8 @@ final class Pods implements AutoCloseable {
   private ProcessBuilder command(int pod, Object... path) throws IOException {
     var data = Files.createDirectories(data(pod));
     var builder =
-        new ProcessBuilder(Manifest.command(Manifest.at(manifest.container(), path)))
+        new ProcessBuilder(
+                host(pod).running(Manifest.command(Manifest.at(manifest.container(), path))))
             .directory(data.toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(data.resolve("log").toFile()));
@@ -91,11 +86,11 @@ final class Pods implements AutoCloseable {
         .environment()
         .forEach(
             (name, value) -> environment.put(name, value.orElse("").replace("/data", "" + data)));
-    environment.putAll(ports);
+
     environment.put("POD_NAME", "sampo-" + pod);
     environment.put("POD_NAMESPACE", "default");
     environment.put("POD_LOOKS", "3");
-    environment.put("QDRANT__SERVICE__HOST", addresses.get(pod));
+
     environment.put("SAMPO_BUILD", "never");
     environment.put(
         "SAMPO_JAVA_OPTS", "-Xmx256m -Dsun.net.inetaddr.ttl=1 -Djdk.net.hosts.file=" + hosts());
@@ -116,10 +111,13 @@ final class Pods implements AutoCloseable {
   }
 
   /** Ends it as a node that fails does. */
-  void kill(int pod) throws InterruptedException {
+  void kill(int pod) throws IOException, InterruptedException {
     var process = running.remove(pod);
     if (process != null) {
+      network.remove(host(pod));
+      addresses.remove(pod);
       process.destroyForcibly().waitFor();
+      writeHosts();
     }
   }
 
@@ -133,8 +131,7 @@ final class Pods implements AutoCloseable {
   }
 
   Answer ask(int pod, String method, String path, String body) {
-    var server =
-        URI.create("http://" + addresses.get(pod) + ":" + ports.get("QDRANT__SERVICE__HTTP_PORT"));
+    var server = URI.create("http://" + host(pod).address() + ":6333");
     return Answer.to(
         server, method, path, Optional.of(body).filter(text -> !text.isEmpty()), LONGEST_ANSWER);
   }

@@ -1,17 +1,17 @@
 package io.sampo.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.sampo.peers.Answer;
-import io.sampo.peers.CutNetwork;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,8 +27,8 @@ class PodsClusterTest {
 
   @Test
   void podsFindEachOtherWhateverHappens() throws Exception {
-    assumeTrue(CutNetwork.isPossible(), "this machine has one loopback address only");
-    try (var pods = new Pods(folder)) {
+    try (var network = network();
+        var pods = new Pods(folder, network)) {
       pods.start(2);
       pods.start(1);
       pods.start(0);
@@ -53,9 +53,9 @@ class PodsClusterTest {
           .as("not a cluster of its own")
           .matches(Answer::isOk);
 
-      assertThat(stop(pods, 2, 3)).as("a restart").isZero();
+      assertThat(stop(network, pods, 2, 3)).as("a restart").isZero();
       assertThat(pods.areOne(3)).isTrue();
-      assertThat(stop(pods, 2, 2)).as("scaled down").isZero();
+      assertThat(stop(network, pods, 2, 2)).as("scaled down").isZero();
       pods.kill(2);
       await(() -> pods.areOne(2));
 
@@ -64,10 +64,18 @@ class PodsClusterTest {
     }
   }
 
+  private static PodNetwork network() {
+    try {
+      return new PodNetwork();
+    } catch (IOException e) {
+      return Assumptions.abort("no network namespaces: " + e.getMessage());
+    }
+  }
+
   /** Runs the hook, while the set has so many replicas. */
-  private static int stop(Pods pods, int pod, int replicas) throws Exception {
+  private static int stop(PodNetwork network, Pods pods, int pod, int replicas) throws Exception {
     var kubernetes =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral(network.gateway()), 0), 0);
     kubernetes.createContext(
         "/apis/apps/v1/namespaces/default/statefulsets/sampo",
         exchange -> {
@@ -82,7 +90,7 @@ class PodsClusterTest {
     kubernetes.start();
     try {
       return pods.beforeStop(
-          pod, URI.create("http://127.0.0.1:" + kubernetes.getAddress().getPort()));
+          pod, URI.create("http://" + network.gateway() + ":" + kubernetes.getAddress().getPort()));
     } finally {
       kubernetes.stop(0);
     }
