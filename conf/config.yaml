@@ -96,6 +96,7 @@ service:
   grpc_port: 6334 # null: no gRPC
   max_request_size_mb: 32
   enable_cors: true
+  hardware_reporting: false # answers tell the bytes that a request has read, written and compared
   slow_query_secs: 1.2 # a read that takes longer for want of a payload index is told by GET /issues
   enable_snapshot_url_recovery: true # snapshots may be restored from servers that a request names
   api_key: null # clients show it as api-key: … or Authorization: Bearer …; null: everybody may do everything

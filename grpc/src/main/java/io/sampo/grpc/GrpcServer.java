@@ -15,6 +15,7 @@ import io.sampo.cluster.telemetry.ResponseRecorder;
 import io.sampo.grpc.call.Load;
 import io.sampo.grpc.call.Method;
 import io.sampo.grpc.call.Router;
+import io.sampo.grpc.call.UsageReports;
 import io.sampo.grpc.call.Wire;
 import io.sampo.grpc.reflection.ReflectionService;
 import io.sampo.grpc.services.CollectionsService;
@@ -113,6 +114,9 @@ public final class GrpcServer {
     methods.addAll(CollectionsService.methods(collections, cluster));
     methods.addAll(PointsService.methods(collections, points));
     methods.addAll(QueryService.methods(points));
+    if (settings.entrance().reportsUsage()) {
+      methods.replaceAll(UsageReports::of);
+    }
     methods.addAll(SnapshotsService.methods(snapshots));
     methods.addAll(QdrantService.methods(settings.title(), settings.version(), settings.commit()));
     methods.addAll(HealthService.methods(names));

@@ -15,6 +15,7 @@ import io.sampo.http.routes.Target;
 import io.sampo.http.routes.Upload;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.UsageAccount;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,7 +59,7 @@ final class RequestHandler {
       ActorSystem<?> system) {
     this.settings = settings;
     this.cors = new Cors(settings.cors());
-    this.answers = new Responses(settings.nanoClock());
+    this.answers = new Responses(settings.nanoClock(), null);
     this.router = router;
     this.recorder = recorder;
     this.bodies = bodies;
@@ -74,7 +75,7 @@ final class RequestHandler {
       return done(request, name, HttpResponse.create(), start);
     }
     if (match.filter(found -> found.route().access() == Access.OPEN).isPresent()) {
-      return answer(new Asked(request, target, match.get(), Rights.ALL), start);
+      return answer(new Asked(request, target, match.get(), Rights.ALL, null), start);
     }
     return judge(request)
         .thenCompose(
@@ -86,7 +87,16 @@ final class RequestHandler {
                       done(request, name, Responses.plain(StatusCodes.FORBIDDEN, text), start);
                   case Verdict.Admitted(var rights) ->
                       match
-                          .map(found -> answer(new Asked(request, target, found, rights), start))
+                          .map(
+                              found ->
+                                  answer(
+                                      new Asked(
+                                          request,
+                                          target,
+                                          found,
+                                          rights,
+                                          settings.entrance().newAccount()),
+                                      start))
                           .orElseGet(
                               () ->
                                   done(
@@ -98,7 +108,12 @@ final class RequestHandler {
   }
 
   /** A request of a client that is let in. */
-  private record Asked(HttpRequest request, Target target, Route.Match match, Rights rights) {
+  private record Asked(
+      HttpRequest request,
+      Target target,
+      Route.Match match,
+      Rights rights,
+      @Nullable UsageAccount usage) {
     @Nullable String collection() {
       return match.variables().get("collection_name");
     }
@@ -114,7 +129,14 @@ final class RequestHandler {
           .endpoint()
           .answer(
               new Call(
-                  match.variables(), target.query(), contentType, rights, affinity, body, upload));
+                  match.variables(),
+                  target.query(),
+                  contentType,
+                  rights,
+                  affinity,
+                  body,
+                  upload,
+                  usage));
     }
   }
 
@@ -135,7 +157,8 @@ final class RequestHandler {
         .handle(
             (answer, failure) ->
                 failure == null
-                    ? answers.success(request, answer, start)
+                    ? new Responses(settings.nanoClock(), asked.usage())
+                        .success(request, answer, start)
                     : answers.error(request, ErrorAnswer.of(failure), start))
         .thenApply(
             response -> {

@@ -1,11 +1,14 @@
 package io.sampo.http;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.collection.api.PointPages;
 import io.sampo.cluster.snapshot.SnapshotsApi.Download;
 import io.sampo.http.error.ErrorAnswer;
 import io.sampo.http.json.JsonBody;
 import io.sampo.http.json.PointWriter;
 import io.sampo.http.routes.Answer;
+import io.sampo.storage.model.UsageAccount;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,9 +28,14 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
-/** Answers and errors as responses: envelope, compression, status. */
-record Responses(LongSupplier nanoClock) {
+/**
+ * Answers and errors as responses: envelope, compression, status.
+ *
+ * @param usage of the one request that is answered; {@code null} = none is told
+ */
+record Responses(LongSupplier nanoClock, @Nullable UsageAccount usage) {
   /** Smaller answers are not worth compressing. */
   private static final int MIN_COMPRESSED_BYTES = 1 << 10;
 
@@ -46,9 +54,7 @@ record Responses(LongSupplier nanoClock) {
                 out.writeStartObject();
                 out.writeFieldName("result");
                 body.write(out);
-                out.writeStringField("status", "ok");
-                out.writeNumberField("time", seconds(start));
-                out.writeEndObject();
+                end(start, out);
               });
       case Answer.Pages(var whole) when whole.more() == null ->
           success(request, new Answer.Result(out -> PointWriter.page(whole.page(), out)), start);
@@ -122,9 +128,32 @@ record Responses(LongSupplier nanoClock) {
       return text;
     }
     JsonBody next = out -> PointWriter.offset(part.page().next(), out);
+    JsonBody rest =
+        out -> {
+          out.writeStartObject();
+          end(start, out);
+        };
     return text.concat(ByteString.fromString("],\"next_page_offset\":"))
         .concat(ByteString.fromArrayUnsafe(next.toBytes()))
-        .concat(ByteString.fromString("},\"status\":\"ok\",\"time\":" + seconds(start) + "}"));
+        .concat(ByteString.fromString("},"))
+        .concat(ByteString.fromArrayUnsafe(rest.toBytes()).drop(1)); // without its first brace
+  }
+
+  /** What follows the result in the envelope. */
+  private void end(long start, JsonGenerator out) throws IOException {
+    out.writeStringField("status", "ok");
+    out.writeNumberField("time", seconds(start));
+    if (usage != null && !usage.sums().isEmpty()) {
+      out.writeObjectFieldStart("usage");
+      out.writeObjectFieldStart("hardware");
+      for (var sum : usage.sums().entrySet()) {
+        out.writeNumberField(sum.getKey().label(), sum.getValue());
+      }
+      out.writeEndObject();
+      out.writeNullField("inference");
+      out.writeEndObject();
+    }
+    out.writeEndObject();
   }
 
   HttpResponse error(HttpRequest request, ErrorAnswer error, long start) {

@@ -2,12 +2,14 @@ package io.sampo.http;
 
 import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.upkeep.Issues;
+import io.sampo.cluster.upkeep.PeerQuotas;
 import io.sampo.cluster.upkeep.QuotaConfig;
 import io.sampo.cluster.upkeep.Quotas;
 import io.sampo.cluster.upkeep.ResourceUsage;
 import io.sampo.cluster.upkeep.Upkeep;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,8 +35,10 @@ final class UpkeepFixture {
             return CompletableFuture.completedFuture(true);
           }
         };
+    var quotas = new Quotas(QuotaConfig.NONE, store, () -> ResourceUsage.UNKNOWN, System::nanoTime);
     return new Upkeep(
-        new Quotas(QuotaConfig.NONE, store, () -> ResourceUsage.UNKNOWN, System::nanoTime),
+        quotas,
+        new PeerQuotas(quotas, () -> CompletableFuture.completedFuture(Map.of()), System::nanoTime),
         new Issues(() -> CatalogState.EMPTY, InstantSource.system(), Duration.ofSeconds(1)));
   }
 }

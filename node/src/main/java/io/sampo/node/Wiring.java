@@ -153,7 +153,8 @@ final class Wiring {
       ServiceSettings service, Existence existence, AuditLog audit, boolean rest)
       throws StartFailure {
     if (service.tls().isEmpty()) {
-      return new Entrance(service.keys(), existence, Optional.empty(), audit);
+      return new Entrance(
+          service.keys(), existence, Optional.empty(), audit, service.reportsUsage());
     }
     var tls = service.tls().get();
     try {
@@ -167,7 +168,8 @@ final class Wiring {
                   rest ? tls.clients() : Optional.empty(),
                   tls.reload(),
                   System::nanoTime)),
-          audit);
+          audit,
+          service.reportsUsage());
     } catch (IOException | GeneralSecurityException e) {
       throw new StartFailure("The certificate of service.enable_tls cannot be used: " + e, e);
     }

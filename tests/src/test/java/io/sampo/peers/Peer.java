@@ -100,6 +100,11 @@ public final class Peer implements AutoCloseable {
     launch(first, List.of("--reinit"));
   }
 
+  /** Starts it without waiting; if it has no files, it asks that peer to let it in. */
+  public void launchJoining(Peer member) {
+    launch(Optional.of(member.uri()), List.of());
+  }
+
   private void launch(Optional<String> join, List<String> flags) {
     var arguments = new ArrayList<>(flags);
     arguments.addAll(List.of("--uri", uri()));

@@ -107,6 +107,17 @@ public final class GrpcDoor implements Door {
         .toList();
   }
 
+  /** The ten nearest by the index, as applications ask. */
+  public void searchIndexed(String collection, float[] vector) throws IOException {
+    done(
+        client.queryAsync(
+            QueryPoints.newBuilder()
+                .setCollectionName(collection)
+                .setQuery(nearest(vector))
+                .build(),
+            LIMIT));
+  }
+
   @Override
   public long count(String collection, Optional<JsonNode> filter) throws IOException {
     return done(

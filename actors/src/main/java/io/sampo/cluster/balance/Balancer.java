@@ -65,6 +65,7 @@ public final class Balancer {
   private final Dependencies dependencies;
   private final Since<PeerId> heard;
   private final Since<PeerId> silent;
+  private final Since<Set<PeerId>> members;
 
   /** Collections whose factor was changed, until that is an order. */
   private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
@@ -104,6 +105,7 @@ public final class Balancer {
     this.dependencies = dependencies;
     this.heard = new Since<>(dependencies.nanoTime());
     this.silent = new Since<>(dependencies.nanoTime());
+    this.members = new Since<>(dependencies.nanoTime());
     this.last = dependencies.metadata().catalog().state();
     this.sizedNanos = dependencies.nanoTime().getAsLong() - SIZES_LAST.toNanos();
     dependencies.metadata().catalog().listen(this::follow);
@@ -150,6 +152,7 @@ public final class Balancer {
         .flatMap(entry -> entry.shards().values().stream())
         .forEach(replicas -> replicas.keySet().forEach(peer -> mentioned.add(new PeerId(peer))));
     var here = known.stream().filter(dependencies.hears()).collect(Collectors.toSet());
+    members.follow(List.of(known));
     heard.follow(here);
     mentioned.removeAll(here);
     silent.follow(mentioned);
@@ -159,7 +162,8 @@ public final class Balancer {
         Agreed.of(state.catalog().keys()),
         known,
         here,
-        lasting(here, heard, STEADY),
+        // A peer that has lost its disk is removed first, and joins moments later.
+        members.of(known).compareTo(STEADY) < 0 ? Set.of() : lasting(here, heard, STEADY),
         grace.isZero() ? Set.of() : lasting(mentioned, silent, grace),
         sizes);
   }

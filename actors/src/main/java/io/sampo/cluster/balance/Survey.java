@@ -72,7 +72,8 @@ record Survey(
     var id = entry.replica(shard);
     var replicas = new TreeMap<PeerId, Held>(ReplicaSet.BY_ID);
     states(entry, shard).forEach((peer, state) -> replicas.put(peer, held(peer, state)));
-    boolean busy = entry.resharding() != null;
+    // A resharding ends only when lost replicas have been replaced.
+    boolean busy = entry.resharding() != null && !replicas.containsValue(Held.LOST);
     for (var transfer : entry.transfers()) {
       busy |= transfer.shard() == shard.value() || transfer.target() == shard.value();
       if (transfer.shard() == shard.value() && !transfer.sync()) {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param resharding the change of the number of shards that goes on; {@code null} = none does
  * @param ring the number of the resharding that led to the shards among which writes are divided
  *     now; 0 = those that the collection or its keys began with
+ * @param lastResharding the number of the last one that began, also if it was given up; 0 = none
  */
 public record CollectionEntry(
     String name,
@@ -45,7 +47,8 @@ public record CollectionEntry(
     List<KeyEntry> keys,
     int lastKeyed,
     @Nullable ReshardingEntry resharding,
-    long ring) {
+    long ring,
+    long lastResharding) {
   /** Without what came with resharding. */
   public CollectionEntry(
       String name,
@@ -56,7 +59,7 @@ public record CollectionEntry(
       List<TransferEntry> transfers,
       List<KeyEntry> keys,
       int lastKeyed) {
-    this(name, uuid, config, indexes, shards, transfers, keys, lastKeyed, null, 0);
+    this(name, uuid, config, indexes, shards, transfers, keys, lastKeyed, null, 0, 0);
   }
 
   public CollectionEntry {
@@ -109,7 +112,7 @@ public record CollectionEntry(
     more.add(new KeyEntry(key, List.copyOf(added.keySet())));
     int last = added.keySet().stream().reduce(lastKeyed, Math::max);
     return new CollectionEntry(
-        name, uuid, config, indexes, all, transfers, more, last, resharding, ring);
+        name, uuid, config, indexes, all, transfers, more, last, resharding, ring, lastResharding);
   }
 
   /** Its shards and whatever was done with them go with it. */
@@ -130,7 +133,8 @@ public record CollectionEntry(
         keys.stream().filter(known -> !known.key().equals(key)).toList(),
         lastKeyed,
         resharding != null && key.equals(resharding.key()) ? null : resharding,
-        ring);
+        ring,
+        lastResharding);
   }
 
   /** With one more shard; with {@code key} among those of that key. */
@@ -182,12 +186,23 @@ public record CollectionEntry(
         changedKeys,
         isKeyed() ? Math.max(lastKeyed, changed.lastKey()) : lastKeyed,
         resharding,
-        ring);
+        ring,
+        lastResharding);
   }
 
   CollectionEntry withResharding(@Nullable ReshardingEntry changed, long changedRing) {
     return new CollectionEntry(
-        name, uuid, config, indexes, shards, transfers, keys, lastKeyed, changed, changedRing);
+        name,
+        uuid,
+        config,
+        indexes,
+        shards,
+        transfers,
+        keys,
+        lastKeyed,
+        changed,
+        changedRing,
+        changed == null ? lastResharding : changed.number());
   }
 
   /** Whether points are given to other shards now. */
@@ -204,12 +219,32 @@ public record CollectionEntry(
 
   CollectionEntry withConfig(CollectionConfig changed) {
     return new CollectionEntry(
-        name, uuid, changed, indexes, shards, transfers, keys, lastKeyed, resharding, ring);
+        name,
+        uuid,
+        changed,
+        indexes,
+        shards,
+        transfers,
+        keys,
+        lastKeyed,
+        resharding,
+        ring,
+        lastResharding);
   }
 
   CollectionEntry withIndexes(Map<String, FieldSchema> changed) {
     return new CollectionEntry(
-        name, uuid, config, changed, shards, transfers, keys, lastKeyed, resharding, ring);
+        name,
+        uuid,
+        config,
+        changed,
+        shards,
+        transfers,
+        keys,
+        lastKeyed,
+        resharding,
+        ring,
+        lastResharding);
   }
 
   CollectionEntry withReplica(int shard, long peer, ReplicaState state) {
@@ -218,7 +253,17 @@ public record CollectionEntry(
     replicas.put(peer, state);
     changed.put(shard, replicas);
     return new CollectionEntry(
-        name, uuid, config, indexes, changed, transfers, keys, lastKeyed, resharding, ring);
+        name,
+        uuid,
+        config,
+        indexes,
+        changed,
+        transfers,
+        keys,
+        lastKeyed,
+        resharding,
+        ring,
+        lastResharding);
   }
 
   /** Whether that peer is to have a replica of some shard. */
@@ -232,12 +277,32 @@ public record CollectionEntry(
     replicas.remove(peer);
     changed.put(shard, replicas);
     return new CollectionEntry(
-        name, uuid, config, indexes, changed, transfers, keys, lastKeyed, resharding, ring);
+        name,
+        uuid,
+        config,
+        indexes,
+        changed,
+        transfers,
+        keys,
+        lastKeyed,
+        resharding,
+        ring,
+        lastResharding);
   }
 
   CollectionEntry withTransfers(List<TransferEntry> changed) {
     return new CollectionEntry(
-        name, uuid, config, indexes, shards, changed, keys, lastKeyed, resharding, ring);
+        name,
+        uuid,
+        config,
+        indexes,
+        shards,
+        changed,
+        keys,
+        lastKeyed,
+        resharding,
+        ring,
+        lastResharding);
   }
 
   CollectionEntry withoutPeer(long peer) {
@@ -256,7 +321,17 @@ public record CollectionEntry(
             .filter(transfer -> transfer.from() != peer && transfer.to() != peer)
             .toList();
     return new CollectionEntry(
-        name, uuid, config, indexes, changed, left, keys, lastKeyed, resharding, ring);
+        name,
+        uuid,
+        config,
+        indexes,
+        changed,
+        left,
+        keys,
+        lastKeyed,
+        resharding,
+        ring,
+        lastResharding);
   }
 
   /**
@@ -276,5 +351,20 @@ public record CollectionEntry(
         .filter(replica -> replica.getKey() != peer.value())
         .map(Map.Entry::getValue)
         .anyMatch(state -> state.isUpdateTruth() || state == ReplicaState.INITIALIZING);
+  }
+
+  /** Whether no resharding has begun, gone on or ended between the two. */
+  public boolean isDividedLike(CollectionEntry other) {
+    return lastResharding == other.lastResharding && Objects.equals(resharding, other.resharding);
+  }
+
+  /** Whether a transfer from another replica of that shard goes to that peer. */
+  public boolean isFilled(ShardId shard, PeerId peer) {
+    return transfers.stream()
+        .anyMatch(
+            transfer ->
+                transfer.toShard() == null
+                    && transfer.shard() == shard.value()
+                    && transfer.to() == peer.value());
   }
 }

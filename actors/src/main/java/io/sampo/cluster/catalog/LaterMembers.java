@@ -38,6 +38,10 @@ interface LaterMembers {
   @JsonInclude(Include.NON_DEFAULT)
   long ring();
 
+  /** Of a collection. */
+  @JsonInclude(Include.NON_DEFAULT)
+  long lastResharding();
+
   /** Of any payload index. */
   @JsonInclude(Include.NON_NULL)
   @Nullable String nested();

@@ -35,6 +35,9 @@ final class ReplicaRules {
           || entry.stateAt(set.peer(), shard).filter(set.from()::equals).isEmpty()) {
         continue;
       }
+      if (set.to() == ReplicaState.ACTIVE && entry.isFilled(shard, set.peer())) {
+        continue; // only its transfer knows when it has all
+      }
       if (!set.to().isActive()
           && ReplicaSetRules.isLastSource(TransferRules.set(entry, shard), set.peer())) {
         return CatalogDecision.refuse(

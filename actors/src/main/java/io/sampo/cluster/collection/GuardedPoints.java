@@ -30,6 +30,7 @@ import io.sampo.storage.model.WriteOptions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -146,12 +147,25 @@ final class GuardedPoints implements PointsApi {
                 .write(found.uuid(), mode, requests.stream().mapToLong(Cost::of).sum());
           });
       // Deletions are the way back below a quota.
-      if (!requests.stream().allMatch(UpdateRequest.Delete.class::isInstance)) {
-        dependencies.upkeep().quotas().check(strict.map(StrictMode::maxResidentMemoryPercent));
+      if (requests.stream().allMatch(UpdateRequest.Delete.class::isInstance)) {
+        return change.get();
       }
+      dependencies.upkeep().quotas().check(strict.map(StrictMode::maxResidentMemoryPercent));
     } catch (RefusedException e) {
       return CompletableFuture.failedStage(e);
     }
+    return dependencies
+        .upkeep()
+        .peers()
+        .admit(found)
+        .thenCompose(_ -> grow(found, strict, requests, change));
+  }
+
+  private <T> CompletionStage<T> grow(
+      CollectionEntry found,
+      Optional<StrictMode> strict,
+      List<UpdateRequest> requests,
+      Supplier<CompletionStage<T>> change) {
     if (strict.isEmpty() || !strict.get().limitsSizes()) {
       return change.get();
     }

@@ -91,14 +91,9 @@ public record LocalApis(
     var mover =
         new PointMover(
             dependencies.catalog(),
-            new PointFeed(
-                dependencies.replicas(),
-                dependencies.nanoTime(),
-                dependencies.reads(),
-                dependencies.begins()),
+            new PointFeed(dependencies.replicas(), dependencies.nanoTime(), dependencies.reads()),
             updates::merge,
-            dependencies.nanoTime(),
-            dependencies.begins());
+            dependencies.nanoTime());
     var collections =
         new LocalCollections(
             new LocalCollections.Dependencies(
@@ -126,6 +121,7 @@ public record LocalApis(
     var points =
         new LocalPoints(
             routes,
+            dependencies.peers(),
             () -> dependencies.uuids().get().getLeastSignificantBits(),
             dependencies.reads(),
             dependencies.searchTimeout());

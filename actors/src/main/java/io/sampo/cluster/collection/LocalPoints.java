@@ -2,6 +2,7 @@ package io.sampo.cluster.collection;
 
 import io.sampo.cluster.collection.api.PointPages;
 import io.sampo.cluster.collection.api.PointsApi;
+import io.sampo.cluster.collection.read.DividedReads;
 import io.sampo.cluster.collection.read.Gatherings;
 import io.sampo.cluster.collection.read.GroupedQueries;
 import io.sampo.cluster.collection.read.InputVectors;
@@ -12,6 +13,9 @@ import io.sampo.cluster.collection.routing.ReadShard;
 import io.sampo.cluster.collection.routing.RoutingTable;
 import io.sampo.cluster.collection.write.DividedUpdates;
 import io.sampo.cluster.query.Merges;
+import io.sampo.cluster.strict.Sizes;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetRequest;
@@ -53,6 +57,7 @@ final class LocalPoints implements PointsApi {
 
   private final RoutingTable routes;
   private final DividedUpdates updates;
+  private final DividedReads divided;
   private final QueryExecutor queries;
   private final GroupedQueries grouped;
   private final Gatherings gatherings;
@@ -64,9 +69,15 @@ final class LocalPoints implements PointsApi {
    * @param seeds of random samples
    * @param reads where vectors are compared outside of shards
    */
-  LocalPoints(RoutingTable routes, LongSupplier seeds, Executor reads, Duration searchTimeout) {
+  LocalPoints(
+      RoutingTable routes,
+      PeerView peers,
+      LongSupplier seeds,
+      Executor reads,
+      Duration searchTimeout) {
     this.routes = routes;
-    this.updates = new DividedUpdates(routes);
+    this.updates = new DividedUpdates(routes, SystemScheduler.INSTANCE);
+    this.divided = new DividedReads(routes, peers, SystemScheduler.INSTANCE);
     this.queries = new QueryExecutor(routes, seeds, reads);
     this.grouped = new GroupedQueries(queries, this::lookedUp);
     this.gatherings = new Gatherings(routes, seeds, reads);
@@ -81,6 +92,9 @@ final class LocalPoints implements PointsApi {
           var target = routes.of(collection);
           var rings = target.writers(request.shardKey());
           VectorChecks.writable(target.entry().config().params(), request);
+          if (options.usage() != null) {
+            Sizes.charge(request, options.usage());
+          }
           return updates.write(target, rings, request, options);
         });
   }
@@ -106,7 +120,8 @@ final class LocalPoints implements PointsApi {
   @Override
   public CompletionStage<List<PointRecord>> retrieve(
       String collection, ReadRequest.Retrieve request, ReadOptions options) {
-    return refusable(
+    return divided.read(
+        collection,
         () -> {
           var target = routes.of(collection);
           VectorChecks.selected(target.entry().config().params(), request.vectors());
@@ -168,7 +183,8 @@ final class LocalPoints implements PointsApi {
 
   private CompletionStage<ScrollPage> scroll(
       String collection, ReadRequest.Scroll request, ReadOptions options, Deadline deadline) {
-    return refusable(
+    return divided.read(
+        collection,
         () -> {
           var target = routes.of(collection);
           VectorChecks.selected(target.entry().config().params(), request.vectors());
@@ -204,7 +220,8 @@ final class LocalPoints implements PointsApi {
   @Override
   public CompletionStage<Long> count(
       String collection, ReadRequest.Count request, ReadOptions options) {
-    return refusable(
+    return divided.read(
+        collection,
         () ->
             Scatter.over(routes.of(collection).readers(request.shardKey()), options)
                 .ask(
@@ -217,13 +234,15 @@ final class LocalPoints implements PointsApi {
   @Override
   public CompletionStage<List<ScoredPoint>> query(
       String collection, QueryRequest request, ReadOptions options) {
-    return refusable(() -> queries.query(collection, request, options, deadline("Query", options)));
+    return divided.read(
+        collection, () -> queries.query(collection, request, options, deadline("Query", options)));
   }
 
   @Override
   public CompletionStage<List<PointGroup>> queryGroups(
       String collection, GroupRequest request, ReadOptions options) {
-    return refusable(() -> grouped.query(collection, request, options, deadline("Query", options)));
+    return divided.read(
+        collection, () -> grouped.query(collection, request, options, deadline("Query", options)));
   }
 
   /** Of a collection that another request names. */
@@ -240,21 +259,24 @@ final class LocalPoints implements PointsApi {
   @Override
   public CompletionStage<List<FacetHit>> facet(
       String collection, FacetRequest request, ReadOptions options) {
-    return refusable(
+    return divided.read(
+        collection,
         () -> gatherings.facet(collection, request, options, deadline("Facet", options)));
   }
 
   @Override
   public CompletionStage<DistanceMatrix> matrix(
       String collection, MatrixRequest request, ReadOptions options) {
-    return refusable(
+    return divided.read(
+        collection,
         () -> gatherings.matrix(collection, request, options, deadline("Query", options)));
   }
 
   @Override
   public CompletionStage<List<List<ScoredPoint>>> queryBatch(
       String collection, List<QueryRequest> requests, ReadOptions options) {
-    return refusable(
+    return divided.read(
+        collection,
         () -> {
           routes.of(collection);
           var deadline = deadline("Query", options);
@@ -268,7 +290,8 @@ final class LocalPoints implements PointsApi {
   }
 
   private Deadline deadline(String operation, ReadOptions options) {
-    return Deadline.in(operation, Objects.requireNonNullElse(options.timeout(), searchTimeout));
+    return Deadline.in(operation, Objects.requireNonNullElse(options.timeout(), searchTimeout))
+        .chargedTo(options.usage());
   }
 
   private static Filter filter(@Nullable Filter filter) {

@@ -45,7 +45,7 @@ final class ChangeLimits {
       CatalogCommand command, boolean mayBePacked, LogReaders readers) {
     if (command instanceof CatalogCommand.StartResharding) {
       return readers
-          .lacks(Protocol.RESHARDING)
+          .lacks(Protocol.MARKS)
           .map(
               peer ->
                   new Refusal.Precondition(

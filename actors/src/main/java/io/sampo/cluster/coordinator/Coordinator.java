@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -72,6 +73,9 @@ public final class Coordinator
 
   private static final Duration TEND_PERIOD = Duration.ofMillis(300);
 
+  private static final BackoffSupervisorStrategy RESTART =
+      SupervisorStrategy.restartWithBackoff(Duration.ofMillis(100), Duration.ofSeconds(1), 0.2);
+
   /** Name of its journal. */
   public static final String PERSISTENCE_ID = "coordinator";
 
@@ -92,16 +96,19 @@ public final class Coordinator
    */
   public static Behavior<Command> create(
       Clocks clocks, Optional<Helpers> helpers, LogReaders readers, long maxCollections) {
-    return Behaviors.setup(
-        context -> {
-          JournalAccess.of(context.getSystem()).forget();
-          return Behaviors.withTimers(
-              timers ->
-                  Behaviors.setup(
-                      inner ->
-                          new Coordinator(
-                              inner, timers, clocks, helpers, readers, maxCollections)));
-        });
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context -> {
+              JournalAccess.of(context.getSystem()).forget();
+              return Behaviors.withTimers(
+                  timers ->
+                      Behaviors.setup(
+                          inner ->
+                              new Coordinator(
+                                  inner, timers, clocks, helpers, readers, maxCollections)));
+            });
+    // A singleton that has stopped is not begun again.
+    return Behaviors.supervise(behavior).onFailure(RuntimeException.class, RESTART);
   }
 
   private Coordinator(
@@ -111,9 +118,7 @@ public final class Coordinator
       Optional<Helpers> helpers,
       LogReaders readers,
       long maxCollections) {
-    super(
-        PersistenceId.ofUniqueId(PERSISTENCE_ID),
-        SupervisorStrategy.restartWithBackoff(Duration.ofMillis(100), Duration.ofSeconds(1), 0.2));
+    super(PersistenceId.ofUniqueId(PERSISTENCE_ID), RESTART);
     this.context = context;
     this.timers = timers;
     this.clocks = clocks;

@@ -22,6 +22,9 @@ public final class Liveness {
   /** After a pause everybody gets this long to be heard again. */
   private static final Duration GRACE = Duration.ofMillis(700);
 
+  /** Who has learned nothing of the others so long after its start or pause is cut off. */
+  private static final Duration WAKING = Duration.ofSeconds(3);
+
   /** A consensus thread that has not run for so long counts as a dead peer. */
   private static final Duration WEDGED = Duration.ofSeconds(8);
 
@@ -38,6 +41,7 @@ public final class Liveness {
   private final List<Runnable> beatListeners = new CopyOnWriteArrayList<>();
   private volatile long beatNanos;
   private volatile boolean beats;
+  private volatile long wokeNanos;
   private long lastTickNanos;
   private boolean ticked;
   private long graceUntilNanos;
@@ -140,6 +144,27 @@ public final class Liveness {
     return !beats || nowNanos - beatNanos <= STALL.toNanos();
   }
 
+  /** Whether this process has started, or gone on after a pause, only moments ago. */
+  public boolean hasJustWoken(long nowNanos) {
+    return !beats || !isAwake(nowNanos) || nowNanos - wokeNanos < WAKING.toNanos();
+  }
+
+  /**
+   * Whether all living members have sent a heartbeat since. Those that arrive first may have waited
+   * in a socket during the pause.
+   *
+   * @param clockMillis this peer's clock
+   */
+  public synchronized boolean hasHeardAllSinceWaking(long nowNanos, long clockMillis) {
+    long wokeMillis = clockMillis - Duration.ofNanos(nowNanos - wokeNanos).toMillis();
+    return isAwake(nowNanos)
+        && (stalls == 0
+            || heard.values().stream()
+                .filter(known -> nowNanos - known.nanos < silenceLimit.toNanos())
+                .allMatch(
+                    known -> known.heartbeat.clockMillis() + known.offsetMillis() >= wokeMillis));
+  }
+
   private synchronized boolean beat(long nowNanos) {
     boolean stalled = false;
     if (ticked) {
@@ -151,6 +176,9 @@ public final class Liveness {
         graceUntilNanos = nowNanos + GRACE.toNanos();
         heard.values().forEach(known -> known.shift(gap, nowNanos));
       }
+    }
+    if (stalled || !ticked) {
+      wokeNanos = nowNanos;
     }
     ticked = true;
     lastTickNanos = nowNanos;

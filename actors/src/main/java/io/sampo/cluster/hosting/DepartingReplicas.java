@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -36,6 +37,7 @@ public final class DepartingReplicas {
   private static final Duration LONGEST_QUESTION = Duration.ofSeconds(10);
   private static final Duration LONGEST_JOIN = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration RESHARDING_PAUSE = Duration.ofMillis(300);
 
   /**
    * Others forget deletions after ten minutes, and would take what they deleted since for new: a
@@ -119,7 +121,7 @@ public final class DepartingReplicas {
 
   /** Other peers with a complete replica; none if the shard is gone. */
   private synchronized List<PeerId> complete(ReplicaId id) {
-    return state.collection(id.collection()).stream()
+    return entry(id).stream()
         .map(CollectionEntry::shards)
         .flatMap(shards -> shards.getOrDefault(id.shard().value(), Map.of()).entrySet().stream())
         .filter(replica -> replica.getValue().isActive() && replica.getKey() != self.value())
@@ -198,7 +200,26 @@ public final class DepartingReplicas {
             all ->
                 all || !peers.joinsPoints(to)
                     ? CompletableFuture.completedFuture(all)
-                    : line.join(to, id, leaves.since(), LONGEST_JOIN));
+                    : line.join(to, id, leaves.since(), LONGEST_JOIN))
+        .thenCompose(all -> all ? clean(id, to) : CompletableFuture.completedFuture(false));
+  }
+
+  /**
+   * What it took alone may be of points that a resharding has moved since, which two shards would
+   * show then. One that goes on is waited for.
+   */
+  private CompletionStage<Boolean> clean(ReplicaId id, PeerId at) {
+    var entry = entry(id).orElse(null);
+    if (entry != null && entry.resharding() != null) {
+      return scheduler.pause(RESHARDING_PAUSE).thenApply(_ -> false);
+    }
+    return entry == null || entry.ring() == 0
+        ? CompletableFuture.completedFuture(true)
+        : line.clean(at, id, LONGEST_JOIN);
+  }
+
+  private synchronized Optional<CollectionEntry> entry(ReplicaId id) {
+    return state.collection(id.collection());
   }
 
   private void end(ReplicaId id, Runnable over) {

@@ -41,6 +41,8 @@ import io.sampo.cluster.transfer.LocalFiles;
 import io.sampo.cluster.transfer.RemoteFiles;
 import io.sampo.cluster.transfer.Throttle;
 import io.sampo.cluster.upkeep.Issues;
+import io.sampo.cluster.upkeep.PeerQuotas;
+import io.sampo.cluster.upkeep.Quotas;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.Service;
@@ -60,6 +62,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -222,6 +225,14 @@ final class ClusterPlane implements MetadataPlane {
   public Optional<RemoteFiles> files() {
     return Optional.of(
         new RemoteFiles(new PeerFiles(new PeerReplicas(network, metadata, calls)), throttle));
+  }
+
+  @Override
+  public Supplier<CompletionStage<Map<PeerId, PeerQuotas.Standing>>> share(
+      Quotas own, Executor executor) {
+    var exchange = new QuotaExchange(network, metadata, peers);
+    exchange.serve(own, executor);
+    return exchange::askAll;
   }
 
   @Override

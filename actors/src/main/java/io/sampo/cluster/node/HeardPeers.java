@@ -108,6 +108,13 @@ record HeardPeers(
     return canAgree() && heartbeats().allMatch(heartbeat -> heartbeat.catalogIndex() <= index);
   }
 
+  @Override
+  public boolean mayHaveMissedMetadata() {
+    long now = nanoTime.getAsLong();
+    return liveness.hasJustWoken(now)
+        && !(liveness.hasHeardAllSinceWaking(now, clock.millis()) && isUpToDate());
+  }
+
   /** What all others say of themselves that were heard lately. */
   private Stream<Heartbeat> heartbeats() {
     long now = nanoTime.getAsLong();

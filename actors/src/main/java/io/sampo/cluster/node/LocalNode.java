@@ -31,6 +31,7 @@ import io.sampo.cluster.telemetry.SnapshotCounts;
 import io.sampo.cluster.telemetry.TelemetrySource;
 import io.sampo.cluster.upkeep.Issues;
 import io.sampo.cluster.upkeep.KeptQuotas;
+import io.sampo.cluster.upkeep.PeerQuotas;
 import io.sampo.cluster.upkeep.Quotas;
 import io.sampo.cluster.upkeep.Upkeep;
 import io.sampo.shard.actor.ReplicaHost;
@@ -254,13 +255,16 @@ public final class LocalNode {
             registry,
             executors.joins());
     var care = settings.mode().upkeep();
+    var quotas =
+        new Quotas(
+            care.quotas(),
+            new KeptQuotas(catalog, plane.gateway()),
+            care.usage(),
+            settings.nanoTime());
     var upkeep =
         new Upkeep(
-            new Quotas(
-                care.quotas(),
-                new KeptQuotas(catalog, plane.gateway()),
-                care.usage(),
-                settings.nanoTime()),
+            quotas,
+            new PeerQuotas(quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
             new Issues(catalog::state, settings.clock(), care.slowRead()));
     var apis =
         LocalApis.of(

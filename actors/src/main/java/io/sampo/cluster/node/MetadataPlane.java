@@ -11,15 +11,19 @@ import io.sampo.cluster.telemetry.ReplicaCalls;
 import io.sampo.cluster.transfer.LocalFiles;
 import io.sampo.cluster.transfer.RemoteFiles;
 import io.sampo.cluster.upkeep.Issues;
+import io.sampo.cluster.upkeep.PeerQuotas;
+import io.sampo.cluster.upkeep.Quotas;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.Replication;
 import io.sampo.storage.model.PeerId;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * The part of a node that agrees on metadata: the log, the state it leads to, and the way to the
@@ -62,6 +66,12 @@ interface MetadataPlane {
       Issues issues,
       Executor reads,
       Executor gathers);
+
+  /** Begins to tell other peers how this one stands with the quotas; what is returned asks them. */
+  default Supplier<CompletionStage<Map<PeerId, PeerQuotas.Standing>>> share(
+      Quotas own, Executor executor) {
+    return () -> CompletableFuture.completedFuture(Map.of());
+  }
 
   /** Files of the replicas of other peers; empty where there are none. */
   Optional<RemoteFiles> files();

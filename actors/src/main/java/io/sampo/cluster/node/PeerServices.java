@@ -50,7 +50,7 @@ record PeerServices(
     var fileCopy = new FileCopy(new PeerFiles(others), files, throttle, nanoTime, gathers);
     catalog.listen(_ -> fileCopy.tidy());
     replicas.onOpened(fileCopy::tidy);
-    var feed = new PointFeed(replicas, nanoTime, reads, gathers);
+    var feed = new PointFeed(replicas, nanoTime, reads);
     ShardServer.start(
         network,
         replicas,
@@ -60,7 +60,7 @@ record PeerServices(
             frozen,
             fileCopy,
             new ChosenPoints(feed, others::merge),
-            new PointMover(catalog, feed, updates::merge, nanoTime, gathers)),
+            new PointMover(catalog, feed, updates::merge, nanoTime)),
         updates,
         reads);
     CopyServer.start(network, replicas, replication.sets(), catalog, gathers);

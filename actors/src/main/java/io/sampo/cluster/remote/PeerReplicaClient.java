@@ -143,6 +143,13 @@ public final class PeerReplicaClient implements ReplicaClient {
   }
 
   @Override
+  public CompletionStage<Boolean> clean(PeerId peer, ReplicaId replica, Duration limit) {
+    return questions
+        .ask(peer, replica, new ShardQuestion.Clean(), "Resharding", limit)
+        .thenApply(answer -> ((ShardAnswer.Reached) answer).all());
+  }
+
+  @Override
   public CompletionStage<Page> page(
       PeerId peer, ReplicaId replica, @Nullable PointId after, int most, Duration limit) {
     return questions

@@ -111,6 +111,9 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
       ShardQuestion.Ask question,
       String operation,
       Duration limit) {
+    if (question instanceof ShardQuestion.Metered(var read) && protocolOf(peer) < Protocol.USAGE) {
+      return ask(peer, replica, read, operation, limit);
+    }
     if (ShardQuestion.protocol(question) > protocolOf(peer)) {
       return CompletableFuture.failedFuture(
           new RefusedException(
@@ -120,7 +123,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
     var whole =
         new ShardQuestion(
             replica.collection(), replica.shard().value(), operation, limit.toMillis(), question);
-    return send(peer, ShardCodec.write(whole, ShardQuestion.class), limit);
+    return send(peer, ShardCodec.writeFor(protocolOf(peer), whole), limit);
   }
 
   /** One that has no address is found out when the question is sent. */

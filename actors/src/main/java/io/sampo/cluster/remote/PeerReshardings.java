@@ -2,11 +2,15 @@ package io.sampo.cluster.remote;
 
 import io.sampo.cluster.catalog.CatalogCommand;
 import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.cluster.collection.routing.RemoteReplicas;
 import io.sampo.cluster.collection.routing.ShardWrite;
 import io.sampo.cluster.coordinator.MetadataGateway;
 import io.sampo.cluster.resharding.ReshardingPort;
+import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.PeerView;
+import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
@@ -20,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Has the peers of a resharding do its work, and the metadata changed. */
@@ -29,13 +32,28 @@ public final class PeerReshardings implements ReshardingPort {
   private static final Duration LONGEST_STEP = Duration.ofSeconds(60);
 
   private static final Duration LONGEST_AGREEMENT = Duration.ofSeconds(10);
+  private static final Duration LONGEST_INDEXING = Duration.ofHours(2);
+  private static final Duration POLL = Duration.ofMillis(200);
 
-  private final PeerReplicas peers;
+  private final PeerQuestions peers;
+  private final RemoteReplicas replicas;
+  private final Scheduler scheduler;
   private final Supplier<MetadataGateway> gateway;
   private final PeerView others;
 
   public PeerReshardings(PeerReplicas peers, Supplier<MetadataGateway> gateway, PeerView others) {
+    this(peers, peers, gateway, others, SystemScheduler.INSTANCE);
+  }
+
+  PeerReshardings(
+      PeerQuestions peers,
+      RemoteReplicas replicas,
+      Supplier<MetadataGateway> gateway,
+      PeerView others,
+      Scheduler scheduler) {
     this.peers = peers;
+    this.replicas = replicas;
+    this.scheduler = scheduler;
     this.gateway = gateway;
     this.others = others;
   }
@@ -74,7 +92,7 @@ public final class PeerReshardings implements ReshardingPort {
         .forEach(
             (field, schema) ->
                 made.add(
-                    peers
+                    replicas
                         .write(
                             leader.get(),
                             replica,
@@ -107,6 +125,32 @@ public final class PeerReshardings implements ReshardingPort {
   }
 
   @Override
+  public CompletionStage<Void> awaitGraphs(PeerId peer, ReplicaId replica) {
+    var done = new CompletableFuture<Void>();
+    awaitGraphs(peer, replica, Long.MAX_VALUE, done);
+    return scheduler.within(LONGEST_INDEXING, done).exceptionally(_ -> null);
+  }
+
+  /** Clients that go on writing may keep it at work for ever, so later points do not count. */
+  private void awaitGraphs(
+      PeerId peer, ReplicaId replica, long points, CompletableFuture<Void> done) {
+    ask(peer, replica, new ShardQuestion.Figures())
+        .whenComplete(
+            (answer, _) -> {
+              if (!done.isDone()
+                  && answer instanceof ShardAnswer.Figured(var figures)
+                  && figures.status() == CollectionInfo.Status.YELLOW
+                  && figures.indexedVectors() < points) {
+                scheduler.later(
+                    POLL,
+                    () -> awaitGraphs(peer, replica, Math.min(points, figures.points()), done));
+              } else {
+                done.complete(null);
+              }
+            });
+  }
+
+  @Override
   public CompletionStage<Void> clean(PeerId peer, ReplicaId shard) {
     return untilAll(peer, shard, new ShardQuestion.Clean());
   }
@@ -127,9 +171,8 @@ public final class PeerReshardings implements ReshardingPort {
   }
 
   @Override
-  public CompletionStage<Void> after(Duration pause) {
-    return CompletableFuture.runAsync(
-        () -> {}, CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS));
+  public CompletionStage<Void> within(Duration limit, CompletionStage<Void> work) {
+    return scheduler.within(limit, work.toCompletableFuture());
   }
 
   @Override

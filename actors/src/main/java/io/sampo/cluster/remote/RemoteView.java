@@ -27,10 +27,20 @@ record RemoteView(Asking asking) implements ShardView {
       return CompletableFuture.failedFuture(e);
     }
     var left = Duration.ofNanos(deadline.atNanos() - System.nanoTime());
+    var usage = deadline.usage();
+    var question = question(request);
     return asking
         .ask(
-            question(request), deadline.operation(), left.compareTo(SHORTEST) < 0 ? SHORTEST : left)
-        .thenApply(answer -> request.answer(found(answer)));
+            usage == null ? question : new ShardQuestion.Metered(question),
+            deadline.operation(),
+            left.compareTo(SHORTEST) < 0 ? SHORTEST : left)
+        .thenApply(
+            answer -> {
+              if (usage != null && answer instanceof ShardAnswer.Metered(_, var used)) {
+                used.forEach(usage::add);
+              }
+              return request.answer(found(answer));
+            });
   }
 
   @Override
@@ -79,6 +89,7 @@ record RemoteView(Asking asking) implements ShardView {
 
   private static Object found(ShardAnswer answer) {
     return switch (answer) {
+      case ShardAnswer.Metered(var inner, _) -> found(inner);
       case ShardAnswer.Amount(var value) -> value;
       case ShardAnswer.Records(var points) -> points;
       case ShardAnswer.Ids(var ids) -> ids;

@@ -10,7 +10,9 @@ import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.UsageAccount;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What a peer answers for its replica. */
@@ -32,6 +34,10 @@ sealed interface ShardAnswer {
   record Hits(List<ScoredPoint> points) implements ShardAnswer {}
 
   record Facets(List<FacetHit> values) implements ShardAnswer {}
+
+  /** The answer to a read, and what it took. */
+  record Metered(ShardAnswer answer, Map<UsageAccount.Counter, Long> usage)
+      implements ShardAnswer {}
 
   record Updated(UpdateResult result) implements ShardAnswer {}
 

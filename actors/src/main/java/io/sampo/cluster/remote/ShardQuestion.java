@@ -55,6 +55,7 @@ record ShardQuestion(UUID collection, int shard, String operation, long limitMil
             Find _,
             Complete _ ->
             true;
+        case Metered(var read) -> read.readsForClients();
         case Figures _,
             States _,
             DigestOfAll _,
@@ -105,6 +106,11 @@ record ShardQuestion(UUID collection, int shard, String operation, long limitMil
         ? Protocol.QUERIES
         : Protocol.FIRST;
   }
+
+  /**
+   * A read whose answer is to tell what it took; peers of earlier builds are asked the read alone.
+   */
+  record Metered(Ask read) implements Ask {}
 
   /** Figures for a report. */
   record Figures() implements Ask {}

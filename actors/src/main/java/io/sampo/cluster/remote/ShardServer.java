@@ -28,6 +28,7 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.Failures;
 import io.sampo.storage.shard.LocalView;
 import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.UsageSums;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -168,19 +169,28 @@ public final class ShardServer {
                         new Refusal.Precondition("no local replica of shard " + id.shard())));
     var arrival = replica.arrival().toCompletableFuture();
     if (arrival.isDone() || !question.ask().readsForClients()) {
-      return answer(question, id, replica);
+      return read(question, replica);
     }
     // Whoever asks a new replica knows that all have agreed on it, and this peer will in a moment.
     return SystemScheduler.INSTANCE
         .within(limit, arrival)
         .exceptionally(_ -> null)
-        .thenComposeAsync(_ -> answer(question, id, replica), reads);
+        .thenComposeAsync(_ -> read(question, replica), reads);
   }
 
-  private CompletionStage<ShardAnswer> answer(
-      ShardQuestion question, ReplicaId id, ReplicaHandle replica) {
+  private CompletionStage<ShardAnswer> read(ShardQuestion question, ReplicaHandle replica) {
     var deadline = Deadline.in(question.operation(), Duration.ofMillis(question.limitMillis()));
-    return switch (question.ask()) {
+    return read(question.ask(), replica, deadline);
+  }
+
+  private CompletionStage<ShardAnswer> read(
+      ShardQuestion.Ask ask, ReplicaHandle replica, Deadline deadline) {
+    return switch (ask) {
+      case ShardQuestion.Metered(var read) -> {
+        var usage = new UsageSums();
+        yield read(read, replica, deadline.chargedTo(usage))
+            .thenApply(answer -> new ShardAnswer.Metered(answer, usage.sums()));
+      }
       case ShardQuestion.Figures() -> done(new ShardAnswer.Figured(ShardFigures.of(replica)));
       case ShardQuestion.Write _,
           ShardQuestion.Know _,

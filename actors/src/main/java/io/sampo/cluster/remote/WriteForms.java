@@ -33,6 +33,9 @@ final class WriteForms {
   /** An upsert that says among which shards it was divided. */
   private static final byte RING_QUESTION = 5;
 
+  /** Points that go to another shard, after the number of their resharding. */
+  private static final byte MOVED = 6;
+
   private static final byte NONE = 0;
   private static final byte SOME = 1;
 
@@ -47,9 +50,10 @@ final class WriteForms {
 
   private WriteForms() {}
 
-  /** Whether those bytes are an upsert. */
+  /** Whether those bytes are an upsert, or moved points. */
   static boolean isQuestion(byte[] bytes) {
-    return bytes.length > 0 && (bytes[0] == QUESTION || bytes[0] == RING_QUESTION);
+    return bytes.length > 0
+        && (bytes[0] == QUESTION || bytes[0] == RING_QUESTION || bytes[0] == MOVED);
   }
 
   /** Whether those bytes are of one of the two forms. */
@@ -66,9 +70,18 @@ final class WriteForms {
               && upsert.mode() == UpdateRequest.UpdateMode.UPSERT
               && upsert.filter() == null ->
           question(question, ask, new UpdateOperation.Upsert(upsert.points()), ring);
+
       case ShardAnswer.Updated(var result) -> updated(result);
       default -> null;
     };
+  }
+
+  /** The form of moved points, {@code null} of anything else. */
+  static byte @Nullable [] moved(ShardQuestion question) {
+    return question.ask() instanceof ShardQuestion.Write ask
+            && ask.write() instanceof ShardWrite.Moved(var resharding, var points)
+        ? question(question, ask, new UpdateOperation.MergePoints(points), resharding)
+        : null;
   }
 
   /**
@@ -81,7 +94,7 @@ final class WriteForms {
       var in = ByteBuffer.wrap(bytes);
       return switch (in.get()) {
         case QUESTION -> question(in, null);
-        case RING_QUESTION -> question(in, in.getLong());
+        case RING_QUESTION, MOVED -> question(in, in.getLong());
         default -> updated(in);
       };
     } catch (BufferUnderflowException | IndexOutOfBoundsException | OperationFormatException e) {
@@ -101,7 +114,8 @@ final class WriteForms {
           if (ring == null) {
             out.put(QUESTION);
           } else {
-            out.put(RING_QUESTION).putLong(ring);
+            out.put(operation instanceof UpdateOperation.MergePoints ? MOVED : RING_QUESTION)
+                .putLong(ring);
           }
           out.putLong(question.collection().getMostSignificantBits())
               .putLong(question.collection().getLeastSignificantBits())
@@ -130,17 +144,24 @@ final class WriteForms {
     var timeoutMillis = number(in);
     int hops = in.getInt();
     var handover = handover(in);
-    if (!(OperationCodec.read(in).operation() instanceof UpdateOperation.Upsert(var points))) {
-      throw new IllegalArgumentException("a write between peers that is no upsert");
-    }
-    var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null);
+    var write = shardWrite(OperationCodec.read(in).operation(), ring);
     return new ShardQuestion(
         collection,
         shard,
         name,
         limitMillis,
-        new ShardQuestion.Write(
-            new ShardWrite.Points(upsert, ring), await, ordering, timeoutMillis, hops, handover));
+        new ShardQuestion.Write(write, await, ordering, timeoutMillis, hops, handover));
+  }
+
+  private static ShardWrite shardWrite(UpdateOperation operation, @Nullable Long ring) {
+    if (operation instanceof UpdateOperation.Upsert(var points)) {
+      return new ShardWrite.Points(
+          new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null), ring);
+    }
+    if (operation instanceof UpdateOperation.MergePoints(var points) && ring != null) {
+      return new ShardWrite.Moved(ring, points);
+    }
+    throw new IllegalArgumentException("a write between peers that is no upsert");
   }
 
   private static byte[] updated(UpdateResult result) {

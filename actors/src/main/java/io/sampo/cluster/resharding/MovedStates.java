@@ -14,10 +14,12 @@ import java.util.Map;
  * in which it was written.
  */
 public final class MovedStates {
+
   private MovedStates() {}
 
   /**
-   * The state for the shard that gets the point.
+   * The state for the shard that gets the point. A mark stays behind: it would delete the point at
+   * its owner.
    *
    * @param resharding its number, which grows from one to the next
    */
@@ -28,7 +30,7 @@ public final class MovedStates {
     return new PointState(
         state.id(),
         new PointStamps(
-            later(stamps.existence(), by),
+            stamps.existence().marksMove() ? Stamp.BEGINNING : later(stamps.existence(), by),
             stamps.alive(),
             payload == null ? null : later(payload, by),
             later(stamps.keys(), by),
@@ -39,7 +41,7 @@ public final class MovedStates {
 
   /** What has the shard forget the point that it gave away. */
   public static PointState forgotten(PointState state) {
-    return PointState.of(state.id(), PointStamps.deleted(later(state.stamps().existence(), 1)));
+    return PointState.of(state.id(), PointStamps.deleted(state.stamps().existence().mark()));
   }
 
   private static Map<String, Stamp> later(Map<String, Stamp> stamps, long by) {

@@ -28,11 +28,16 @@ public interface ReshardingPort {
   /** Has that peer's replica give to other shards all points that go there. */
   CompletionStage<Void> give(PeerId peer, ReplicaId giver, long resharding);
 
+  /**
+   * Completes when that replica has indexed the points that it has now, or cannot be waited for.
+   */
+  CompletionStage<Void> awaitGraphs(PeerId peer, ReplicaId replica);
+
   /** Has that peer's replica, and so its shard, forget all points that belong to other shards. */
   CompletionStage<Void> clean(PeerId peer, ReplicaId shard);
 
-  /** Completes then. */
-  CompletionStage<Void> after(Duration pause);
+  /** The same work, which fails if it is not done in that time. */
+  CompletionStage<Void> within(Duration limit, CompletionStage<Void> work);
 
   /** Whether a peer was heard of lately. */
   boolean isAlive(PeerId peer);

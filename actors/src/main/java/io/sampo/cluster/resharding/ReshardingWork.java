@@ -14,24 +14,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What is to be done in each stage of a resharding, up to the agreement on the next. All of it may
  * be done again.
  */
 final class ReshardingWork {
+  private static final Logger LOG = LoggerFactory.getLogger(ReshardingWork.class);
+
   /** Writes wait for it; clients have more patience than that. */
   private static final Duration LONGEST_HAND_OVER = Duration.ofSeconds(4);
-
-  /** Reads that began with the old number of shards are over by then. */
-  private static final Duration LAST_READS = Duration.ofSeconds(2);
 
   private final CollectionEntry entry;
   private final Division division;
   private final ReshardingPort port;
+  private final Map<ShardId, PeerId> sources = new ConcurrentHashMap<>();
 
   ReshardingWork(CollectionEntry entry, Division division, ReshardingPort port) {
     this.entry = entry;
@@ -48,7 +51,10 @@ final class ReshardingWork {
           allKnow().thenCompose(_ -> advance(ReshardingStage.WRITE_HASH_RING_COMMITTED));
       case WRITE_HASH_RING_COMMITTED -> finish();
       case ABORTING ->
-          allKnow().thenCompose(_ -> each(division.takers(), this::clean)).thenCompose(_ -> end());
+          allKnow()
+              .thenCompose(_ -> each(division.takers(), this::gatherAll))
+              .thenCompose(_ -> each(division.takers(), this::clean))
+              .thenCompose(_ -> end());
     };
   }
 
@@ -60,8 +66,21 @@ final class ReshardingWork {
     return opened
         // From then on deletions are remembered, so that none is missed where something is redone.
         .thenCompose(_ -> allKnow())
-        .thenCompose(_ -> each(division.givers(), this::give))
+        .thenCompose(_ -> byPeer(division.givers(), this::give))
+        .thenCompose(_ -> indexed())
+        .thenCompose(_ -> byPeer(division.givers(), this::give))
         .thenCompose(_ -> advance(ReshardingStage.HANDING_OVER));
+  }
+
+  /** Else searches would go to shards that have to compare them with every point. */
+  private CompletionStage<Void> indexed() {
+    LOG.info("resharding of {}: Indexing", entry.name());
+    return each(
+        division.takers(),
+        shard ->
+            each(
+                holders(shard, ReplicaState::getsWrites),
+                peer -> port.awaitGraphs(peer, entry.replica(shard))));
   }
 
   /** All replicas of the new shard begin together, before it has any points. */
@@ -74,6 +93,7 @@ final class ReshardingWork {
     }
     return CompletableFuture.allOf(
             fresh.stream()
+                .filter(peer -> !entry.isFilled(shard, peer))
                 .map(peer -> open(shard, peer).toCompletableFuture())
                 .toArray(CompletableFuture[]::new))
         .thenCompose(_ -> port.index(entry, shard));
@@ -99,30 +119,53 @@ final class ReshardingWork {
    * their replicas may have alone goes to the one that gives.
    */
   private CompletionStage<Void> handOver() {
-    return allKnow()
-        .thenCompose(_ -> each(division.givers(), this::gather))
-        .thenCompose(_ -> each(division.givers(), this::give))
-        .toCompletableFuture()
-        .orTimeout(LONGEST_HAND_OVER.toMillis(), TimeUnit.MILLISECONDS)
+    var given =
+        allKnow()
+            .thenCompose(_ -> each(division.givers(), this::gather))
+            .thenCompose(_ -> byPeer(division.givers(), this::give));
+    return port.within(LONGEST_HAND_OVER, given)
         .thenCompose(_ -> advance(ReshardingStage.READ_HASH_RING_COMMITTED));
   }
 
+  /**
+   * One that cannot be asked may lead writes without knowing that they wait, so it is declared
+   * Dead.
+   */
   private CompletionStage<Void> gather(ShardId giver) {
-    var id = entry.replica(giver);
-    var source = source(giver);
+    return gather(giver, peer -> become(giver, peer, ReplicaState.ACTIVE, ReplicaState.DEAD));
+  }
+
+  /** Has the source get all that the other complete replicas took before they knew this stage. */
+  private CompletionStage<Void> gather(
+      ShardId shard, Function<PeerId, CompletionStage<Void>> silent) {
+    var id = entry.replica(shard);
+    var source = source(shard);
+    var others =
+        holders(shard, ReplicaState::isUpdateTruth).stream()
+            .filter(peer -> !peer.equals(source))
+            .toList();
     return port.knows(source, id, since())
         .thenCompose(
             _ ->
                 each(
-                    holders(giver, ReplicaState::isUpdateTruth).stream()
-                        .filter(peer -> !peer.equals(source))
-                        .toList(),
+                    others,
                     peer ->
                         port.knows(peer, id, since())
-                            .thenCompose(_ -> port.pull(source, id, peer))
-                            // It may lead writes without knowing that they wait.
-                            .exceptionallyCompose(
-                                _ -> become(giver, peer, ReplicaState.ACTIVE, ReplicaState.DEAD))));
+                            .handle(
+                                (_, failure) ->
+                                    failure == null
+                                        ? port.pull(source, id, peer)
+                                        : silent.apply(peer))
+                            .thenCompose(done -> done)));
+  }
+
+  /** Fails unless every replica is complete and answers: nothing may come to light afterwards. */
+  private CompletionStage<Void> gatherAll(ShardId shard) {
+    Function<PeerId, CompletionStage<Void>> lacking =
+        peer -> refuse("the replica of shard %s on peer %s is not complete".formatted(shard, peer));
+    return each(
+            holders(shard, state -> !state.isActive() && state != ReplicaState.LISTENER), lacking)
+        .thenCompose(_ -> gather(shard, lacking));
   }
 
   /**
@@ -131,14 +174,13 @@ final class ReshardingWork {
    */
   private CompletionStage<Void> finish() {
     return allKnow()
-        .thenCompose(_ -> port.after(LAST_READS))
-        .thenCompose(_ -> each(division.givers(), this::give))
+        .thenCompose(_ -> each(division.givers(), this::gatherAll))
+        .thenCompose(_ -> byPeer(division.givers(), this::give))
         .thenCompose(
             _ ->
                 division.change().up()
                     ? each(division.givers(), this::clean)
                     : CompletableFuture.<Void>completedFuture(null))
-        .thenCompose(_ -> complete())
         .thenCompose(_ -> end());
   }
 
@@ -149,18 +191,6 @@ final class ReshardingWork {
   /** That the resharding is in this stage. */
   private CompletionStage<Void> allKnow() {
     return port.allKnow(since());
-  }
-
-  private CompletionStage<Void> complete() {
-    for (var giver : division.givers()) {
-      var lacking = holders(giver, state -> !state.isActive() && state != ReplicaState.LISTENER);
-      if (!lacking.isEmpty()) {
-        return refuse(
-            "the replica of shard %s on peer %s is not complete"
-                .formatted(giver, lacking.getFirst()));
-      }
-    }
-    return CompletableFuture.completedFuture(null);
   }
 
   private CompletionStage<Void> advance(ReshardingStage next) {
@@ -179,8 +209,13 @@ final class ReshardingWork {
         new CatalogCommand.SetReplicaStates(entry.uuid(), List.of(shard), peer, from, to));
   }
 
-  /** A peer with a complete replica; one that lives if there is one. */
+  /** The same in all steps: what was gathered at one peer is given from there. */
   private PeerId source(ShardId shard) {
+    return sources.computeIfAbsent(shard, this::chooseSource);
+  }
+
+  /** A peer with a complete replica; one that lives if there is one. */
+  private PeerId chooseSource(ShardId shard) {
     return holders(shard, ReplicaState::isActive).stream()
         .min(Comparator.comparing((PeerId peer) -> !port.isAlive(peer)))
         .orElseThrow(() -> refused("shard " + shard + " has no active replica"));
@@ -194,7 +229,16 @@ final class ReshardingWork {
         .toList();
   }
 
-  /** One after the other: clients want the disks too. */
+  /** Peers work at the same time, each on one shard after the other: clients want the disks too. */
+  private CompletionStage<Void> byPeer(
+      List<ShardId> shards, Function<ShardId, CompletionStage<Void>> work) {
+    return CompletableFuture.allOf(
+        shards.stream().collect(Collectors.groupingBy(this::source)).values().stream()
+            .map(own -> each(own, work).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /** One after the other. */
   private static <T> CompletionStage<Void> each(
       List<T> all, Function<T, CompletionStage<Void>> work) {
     CompletionStage<Void> done = CompletableFuture.completedFuture(null);

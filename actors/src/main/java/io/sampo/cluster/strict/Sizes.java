@@ -3,8 +3,10 @@ package io.sampo.cluster.strict;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UsageAccount;
 import io.sampo.storage.model.VectorValue;
 import java.util.Collection;
+import java.util.function.LongUnaryOperator;
 
 /** How much a collection holds, or how much a request may add to it at most. */
 public record Sizes(long points, long vectorBytes, long payloadBytes) {
@@ -21,6 +23,17 @@ public record Sizes(long points, long vectorBytes, long payloadBytes) {
 
   /** What a request may add, {@link #NONE} if it cannot add anything. */
   public static Sizes of(UpdateRequest request) {
+    return of(request, _ -> ANY_NUMBER);
+  }
+
+  /** Tells an account the vectors and payloads of a request; a filter counts as one point. */
+  public static void charge(UpdateRequest request, UsageAccount account) {
+    var sizes = of(request, bytes -> bytes);
+    account.add(UsageAccount.Counter.VECTOR_IO_WRITE, sizes.vectorBytes);
+    account.add(UsageAccount.Counter.PAYLOAD_IO_WRITE, sizes.payloadBytes);
+  }
+
+  private static Sizes of(UpdateRequest request, LongUnaryOperator byFilter) {
     return switch (request) {
       case UpdateRequest.Upsert upsert ->
           upsert.points().stream()
@@ -32,8 +45,8 @@ public record Sizes(long points, long vectorBytes, long payloadBytes) {
           update.points().stream()
               .map(point -> new Sizes(0, bytes(point.vectors().values()), 0))
               .reduce(NONE, Sizes::plus);
-      case UpdateRequest.SetPayload set -> payload(set.payload(), set.points());
-      case UpdateRequest.OverwritePayload set -> payload(set.payload(), set.points());
+      case UpdateRequest.SetPayload set -> payload(set.payload(), set.points(), byFilter);
+      case UpdateRequest.OverwritePayload set -> payload(set.payload(), set.points(), byFilter);
       case UpdateRequest.Delete _,
           UpdateRequest.DeleteVectors _,
           UpdateRequest.DeletePayload _,
@@ -42,13 +55,13 @@ public record Sizes(long points, long vectorBytes, long payloadBytes) {
     };
   }
 
-  private static Sizes payload(Payload payload, PointSelector points) {
+  private static Sizes payload(Payload payload, PointSelector points, LongUnaryOperator byFilter) {
     return new Sizes(
         0,
         0,
         switch (points) {
           case PointSelector.Ids(var ids) -> (long) ids.size() * payload.cbor().length;
-          case PointSelector.Matching _ -> ANY_NUMBER;
+          case PointSelector.Matching _ -> byFilter.applyAsLong(payload.cbor().length);
         });
   }
 

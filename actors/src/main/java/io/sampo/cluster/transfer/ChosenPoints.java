@@ -52,19 +52,18 @@ public final class ChosenPoints {
       ReplicaId source, Target target, Filter filter, List<PointState> points) {
     var alive = new HashSet<PointId>();
     points.stream().filter(point -> point.stamps().alive()).forEach(one -> alive.add(one.id()));
-    Set<PointId> matching =
-        alive.isEmpty()
-            ? Set.of()
-            : Set.copyOf(
-                feed.read(
-                    source,
-                    new ShardRead.Matching(filter.and(Filter.must(new Condition.HasId(alive))))));
-    var chosen =
-        points.stream()
-            .filter(point -> !alive.contains(point.id()) || matching.contains(point.id()))
-            .toList();
-    return chosen.isEmpty()
-        ? CompletableFuture.completedFuture(null)
-        : line.merge(target.peer(), target.replica(), chosen);
+    return feed.read(
+            source, new ShardRead.Matching(filter.and(Filter.must(new Condition.HasId(alive)))))
+        .thenApply(Set::copyOf)
+        .thenCompose(
+            matching -> {
+              var chosen =
+                  points.stream()
+                      .filter(point -> !alive.contains(point.id()) || matching.contains(point.id()))
+                      .toList();
+              return chosen.isEmpty()
+                  ? CompletableFuture.completedFuture(null)
+                  : line.merge(target.peer(), target.replica(), chosen);
+            });
   }
 }

@@ -4,7 +4,6 @@ import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.Missing;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.KeyedQueue;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -16,7 +15,6 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardRead;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +46,7 @@ public final class PointFeed {
   private final ReplicaRegistry replicas;
   private final LongSupplier nanoTime;
   private final Executor reads;
-  private final Executor executor;
+
   private final Map<ReplicaId, Progress> progress = new ConcurrentHashMap<>();
   private final KeyedQueue<ReplicaId> turns = new KeyedQueue<>();
 
@@ -61,28 +60,33 @@ public final class PointFeed {
   /**
    * How far a replica's points have been given.
    *
-   * @param known what the replica had when it began, or when the log was followed last
-   * @param after the last point that was looked at, {@code null} = none
+   * @param logged the entry of its log at which the copy began, or up to which the log was followed
+   * @param after the last point that was taken over, {@code null} = none
    * @param isCopied whether all have been looked at once
    */
   private record Progress(
-      long feed, VersionVector known, @Nullable PointId after, boolean isCopied) {}
+      long feed, ReplicaHandle source, long logged, @Nullable PointId after, boolean isCopied) {
+    Progress copied(PointId last) {
+      return new Progress(feed, source, logged, last, false);
+    }
+
+    Progress followed(long operation) {
+      return new Progress(feed, source, operation, null, true);
+    }
+  }
 
   /** Some that are on their way. */
-  private record Page(PointId last, CompletableFuture<Void> taken) {}
+  private record Page(PointId last, CompletionStage<Void> taken) {}
 
   /**
    * Nothing is given yet.
    *
    * @param reads where data are read
-   * @param executor may wait for other peers
    */
-  public PointFeed(
-      ReplicaRegistry replicas, LongSupplier nanoTime, Executor reads, Executor executor) {
+  public PointFeed(ReplicaRegistry replicas, LongSupplier nanoTime, Executor reads) {
     this.replicas = replicas;
     this.nanoTime = nanoTime;
     this.reads = reads;
-    this.executor = executor;
   }
 
   /**
@@ -93,33 +97,33 @@ public final class PointFeed {
    * @return whether all that was written before the call is taken over
    */
   public CompletionStage<Boolean> give(ReplicaId source, long feed, Filter among, Sink sink) {
-    var replica = open(source);
-    return turns.take(
-        source,
-        () ->
-            CompletableFuture.supplyAsync(
-                () -> new Step(source, replica, among, sink).run(feed), executor));
+    progress
+        .entrySet()
+        .removeIf(
+            one -> replicas.find(one.getKey()).filter(one.getValue().source()::equals).isEmpty());
+    return turns.take(source, () -> new Step(source, open(source), among, sink).run(feed));
   }
 
-  /** What that replica holds, also where it does not serve. Waits for it. */
-  public <A> A read(ReplicaId source, ShardRead.Direct<A> request) {
-    return read(open(source), request);
-  }
-
-  private <A> A read(ReplicaHandle source, ShardRead.Direct<A> request) {
+  /** What that replica holds; refused unless it is complete. */
+  public <A> CompletionStage<A> read(ReplicaId source, ShardRead.Direct<A> request) {
     return CompletableFuture.supplyAsync(
-            () -> source.data().readHere(request, Deadline.in("Transfer", LONGEST_READ)), reads)
-        .join();
+        () -> open(source).data().readHere(request, Deadline.in("Transfer", LONGEST_READ)), reads);
+  }
+
+  /** Completes when reads see all that the replica has logged. */
+  CompletionStage<Void> settled(ReplicaId source) {
+    return open(source).settled();
   }
 
   private ReplicaHandle open(ReplicaId source) {
     return replicas
         .find(source)
-        .filter(ReplicaHandle::isOpen)
+        .filter(replica -> replica.isOpen() && replica.state().isActive())
         .orElseThrow(
             () ->
                 new RefusedException(
-                    new Refusal.Precondition("no local replica of shard " + source.shard())));
+                    new Refusal.Precondition(
+                        "no complete local replica of shard " + source.shard())));
   }
 
   private final class Step {
@@ -127,6 +131,7 @@ public final class PointFeed {
     private final ReplicaHandle source;
     private final Filter among;
     private final Sink sink;
+    private final ArrayDeque<Page> underWay = new ArrayDeque<>();
     private final long untilNanos = nanoTime.getAsLong() + LONGEST_STEP.toNanos();
 
     Step(ReplicaId id, ReplicaHandle source, Filter among, Sink sink) {
@@ -136,95 +141,107 @@ public final class PointFeed {
       this.sink = sink;
     }
 
-    boolean run(long feed) {
-      var now = progress.get(id);
-      if (now == null || now.feed() != feed) {
-        now = new Progress(feed, join(source.replica()).knowledge(), null, false);
-        join(source.settled());
+    CompletionStage<Boolean> run(long feed) {
+      var before = progress.get(id);
+      if (before != null && before.feed() == feed) {
+        return before.isCopied() ? follow(before) : copy(before, before.after());
       }
-      progress.put(id, now);
-      if (!now.isCopied() && !copy(now)) {
-        return false;
-      }
-      return follow(new Progress(feed, now.known(), null, true));
+      return source
+          .replica()
+          .thenCompose(
+              now ->
+                  source
+                      .settled()
+                      .thenCompose(
+                          _ ->
+                              copy(
+                                  new Progress(feed, source, now.lastOperation(), null, false),
+                                  null)));
     }
 
     private boolean isLate() {
       return nanoTime.getAsLong() - untilNanos > 0;
     }
 
-    /** What counts is how far all pages were taken. */
-    private boolean copy(Progress begun) {
-      var underWay = new ArrayDeque<Page>();
-      var after = begun.after();
-      boolean all = false;
-      while (!(all || isLate()) || !underWay.isEmpty()) {
-        if (all || isLate() || underWay.size() == PAGES_UNDER_WAY) {
-          var page = underWay.remove();
-          join(page.taken());
-          progress.put(id, new Progress(begun.feed(), begun.known(), page.last(), false));
-          continue;
-        }
-        var page = read(source, new ShardRead.States(after, PAGE, among));
-        if (page.isEmpty()) {
-          all = true;
-        } else {
-          after = page.getLast().id();
-          underWay.add(new Page(after, sink.take(page).toCompletableFuture()));
-        }
+    private CompletionStage<Boolean> copy(Progress begun, @Nullable PointId after) {
+      if (isLate()) {
+        return taken(begun, 0).thenApply(_ -> false);
       }
-      return all;
+      return read(id, new ShardRead.States(after, PAGE, among))
+          .thenCompose(
+              page -> {
+                if (page.isEmpty()) {
+                  return taken(begun, 0).thenCompose(_ -> follow(begun.followed(begun.logged())));
+                }
+                var last = page.getLast().id();
+                underWay.add(new Page(last, sink.take(page)));
+                return taken(begun, PAGES_UNDER_WAY - 1).thenCompose(_ -> copy(begun, last));
+              });
+    }
+
+    /**
+     * Completes when so many pages are under way at most. What counts is how far all were taken.
+     */
+    private CompletionStage<Void> taken(Progress begun, int left) {
+      if (underWay.size() <= left) {
+        return CompletableFuture.completedFuture(null);
+      }
+      var page = underWay.remove();
+      return page.taken()
+          .thenCompose(
+              _ -> {
+                progress.put(id, begun.copied(page.last()));
+                return taken(begun, left);
+              });
     }
 
     /** Gives what has been written since, as it is now. */
-    private boolean follow(Progress before) {
-      var now = before;
-      while (true) {
-        progress.put(id, now);
-        if (isLate()) {
-          return false;
-        }
-        switch (join(source.missing(now.known(), PORTION_BYTES))) {
-          case Missing.GivenUp() -> {
-            progress.remove(id); // so all of them are looked at once more
-            return false;
-          }
-          case Missing.Operations(var operations, var more) -> {
-            join(source.settled());
-            var ids = new HashSet<PointId>();
-            var known = now.known();
-            for (var taken : operations) {
-              ids.addAll(TouchedPoints.of(taken.update()));
-              known = known.with(taken.stamp());
-            }
-            give(new ArrayList<>(ids));
-            now = new Progress(now.feed(), known, null, true);
-            if (!more) {
-              progress.put(id, now);
-              return true;
-            }
-          }
-        }
+    private CompletionStage<Boolean> follow(Progress now) {
+      progress.put(id, now);
+      if (isLate()) {
+        return CompletableFuture.completedFuture(false);
       }
+      return source
+          .loggedAfter(now.logged(), PORTION_BYTES)
+          .thenCompose(
+              logged ->
+                  switch (logged) {
+                    case Missing.Operations portion -> follow(now, portion);
+                    case Missing.GivenUp() -> {
+                      progress.remove(id); // so all of them are looked at once more
+                      yield CompletableFuture.completedFuture(false);
+                    }
+                  });
     }
 
-    private void give(List<PointId> touched) {
-      for (int from = 0; from < touched.size(); from += PAGE) {
-        var some = touched.subList(from, Math.min(touched.size(), from + PAGE));
-        var chosen = Filter.must(new Condition.HasId(new HashSet<>(some)));
-        var states =
-            read(
-                source,
-                new ShardRead.States(
-                    null, PAGE, among.equals(Filter.ALL) ? chosen : chosen.and(among)));
-        if (!states.isEmpty()) {
-          join(sink.take(states));
-        }
+    private CompletionStage<Boolean> follow(Progress before, Missing.Operations portion) {
+      var touched =
+          portion.operations().stream()
+              .flatMap(taken -> TouchedPoints.of(taken.update()).stream())
+              .distinct()
+              .gather(Gatherers.windowFixed(PAGE))
+              .toList();
+      var given = source.settled();
+      for (var ids : touched) {
+        given = given.thenCompose(_ -> give(ids));
       }
+      var next = before.followed(before.logged() + portion.operations().size());
+      return given.thenCompose(
+          _ -> {
+            progress.put(id, next);
+            return portion.more() ? follow(next) : CompletableFuture.completedFuture(true);
+          });
     }
-  }
 
-  private static <T> T join(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().join();
+    private CompletionStage<Void> give(List<PointId> ids) {
+      var chosen = Filter.must(new Condition.HasId(new HashSet<>(ids)));
+      return read(
+              id,
+              new ShardRead.States(
+                  null, PAGE, among.equals(Filter.ALL) ? chosen : chosen.and(among)))
+          .thenCompose(
+              states ->
+                  states.isEmpty() ? CompletableFuture.completedFuture(null) : sink.take(states));
+    }
   }
 }

@@ -9,6 +9,7 @@ import io.sampo.cluster.resharding.MovedStates;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointStamps;
 import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
@@ -20,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,6 @@ public final class PointMover {
   private final PointFeed feed;
   private final Line line;
   private final LongSupplier nanoTime;
-  private final Executor executor;
 
   /** The way to all replicas of a shard. */
   @FunctionalInterface
@@ -49,18 +48,11 @@ public final class PointMover {
     CompletionStage<Void> merge(ReplicaId shard, long resharding, List<PointState> points);
   }
 
-  /**
-   * Nothing is moved yet.
-   *
-   * @param executor may wait for other peers
-   */
-  public PointMover(
-      Catalog catalog, PointFeed feed, Line line, LongSupplier nanoTime, Executor executor) {
+  public PointMover(Catalog catalog, PointFeed feed, Line line, LongSupplier nanoTime) {
     this.catalog = catalog;
     this.feed = feed;
     this.line = line;
     this.nanoTime = nanoTime;
-    this.executor = executor;
   }
 
   /**
@@ -87,9 +79,10 @@ public final class PointMover {
     long number = division.change().number();
     var byShard = new LinkedHashMap<ShardId, List<PointState>>();
     for (var state : states) {
-      byShard
-          .computeIfAbsent(division.next(state.id()), _ -> new ArrayList<>())
-          .add(MovedStates.given(state, number));
+      var given = MovedStates.given(state, number);
+      if (given.stamps().alive() || !given.stamps().equals(PointStamps.UNKNOWN)) {
+        byShard.computeIfAbsent(division.next(state.id()), _ -> new ArrayList<>()).add(given);
+      }
     }
     return CompletableFuture.allOf(
         byShard.entrySet().stream()
@@ -109,14 +102,8 @@ public final class PointMover {
    * @return whether nothing of that is left
    */
   public CompletionStage<Boolean> clean(ReplicaId shard) {
-    var entry = entry(shard);
-    var foreign =
-        Division.of(entry)
-            .filter(division -> division.concerns(shard.shard()))
-            .filter(PointMover::isHandedOver)
-            .map(division -> division.foreign(shard.shard()))
-            .orElseGet(() -> foreign(entry, shard.shard()));
-    return CompletableFuture.supplyAsync(() -> forget(shard, foreign), executor);
+    long untilNanos = nanoTime.getAsLong() + LONGEST_STEP.toNanos();
+    return feed.settled(shard).thenCompose(_ -> forget(shard, null, untilNanos));
   }
 
   /** Before that, points of others are what a shard is to show later. */
@@ -129,29 +116,43 @@ public final class PointMover {
   }
 
   private static Filter foreign(CollectionEntry entry, ShardId shard) {
-    var ring = new HashRing(ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null)));
-    return Filter.mustNot(ring.owns(shard));
+    var all = ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null));
+    return Division.of(entry)
+        .filter(division -> division.concerns(shard))
+        .filter(PointMover::isHandedOver)
+        .map(division -> division.foreign(shard))
+        .orElseGet(() -> Filter.mustNot(new HashRing(all).owns(shard)));
   }
 
-  private boolean forget(ReplicaId shard, Filter foreign) {
-    long untilNanos = nanoTime.getAsLong() + LONGEST_STEP.toNanos();
-    @Nullable PointId after = null;
-    while (nanoTime.getAsLong() - untilNanos < 0) {
-      var page = feed.read(shard, new ShardRead.States(after, PAGE, foreign));
-      if (page.isEmpty()) {
-        return true;
-      }
-      after = page.getLast().id();
-      var alive =
-          page.stream()
-              .filter(state -> state.stamps().alive())
-              .map(MovedStates::forgotten)
-              .toList();
-      if (!alive.isEmpty()) {
-        line.merge(shard, 0, alive).toCompletableFuture().join();
-      }
-    }
-    return false;
+  private CompletionStage<Boolean> forget(
+      ReplicaId shard, @Nullable PointId after, long untilNanos) {
+    var entry = entry(shard);
+    return feed.read(shard, new ShardRead.States(after, PAGE, foreign(entry, shard.shard())))
+        .thenCompose(
+            page -> {
+              if (!entry.isDividedLike(entry(shard))) {
+                return CompletableFuture.completedFuture(false); // they may be its own by now
+              }
+              if (page.isEmpty()) {
+                return CompletableFuture.completedFuture(true);
+              }
+              var last = page.getLast().id();
+              var marks =
+                  page.stream()
+                      .filter(state -> state.stamps().alive())
+                      .map(MovedStates::forgotten)
+                      .toList();
+              if (marks.isEmpty()) {
+                return forget(
+                    shard, last, untilNanos); // a step that ended here would bring no progress
+              }
+              return line.merge(shard, 0, marks)
+                  .thenCompose(
+                      _ ->
+                          nanoTime.getAsLong() - untilNanos < 0
+                              ? forget(shard, last, untilNanos)
+                              : CompletableFuture.completedFuture(false));
+            });
   }
 
   private CollectionEntry entry(ReplicaId shard) {

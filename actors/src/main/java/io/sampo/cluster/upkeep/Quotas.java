@@ -6,6 +6,7 @@ import io.sampo.cluster.upkeep.Quota.Resource;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -65,7 +66,7 @@ public final class Quotas {
     this.nanoTime = nanoTime;
   }
 
-  private QuotaConfig config() {
+  QuotaConfig config() {
     return store
         .read()
         .flatMap(
@@ -98,6 +99,19 @@ public final class Quotas {
         now,
         isLimited(config, config.maxResidentMemoryPercent()) ? memory.held() : null,
         isLimited(config, config.maxDiskUsagePercent()) ? disk.held() : null);
+  }
+
+  /** What this node tells other peers. */
+  public PeerQuotas.Standing standing() {
+    var now = status().usage();
+    return new PeerQuotas.Standing(
+        orNull(now.memory()),
+        orNull(now.disk()),
+        refusal(null).orElse(null) instanceof Refusal.InsufficientStorage(var why) ? why : null);
+  }
+
+  private static @Nullable Integer orNull(OptionalInt percent) {
+    return percent.isPresent() ? percent.getAsInt() : null;
   }
 
   private static boolean isLimited(QuotaConfig config, @Nullable Integer limit) {

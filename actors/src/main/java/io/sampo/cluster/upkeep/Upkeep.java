@@ -3,8 +3,8 @@ package io.sampo.cluster.upkeep;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Both for one node. */
-public record Upkeep(Quotas quotas, Issues issues) {
+/** What operators look after on one node. */
+public record Upkeep(Quotas quotas, PeerQuotas peers, Issues issues) {
 
   /**
    * What they begin with.

@@ -30,8 +30,14 @@ public final class Protocol {
   /** A complete replica takes over points of another one, and keeps its own. */
   public static final int JOINS = 7;
 
+  /** Moved points have a binary form, and leave marks that are told from deletions. */
+  public static final int MARKS = 8;
+
+  /** Peers tell what a read took, and how they stand with the quotas. */
+  public static final int USAGE = 9;
+
   /** What this build understands. */
-  public static final int CURRENT = JOINS;
+  public static final int CURRENT = USAGE;
 
   private Protocol() {}
 }

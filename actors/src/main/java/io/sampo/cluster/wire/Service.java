@@ -21,7 +21,9 @@ public enum Service {
   /** A change of the metadata, for the coordinator. */
   COORDINATE(8, Lane.SMALL),
   /** A piece of a file, see {@link Protocol#FILES}. */
-  FILE(9, Lane.FILES);
+  FILE(9, Lane.FILES),
+  /** How a peer stands with the quotas, see {@link Protocol#USAGE}. */
+  QUOTA(10, Lane.SMALL);
 
   /** A stream of its own per kind of message, so that large ones never hold up small ones. */
   enum Lane {
@@ -56,7 +58,7 @@ public enum Service {
   boolean isWatched() {
     return switch (this) {
       case SHARD, COPY, FILE -> true;
-      case RAFT, HEARTBEAT, PROPOSE, JOIN, STATUS, COORDINATE -> false;
+      case RAFT, HEARTBEAT, PROPOSE, JOIN, STATUS, COORDINATE, QUOTA -> false;
     };
   }
 

@@ -160,6 +160,21 @@ class BalancerTest {
   }
 
   @Test
+  void aPeerThatComesBackWithAnEmptyDiskGetsItsShare() {
+    collection(3);
+    var balancer = balancer(Auto.PLAN);
+    look(balancer, 10);
+
+    execute(balancer.replacement(new PeerId(2)).orElseThrow());
+    execute(new CatalogCommand.RemovePeer(new PeerId(2), true));
+    look(balancer, 3);
+    comes(5);
+    look(balancer, 20);
+
+    assertThat(held(5)).isOne();
+  }
+
+  @Test
   void withoutAWordNothingMovesAndThePlanIsTold() {
     collection(4);
     var balancer = balancer(Auto.PLAN);

@@ -260,4 +260,21 @@ class LivenessTest {
     assertThat(liveness.owner(9)).contains(A);
     assertThat(liveness.owner(10)).isEmpty();
   }
+
+  @Test
+  void heartbeatsThatWaitedDuringAPauseAreNoNews() {
+    beat(4000);
+    hear(A, 4000, 4000);
+    assertThat(liveness.hasJustWoken(now)).isFalse();
+
+    pass(2000);
+    liveness.tick(now);
+    hear(A, 4250, 6000);
+    assertThat(liveness.hasJustWoken(now)).isTrue();
+    assertThat(liveness.hasHeardAllSinceWaking(now, 6000)).isFalse();
+
+    beat(100);
+    hear(A, 6100, 6100);
+    assertThat(liveness.hasHeardAllSinceWaking(now, 6100)).isTrue();
+  }
 }

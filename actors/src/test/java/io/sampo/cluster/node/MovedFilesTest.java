@@ -19,13 +19,6 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.schema.Distance;
-import io.sampo.storage.schema.HnswConfig;
-import io.sampo.storage.schema.NewCollection;
-import io.sampo.storage.schema.OptimizersConfig;
-import io.sampo.storage.schema.VectorParams;
-import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.schema.WalConfig;
 import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,26 +67,6 @@ class MovedFilesTest {
     return report.remote().isEmpty() ? report.self() : report.remote().getFirst().peer();
   }
 
-  private static void create(TestNode peer) {
-    var settings =
-        new NewCollection(
-            VectorsConfig.unnamed(VectorParams.of(2, Distance.EUCLID)),
-            Map.of(),
-            1,
-            null,
-            null,
-            null,
-            null,
-            null,
-            HnswConfig.UNSET,
-            OptimizersConfig.UNSET,
-            WalConfig.UNSET,
-            null,
-            null,
-            null);
-    TestNode.get(peer.node().collections().create("c", settings, null));
-  }
-
   private static void transfer(TestNode asked, TestNode from, TestNode to, boolean keepsSource) {
     var way = new ShardChange.Way(new ShardId(0), null, from.id(), to.id());
     var change = new ShardChange.Transfer(way, keepsSource, null);
@@ -104,7 +77,7 @@ class MovedFilesTest {
   void aShardMovesThereAndBackWhileItIsWrittenTo() throws IOException {
     try (var first = TestNode.start(folder, 1, TestNode.freePort(), Optional.empty(), 0);
         var second = TestNode.start(folder, 2, TestNode.freePort(), Optional.of(first.uri()), 0)) {
-      create(first);
+      first.create(1, null, null);
       write(first, 0, 5000);
       long written = 5000;
       for (int round = 0; round < 4; round++) {
@@ -159,7 +132,7 @@ class MovedFilesTest {
     try (var running = new Peers()) {
       running.start(1, ports[0], Optional.empty());
       running.start(2, ports[1], Optional.of(running.of(1).uri()));
-      create(running.of(1));
+      running.of(1).create(1, null, null);
       write(running.of(1), 0, 5000);
       long source = holder(running.of(1)).value();
       transfer(running.of(1), running.of(source), running.of(3 - source), true);

@@ -14,6 +14,7 @@ import io.sampo.storage.model.Query;
 import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
+import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
@@ -22,11 +23,14 @@ import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.payload.Payloads;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 final class OwnPoints {
   private static final int IDS = 2_000;
   private static final int GROUPS = 7;
+  private static final int MOST_ATTEMPTS = 600;
+  private static final Duration PAUSE = Duration.ofMillis(50);
   private static final ReadOptions READ = ReadOptions.DEFAULT;
 
   private final int client;
@@ -62,14 +68,36 @@ final class OwnPoints {
   void step() {
     value++;
     switch (random.nextInt(10)) {
-      case 0, 1, 2 -> upsert(UpdateRequest.UpdateMode.UPSERT);
-      case 3, 4, 5 -> upsert(UpdateRequest.UpdateMode.INSERT_ONLY);
-      case 6 -> upsert(UpdateRequest.UpdateMode.UPDATE_ONLY);
+      case 0, 1, 2 -> upsert(some(), UpdateRequest.UpdateMode.UPSERT);
+      case 3, 4, 5 -> upsert(some(), UpdateRequest.UpdateMode.INSERT_ONLY);
+      case 6 -> upsert(some(), UpdateRequest.UpdateMode.UPDATE_ONLY);
       case 7 -> markGroup();
-      case 8 -> delete();
+      case 8 -> delete(some());
       default -> deleteGroup();
     }
     check(random.nextInt(3), peer());
+  }
+
+  /** A write without a condition, which is sent again until it succeeds. */
+  void insist() {
+    value++;
+    var ids = some();
+    boolean deletes = random.nextInt(4) == 0;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        if (deletes) {
+          delete(ids);
+        } else {
+          upsert(ids, UpdateRequest.UpdateMode.UPSERT);
+        }
+        return;
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof RefusedException) || attempt == MOST_ATTEMPTS) {
+          throw e;
+        }
+        LockSupport.parkNanos(PAUSE.toNanos());
+      }
+    }
   }
 
   private List<Long> some() {
@@ -80,8 +108,7 @@ final class OwnPoints {
     return Payloads.encode(Map.of("client", (long) client, "group", id % GROUPS, "value", value));
   }
 
-  private void upsert(UpdateRequest.UpdateMode mode) {
-    var ids = some();
+  private void upsert(List<Long> ids, UpdateRequest.UpdateMode mode) {
     var points =
         ids.stream()
             .map(
@@ -120,8 +147,7 @@ final class OwnPoints {
     book.replaceAll((id, before) -> id % GROUPS == group ? value : before);
   }
 
-  private void delete() {
-    var ids = some();
+  private void delete(List<Long> ids) {
     update(
         new UpdateRequest.Delete(
             new PointSelector.Ids(ids.stream().map(PointId::num).toList()), keys));

@@ -10,22 +10,12 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.WriteOptions;
-import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
-import io.sampo.storage.schema.HnswConfig;
-import io.sampo.storage.schema.NewCollection;
-import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.ShardingMethod;
-import io.sampo.storage.schema.VectorParams;
-import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.schema.WalConfig;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
@@ -48,37 +38,14 @@ class ReshardingTest {
 
   private final List<TestNode> peers = new ArrayList<>();
 
-  private void start(int number) throws IOException {
-    for (int id = 1; id <= number; id++) {
-      var first = peers.isEmpty() ? Optional.<String>empty() : Optional.of(peers.getFirst().uri());
-      peers.add(TestNode.start(folder, id, TestNode.freePort(), first, 0));
-    }
-  }
-
   @AfterEach
   void stop() {
     peers.reversed().forEach(TestNode::close);
   }
 
   private void create(int shards, int replicas, @Nullable ShardingMethod method) {
-    var settings =
-        new NewCollection(
-            VectorsConfig.unnamed(VectorParams.of(2, Distance.EUCLID)),
-            Map.of(),
-            shards,
-            method,
-            replicas,
-            null,
-            null,
-            null,
-            HnswConfig.UNSET,
-            OptimizersConfig.UNSET,
-            WalConfig.UNSET,
-            null,
-            null,
-            null);
     var collections = peers.getFirst().node().collections();
-    get(collections.create("c", settings, null));
+    peers.getFirst().create(shards, replicas, method);
     get(
         collections.createFieldIndex(
             "c",
@@ -166,7 +133,7 @@ class ReshardingTest {
 
   @Test
   void allPointsAreThereAtEveryMomentWhileShardsComeAndGo() throws Exception {
-    start(3);
+    TestNode.startAll(folder, 3, peers);
     create(2, 2, null);
     try (var load = new Load(null)) {
       load.goOn(30);
@@ -193,7 +160,7 @@ class ReshardingTest {
 
   @Test
   void theShardsOfAKeyAreDividedOnOnePeer() throws Exception {
-    start(1);
+    TestNode.startAll(folder, 1, peers);
     create(1, 1, ShardingMethod.CUSTOM);
     var key = new ShardKey.Name("a");
     var collections = peers.getFirst().node().collections();

@@ -7,25 +7,43 @@ import io.sampo.cluster.snapshot.SnapshotSettings;
 import io.sampo.cluster.telemetry.TestInstruments;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.NewCollection;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.ShardingMethod;
+import io.sampo.storage.schema.VectorParams;
+import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.schema.WalConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A peer of a cluster in this process.
  *
  * @param port where other peers reach it
+ * @param control the latest actor system of its control plane
  */
-record TestNode(PeerId id, int port, String uri, LocalNode node, ActorSystem<Void> system)
+record TestNode(
+    PeerId id,
+    int port,
+    String uri,
+    LocalNode node,
+    ActorSystem<Void> system,
+    AtomicReference<ActorSystem<Void>> control)
     implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(40);
 
@@ -34,6 +52,34 @@ record TestNode(PeerId id, int port, String uri, LocalNode node, ActorSystem<Voi
     get(node.stop());
     system.terminate();
     get(system.getWhenTerminated());
+  }
+
+  /** Creates the collection {@code c}, of vectors with two dimensions. */
+  void create(int shards, @Nullable Integer replicas, @Nullable ShardingMethod method) {
+    var settings =
+        new NewCollection(
+            VectorsConfig.unnamed(VectorParams.of(2, Distance.EUCLID)),
+            Map.of(),
+            shards,
+            method,
+            replicas,
+            null,
+            null,
+            null,
+            HnswConfig.UNSET,
+            OptimizersConfig.UNSET,
+            WalConfig.UNSET,
+            null,
+            null,
+            null);
+    get(node.collections().create("c", settings, null));
+  }
+
+  /** Starts the peers of a cluster, and adds each to the list as soon as it runs. */
+  static void startAll(Path folder, int number, List<TestNode> peers) throws IOException {
+    for (int id = 1; id <= number; id++) {
+      peers.add(start(folder, id, freePort(), peers.stream().findFirst().map(TestNode::uri), 0));
+    }
   }
 
   static <T> T get(CompletionStage<T> stage) {
@@ -60,6 +106,7 @@ record TestNode(PeerId id, int port, String uri, LocalNode node, ActorSystem<Voi
                     "sampo.journal",
                     "sampo.journal.dir",
                     storage.resolve("journal").toString())));
+    var control = new AtomicReference<ActorSystem<Void>>();
     var setup =
         new ClusterSetup(
             uri,
@@ -72,7 +119,7 @@ record TestNode(PeerId id, int port, String uri, LocalNode node, ActorSystem<Voi
             TestPeer.settings(port),
             bytesPerSecond,
             BalanceSettings.DEFAULTS,
-            SolePeerTest::controlSystem);
+            () -> control.updateAndGet(_ -> SolePeerTest.controlSystem()));
     var node =
         get(
             LocalNode.start(
@@ -94,6 +141,6 @@ record TestNode(PeerId id, int port, String uri, LocalNode node, ActorSystem<Voi
                     NodeMode.NORMAL,
                     new NodeMetrics(new TestInstruments()),
                     Optional.of(setup))));
-    return new TestNode(new PeerId(id), port, uri, node, system);
+    return new TestNode(new PeerId(id), port, uri, node, system, control);
   }
 }

@@ -2,8 +2,10 @@ package io.sampo.cluster.remote;
 
 import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.collection.routing.Handover;
-import io.sampo.cluster.collection.routing.ShardRouter;
+import io.sampo.cluster.collection.routing.ShardFigures;
 import io.sampo.cluster.collection.routing.ShardWrite;
+import io.sampo.cluster.collection.write.LocalUpdates;
+import io.sampo.cluster.transfer.PointMover;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
@@ -32,16 +34,19 @@ public final class SimulatedEnd {
   private final CopyServer copies;
   private final Files files;
   private final Scheduler process;
-  private final ShardRouter router;
+  private final LocalUpdates updates;
+  private final PointMover mover;
 
   public SimulatedEnd(
       ReplicaRegistry replicas,
       Catalog catalog,
       Replication replication,
       Scheduler process,
-      ShardRouter router,
+      LocalUpdates updates,
+      PointMover mover,
       Files files) {
-    this.router = router;
+    this.updates = updates;
+    this.mover = mover;
     this.answers = new ReplicaAnswers(replicas, catalog, replication, process, process);
     this.copies = new CopyServer(replicas, replication.sets(), catalog, process, process);
     this.replicas = replicas;
@@ -51,15 +56,27 @@ public final class SimulatedEnd {
 
   CompletionStage<ShardAnswer> answer(ReplicaId id, ShardQuestion.Ask ask, Duration limit) {
     return CompletableFuture.completedFuture(ask)
-        .thenComposeAsync(
-            question ->
-                question instanceof ShardQuestion.TakeFiles(var source, _)
-                    ? answers
-                        .opened(id)
-                        .thenCompose(_ -> files.take(new PeerId(source), id))
-                        .<ShardAnswer>thenApply(_ -> new ShardAnswer.Reached(true))
-                    : answers.answer(id, question, limit).orElseThrow(),
-            process);
+        .thenComposeAsync(_ -> begin(id, ask, limit), process);
+  }
+
+  private CompletionStage<ShardAnswer> begin(ReplicaId id, ShardQuestion.Ask ask, Duration limit) {
+    if (ask instanceof ShardQuestion.TakeFiles(var source, _)) {
+      return answers
+          .opened(id)
+          .thenCompose(_ -> files.take(new PeerId(source), id))
+          .thenApply(_ -> new ShardAnswer.Reached(true));
+    }
+    if (ask instanceof ShardQuestion.GivePoints(var resharding)) {
+      return mover.give(id, resharding).thenApply(ShardAnswer.Reached::new);
+    }
+    if (ask instanceof ShardQuestion.Figures) {
+      return CompletableFuture.completedFuture(
+          new ShardAnswer.Figured(ShardFigures.of(replicas.find(id).orElseThrow())));
+    }
+    if (ask instanceof ShardQuestion.Clean) {
+      return mover.clean(id).thenApply(ShardAnswer.Reached::new);
+    }
+    return answers.answer(id, ask, limit).orElseThrow();
   }
 
   CompletionStage<Digest> digest(ReplicaId id) {
@@ -75,9 +92,9 @@ public final class SimulatedEnd {
 
   /** Goes on with a write that another peer has handed on. */
   CompletionStage<UpdateResult> write(
-      ShardWrite write, WriteOptions options, int hops, Optional<Handover> handover) {
+      ReplicaId id, ShardWrite write, WriteOptions options, int hops, Optional<Handover> handover) {
     return CompletableFuture.completedFuture(write)
-        .thenComposeAsync(it -> router.write(it, options, hops, handover), process);
+        .thenComposeAsync(it -> updates.write(id, it, options, hops, handover), process);
   }
 
   PeerCopies.Results take(CopyCodec.Batch batch) {

@@ -2,12 +2,14 @@ package io.sampo.cluster.remote;
 
 import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.collection.routing.Handover;
+import io.sampo.cluster.collection.routing.PointsMovedException;
 import io.sampo.cluster.collection.routing.RemoteReplicas;
 import io.sampo.cluster.collection.routing.ShardFigures;
 import io.sampo.cluster.collection.routing.ShardWrite;
 import io.sampo.cluster.coordinator.MetadataGateway;
 import io.sampo.cluster.remote.CopyCodec.Batch;
 import io.sampo.cluster.remote.CopyCodec.Result;
+import io.sampo.cluster.resharding.ReshardingPort;
 import io.sampo.cluster.telemetry.ReplicaCalls;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
@@ -69,6 +71,11 @@ public final class SimulatedLine implements PeerQuestions, PeerCopies {
     return new PeerTransfers(this, catalog, gateway, others, scheduler);
   }
 
+  /** What the real work of reshardings uses over this line. */
+  public ReshardingPort reshardings(MetadataGateway gateway, PeerView others, Scheduler scheduler) {
+    return new PeerReshardings(this, replicas(), () -> gateway, others, scheduler);
+  }
+
   /** Hands writes on, as the real one does. */
   public RemoteReplicas replicas() {
     return new RemoteReplicas() {
@@ -93,7 +100,7 @@ public final class SimulatedLine implements PeerQuestions, PeerCopies {
           Duration limit) {
         return network
             .<UpdateResult>ask(
-                peer, 1, end -> List.of(end.write(write, options, hops, handover)), limit)
+                peer, 1, end -> List.of(end.write(replica, write, options, hops, handover)), limit)
             .getFirst()
             .exceptionally(
                 failure -> {
@@ -126,7 +133,10 @@ public final class SimulatedLine implements PeerQuestions, PeerCopies {
             });
   }
 
-  private static RefusedException refused(PeerId peer, Throwable why) {
+  private static RuntimeException refused(PeerId peer, Throwable why) {
+    if (why instanceof PointsMovedException moved) {
+      return moved;
+    }
     return why instanceof RefusedException refused
         ? new RefusedException(refused.refusal())
         : new RefusedException(

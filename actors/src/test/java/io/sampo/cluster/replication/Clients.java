@@ -11,6 +11,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ReadOptions.Consistency;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.transfer.model.TransferMethod;
@@ -42,7 +43,7 @@ final class Clients {
     return from.get(random.nextInt(from.size()));
   }
 
-  private void byAnyPeer(Consumer<SimulatedPeer> request) {
+  void byAnyPeer(Consumer<SimulatedPeer> request) {
     var running = cluster.peers().stream().filter(SimulatedPeer::runs).toList();
     if (!running.isEmpty()) {
       by(any(running), request);
@@ -74,7 +75,8 @@ final class Clients {
           var write = cluster.book().begin(point, update);
           entry
               .life()
-              .router
+              .routes
+              .router(SHARD)
               .write(new ShardWrite.Schema(update), options)
               .thenAccept(_ -> cluster.book().acknowledge(write, options.await()));
         });
@@ -122,9 +124,12 @@ final class Clients {
   }
 
   /** Asks for a replica on another peer, in the place of one or beside it, or for one less. */
-  void moveReplica() {
-    var states = cluster.consensus().states(cluster.consensus().latest(), SHARD.shard());
+  void moveReplica(ShardId shard) {
+    var states = cluster.consensus().states(cluster.consensus().latest(), shard);
     var complete = states.keySet().stream().filter(peer -> states.get(peer).isActive()).toList();
+    if (complete.isEmpty()) {
+      return;
+    }
     var from = any(complete);
     var to = any(cluster.peers()).id();
     var method =
@@ -133,9 +138,13 @@ final class Clients {
                 TransferMethod.SNAPSHOT, TransferMethod.STREAM_RECORDS, TransferMethod.WAL_DELTA));
     var command =
         random.nextInt(5) == 0 && states.size() > 2
-            ? new CatalogCommand.DropReplica(SHARD.collection(), SHARD.shard(), from)
+            ? new CatalogCommand.DropReplica(SHARD.collection(), shard, from)
             : new CatalogCommand.StartTransfer(
-                SHARD.collection(), SHARD.shard(), from, to, random.nextBoolean(), method);
+                SHARD.collection(), shard, from, to, random.nextBoolean(), method);
+    ask(command);
+  }
+
+  void ask(CatalogCommand command) {
     cluster.trace("wanted is", command);
     byAnyPeer(entry -> entry.life().gateway.execute(command, LONGEST_COMMAND));
   }

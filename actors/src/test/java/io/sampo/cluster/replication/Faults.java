@@ -76,7 +76,10 @@ final class Faults {
     }
   }
 
-  /** Now and then something happens to who has a part in a transfer, in each of its stages. */
+  /**
+   * Now and then something happens to who has a part in a transfer or a resharding, in each of its
+   * stages.
+   */
   void agreed(CatalogEvent event) {
     if (event instanceof CatalogEvent.TransferStarted(_, _, var transfer)) {
       strikeSoon(transfer);
@@ -85,6 +88,8 @@ final class Faults {
           .flatMap(entry -> entry.transfers().stream())
           .filter(transfer -> transfer.target() == shard && transfer.to() == peer)
           .forEach(this::strikeSoon);
+    } else if (event instanceof CatalogEvent.ReshardingAdvanced && random.nextInt(4) == 0) {
+      strikeSoon(any(cluster.peers()));
     }
   }
 
@@ -92,7 +97,10 @@ final class Faults {
     if (over || random.nextInt(3) > 0) {
       return;
     }
-    var peer = cluster.peer(new PeerId(random.nextBoolean() ? transfer.from() : transfer.to()));
+    strikeSoon(cluster.peer(new PeerId(random.nextBoolean() ? transfer.from() : transfer.to())));
+  }
+
+  private void strikeSoon(SimulatedPeer peer) {
     var kind = any(List.of(Kind.values()));
     cluster
         .time()

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 
 /**
  * What keeps replicas from losing, forgetting or inventing writes, and what a simulation can do
- * without. For each there is a case that fails then: a seed in {@link ReplicationSimTest}, or a
- * schedule in {@link TakenAloneTest} or {@link LateClaimTest}.
+ * without. For each there is a case that fails then: a seed in {@link ReplicationSimTest} or {@link
+ * ReshardingSimTest}, or a schedule in {@link TakenAloneTest} or {@link LateClaimTest}.
  */
 enum Guard {
   /** Deletions are remembered while older writes may still come. */
@@ -43,7 +43,11 @@ enum Guard {
   /** Who lacks writes itself has no say about others. */
   CLAIMANT,
   /** The last complete replica of a shard is not declared Dead. */
-  LAST_COPY;
+  LAST_COPY,
+  /** A read is repeated when points have changed their shards meanwhile. */
+  REREAD,
+  /** A peer that was away learns the metadata before it answers a read. */
+  WAKING;
 
   /**
    * The same object, of which one method does something else.

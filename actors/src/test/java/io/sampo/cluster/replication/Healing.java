@@ -4,6 +4,7 @@ import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 
 import io.sampo.shard.actor.ModelledPoints;
 import io.sampo.shard.model.Replica;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import java.util.SortedMap;
@@ -24,19 +25,24 @@ record Healing(SimulatedCluster cluster) {
       cluster.pass(SECOND);
       open = open();
       if (open.isEmpty()) {
-        cluster.book().survives(contents().values().iterator().next());
+        cluster.book().survives(points(SHARD));
         return;
       }
     }
     throw new AssertionError(open);
   }
 
-  private SortedMap<Long, ModelledPoints> contents() {
+  /** What all replicas of a shard hold afterwards. */
+  ModelledPoints points(ReplicaId shard) {
+    return contents(shard).firstEntry().getValue();
+  }
+
+  private SortedMap<Long, ModelledPoints> contents(ReplicaId shard) {
     var contents = new TreeMap<Long, ModelledPoints>();
     for (var peer : cluster.peers()) {
       peer.life()
           .replicas
-          .readable(SHARD)
+          .readable(shard)
           .ifPresent(points -> contents.put(peer.id().value(), points));
     }
     return contents;
@@ -44,34 +50,49 @@ record Healing(SimulatedCluster cluster) {
 
   /** What is not yet as it should be. */
   private String open() {
-    var latest = cluster.consensus().latest();
-    var states = cluster.consensus().states(latest, SHARD.shard());
-    if (!states.values().stream().allMatch(ReplicaState.ACTIVE::equals)
-        || latest.collections().values().stream().anyMatch(entry -> !entry.transfers().isEmpty())) {
-      return "NoWedge: replicas are " + states;
+    var entry = cluster.consensus().collection();
+    if (!entry.transfers().isEmpty() || entry.resharding() != null) {
+      return "NoWedge: %s and %s go on in %s"
+          .formatted(entry.transfers(), entry.resharding(), entry.shards());
     }
     for (var peer : cluster.peers()) {
-      if (peer.process().isPaused()
-          || peer.life().registry.all().size() != (states.containsKey(peer.id()) ? 1 : 0)) {
-        return "NoWedge: peer %s is not yet as %s says".formatted(peer.id(), states);
+      long agreed =
+          entry.shardIds().stream()
+              .filter(shard -> entry.stateAt(peer.id(), shard).isPresent())
+              .count();
+      if (peer.process().isPaused() || peer.life().registry.all().size() != agreed) {
+        return "NoWedge: peer %s is not yet as %s says".formatted(peer.id(), entry.shards());
       }
     }
-    var contents = contents();
+    return entry.shardIds().stream()
+        .map(entry::replica)
+        .map(this::open)
+        .filter(open -> !open.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  private String open(ReplicaId shard) {
+    var states = cluster.consensus().states(cluster.consensus().latest(), shard.shard());
+    if (!states.values().stream().allMatch(ReplicaState.ACTIVE::equals)) {
+      return "NoWedge: replicas are " + states;
+    }
+    var contents = contents(shard);
     if (contents.size() != states.size()) {
       return "NoWedge: of %s only %s serve".formatted(states, contents.keySet());
     }
     if (contents.values().stream().map(ModelledPoints::alive).distinct().count() > 1) {
       return "ReplicasConverge: " + contents;
     }
-    return knowledge().distinct().count() == 1
+    return knowledge(shard).distinct().count() == 1
         ? ""
-        : "ReplicasConverge: they have had " + knowledge().toList();
+        : "ReplicasConverge: they have had " + knowledge(shard).toList();
   }
 
   /** Later writes of the same points hide what a replica lacks. */
-  private Stream<VersionVector> knowledge() {
+  private Stream<VersionVector> knowledge(ReplicaId shard) {
     return cluster.peers().stream()
-        .flatMap(peer -> peer.disk().logged(SHARD).stream())
+        .flatMap(peer -> peer.disk().logged(shard).stream())
         .map(Replica::knowledge);
   }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReplicationSimTest {
   private static final int SEEDS = 300;
 
-  private static ReplicationSimulation.Counts run(long seed, Set<Guard> lacking) {
+  private static SimulationCounts run(long seed, Set<Guard> lacking) {
     try {
       return new ReplicationSimulation(seed, lacking, null).run();
     } catch (AssertionError | RuntimeException e) {
@@ -25,21 +25,14 @@ class ReplicationSimTest {
 
   @Test
   void replicasKeepWhatClientsWereTold() {
-    int faults = 0;
-    int transfers = 0;
-    int acknowledged = 0;
-    int reads = 0;
+    var all = SimulationCounts.NONE;
     for (long seed = 1; seed <= SEEDS; seed++) {
-      var counts = run(seed, Set.of());
-      faults += counts.faults();
-      transfers += counts.transfers();
-      acknowledged += counts.acknowledged();
-      reads += counts.reads();
+      all = all.plus(run(seed, Set.of()));
     }
-    assertThat(faults).isGreaterThan(3 * SEEDS);
-    assertThat(transfers).isGreaterThan(2 * SEEDS);
-    assertThat(acknowledged).isGreaterThan(100 * SEEDS);
-    assertThat(reads).isGreaterThan(50 * SEEDS);
+    assertThat(all.faults()).isGreaterThan(3 * SEEDS);
+    assertThat(all.transfers()).isGreaterThan(2 * SEEDS);
+    assertThat(all.acknowledged()).isGreaterThan(100 * SEEDS);
+    assertThat(all.reads()).isGreaterThan(50 * SEEDS);
   }
 
   /** What one of them gives does not stand for what the other has. */
@@ -68,7 +61,7 @@ class ReplicationSimTest {
     "FILLED, 92, ReadsSeeAcked",
     "KNOWN, 49, ActiveIsComplete",
     "LAST_COPY, 12, LastCopyStays",
-    "PARTITION_HEALING, 71, ReadsSeeAcked",
+    "PARTITION_HEALING, 232, ReadsSeeAcked",
     "CLAIM, 474, ReadsSeeAcked",
     "HANDOVER, 5, NoResurrection",
     "ANTI_ENTROPY, 251, ReplicasConverge",

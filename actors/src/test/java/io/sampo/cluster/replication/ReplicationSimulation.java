@@ -99,14 +99,11 @@ final class ReplicationSimulation {
         null);
   }
 
-  /** What happened, over all. */
-  record Counts(int faults, int transfers, int acknowledged, int reads) {}
-
-  Counts run() {
+  SimulationCounts run() {
     sometime(120, FAULTS, clients::write);
     sometime(60, FAULTS, clients::read);
     sometime(random.nextInt(2, 7), FAULTS, faults::strike);
-    sometime(random.nextInt(4), FAULTS, clients::moveReplica);
+    sometime(random.nextInt(4), FAULTS, () -> clients.moveReplica(SHARD.shard()));
     cluster.pass(FAULTS);
     if (random.nextInt(3) == 0) {
       faults.interruptWrite(); // and is back before another write misses it
@@ -116,9 +113,10 @@ final class ReplicationSimulation {
     sometime(40, CALM, clients::read);
     cluster.pass(CALM);
     new Healing(cluster).await();
-    return new Counts(
+    return new SimulationCounts(
         faults.count(),
         cluster.consensus().transfers(),
+        0,
         cluster.book().acknowledged(),
         cluster.book().reads());
   }

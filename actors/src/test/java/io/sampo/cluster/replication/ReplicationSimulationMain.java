@@ -5,16 +5,17 @@ import ch.qos.logback.classic.Logger;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.EnumSet;
+import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code ./dev sim replicas [--seeds N] [--from S] [--trace yes] [--without GUARD]}: simulates the
- * replicas of a shard under faults from many seeds, and prints those that fail. They do without any
- * {@link Guard} that is named.
+ * {@code ./dev sim replicas|resharding [--seeds N] [--from S] [--trace yes] [--without GUARD]}:
+ * simulates the replicas of a shard under faults from many seeds, and prints those that fail. They
+ * do without any {@link Guard} that is named.
  */
 public final class ReplicationSimulationMain {
   private static final String USAGE =
-      "dev sim replicas [--seeds N] [--from S] [--trace yes] [--without GUARD]";
+      "dev sim replicas|resharding [--seeds N] [--from S] [--trace yes] [--without GUARD]";
 
   private ReplicationSimulationMain() {}
 
@@ -23,7 +24,7 @@ public final class ReplicationSimulationMain {
     int seeds = 1000;
     boolean trace = false;
     var lacking = EnumSet.noneOf(Guard.class);
-    for (int i = 0; i < arguments.length; i += 2) {
+    for (int i = 1; i < arguments.length; i += 2) {
       var value = i + 1 < arguments.length ? arguments[i + 1] : "";
       switch (arguments[i]) {
         case "--seeds" -> seeds = Integer.parseInt(value);
@@ -35,19 +36,16 @@ public final class ReplicationSimulationMain {
     }
     ((Logger) LoggerFactory.getLogger("io.sampo")).setLevel(trace ? Level.INFO : Level.OFF);
     int failures = 0;
-    long faults = 0;
-    long transfers = 0;
-    long acknowledged = 0;
-    long reads = 0;
+    var all = SimulationCounts.NONE;
+    Consumer<String> lines = trace ? System.out::println : null;
     long began = System.nanoTime();
     for (long seed = from; seed < from + seeds; seed++) {
       try {
-        var counts =
-            new ReplicationSimulation(seed, lacking, trace ? System.out::println : null).run();
-        faults += counts.faults();
-        transfers += counts.transfers();
-        acknowledged += counts.acknowledged();
-        reads += counts.reads();
+        all =
+            all.plus(
+                arguments[0].equals("resharding")
+                    ? new ReshardingSimulation(seed, lacking, lines).run()
+                    : new ReplicationSimulation(seed, lacking, lines).run());
       } catch (AssertionError | RuntimeException e) {
         failures++;
         System.out.printf("seed %d: %s%n", seed, e.getMessage());
@@ -59,8 +57,8 @@ public final class ReplicationSimulationMain {
       }
     }
     System.out.printf(
-        "%d seeds, %d failed, %.1f s; %d faults, %d transfers, %d writes acknowledged, %d reads%n",
-        seeds, failures, (System.nanoTime() - began) / 1e9, faults, transfers, acknowledged, reads);
+        "%d seeds, %d failed, %.1f s; %s%n",
+        seeds, failures, (System.nanoTime() - began) / 1e9, all);
     System.exit(failures == 0 ? 0 : 1);
   }
 }

@@ -1,12 +1,15 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.cluster.consensus.EventScheduler;
+import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,7 @@ final class SimulatedCluster {
   private final Book book;
   private final @Nullable Consumer<String> lines;
   private @Nullable Throwable bug;
+  private BiConsumer<ReplicaId, OperationTaken> stamps = (_, _) -> {};
 
   SimulatedCluster(
       SplittableRandom random,
@@ -73,6 +77,17 @@ final class SimulatedCluster {
 
   SimulatedPeer peer(PeerId id) {
     return peers.get((int) id.value() - 1);
+  }
+
+  /** From now on it is told of each operation that begins at a replica. */
+  void onStamp(BiConsumer<ReplicaId, OperationTaken> listener) {
+    stamps = listener;
+  }
+
+  void stamped(ReplicaId replica, OperationTaken taken) {
+    trace("shard", replica.shard(), "begins", taken);
+    book.stamped(taken.update(), taken.stamp());
+    stamps.accept(replica, taken);
   }
 
   /** Takes down what happens. */

@@ -6,6 +6,7 @@ import io.sampo.cluster.catalog.CatalogDecision;
 import io.sampo.cluster.catalog.CatalogEvent;
 import io.sampo.cluster.catalog.CatalogMachine;
 import io.sampo.cluster.catalog.CatalogState;
+import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.cluster.consensus.MemberId;
 import io.sampo.cluster.coordinator.Coordinator;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The log that all peers agree on, as a model, with the real rules of the coordinator on one of
- * them: it follows transfers there and has Dead replicas brought back.
+ * them: it follows transfers and reshardings there and has Dead replicas brought back.
  */
 final class SimulatedConsensus {
   private static final long MILLI = 1_000_000;
@@ -62,6 +63,11 @@ final class SimulatedConsensus {
 
   CatalogState latest() {
     return latest;
+  }
+
+  /** The only collection, as all have agreed. */
+  CollectionEntry collection() {
+    return latest.resolve("c").orElseThrow();
   }
 
   /** How many transfers were begun. */
@@ -165,6 +171,7 @@ final class SimulatedConsensus {
     final VirtualProcess process;
     final Map<Long, TransferRun> running = new HashMap<>();
     final Recoveries recoveries;
+    @Nullable ReshardingRun resharding;
 
     Host(SimulatedPeer peer) {
       this.peer = peer;
@@ -186,6 +193,7 @@ final class SimulatedConsensus {
     private void tend() {
       if (isOver()) {
         running.values().forEach(TransferRun::stop);
+        stopResharding();
         return;
       }
       follow();
@@ -257,6 +265,24 @@ final class SimulatedConsensus {
                 return over;
               });
       recoveries.look(latest);
+      latest.collections().values().forEach(this::followResharding);
+    }
+
+    private void followResharding(CollectionEntry entry) {
+      if (entry.resharding() == null) {
+        stopResharding();
+      } else if (resharding == null) {
+        resharding = new ReshardingRun(entry, peer.life());
+      } else {
+        resharding.follow(entry);
+      }
+    }
+
+    private void stopResharding() {
+      if (resharding != null) {
+        resharding.stop();
+        resharding = null;
+      }
     }
   }
 

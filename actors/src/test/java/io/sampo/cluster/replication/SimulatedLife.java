@@ -2,8 +2,10 @@ package io.sampo.cluster.replication;
 
 import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.catalog.CatalogReplicas;
+import io.sampo.cluster.collection.routing.RoutingTable;
 import io.sampo.cluster.collection.routing.ShardRouter;
 import io.sampo.cluster.collection.routing.WriteGate;
+import io.sampo.cluster.collection.write.LocalUpdates;
 import io.sampo.cluster.consensus.FakeGroup;
 import io.sampo.cluster.consensus.MemberId;
 import io.sampo.cluster.coordinator.LogReaders;
@@ -16,6 +18,9 @@ import io.sampo.cluster.hosting.HostedFiles;
 import io.sampo.cluster.hosting.ShardFolders;
 import io.sampo.cluster.remote.SimulatedEnd;
 import io.sampo.cluster.remote.SimulatedLine;
+import io.sampo.cluster.resharding.ReshardingPort;
+import io.sampo.cluster.transfer.PointFeed;
+import io.sampo.cluster.transfer.PointMover;
 import io.sampo.shard.actor.ModelledDisk;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -62,7 +67,8 @@ final class SimulatedLife {
   final ReplicaSets sets;
   final MetadataGateway gateway;
   final TransferPort transfers;
-  final ShardRouter router;
+  final ReshardingPort reshardings;
+  final RoutingTable routes;
   final SimulatedReplicas replicas;
   private final SimulatedPeer peer;
   private final SimulatedCluster cluster;
@@ -103,7 +109,8 @@ final class SimulatedLife {
                 () -> {},
                 process,
                 process));
-    router = router();
+    routes = routes();
+    reshardings = line.reshardings(gateway, view, process);
     transfers = transfers();
     replicas =
         new SimulatedReplicas(
@@ -121,7 +128,7 @@ final class SimulatedLife {
                 peer::clock),
             process,
             () -> random.nextLong(100_000, 3_000_000));
-    end = new SimulatedEnd(registry, catalog, replication, process, router, this::takeFiles);
+    end = end();
     var folders = new ShardFolders(Path.of("p" + peer.id()));
     files =
         new HostedFiles(
@@ -140,6 +147,14 @@ final class SimulatedLife {
             replicas::want,
             new DepartingReplicas(registry, client, departed(), peer.id(), process, process),
             replica -> peer.disk().logged(replica.id()).isPresent());
+  }
+
+  private SimulatedEnd end() {
+    var updates = new LocalUpdates(routes, registry);
+    var feed = new PointFeed(registry, process::nanoTime, process);
+    var mover = new PointMover(catalog, feed, updates::merge, process::nanoTime);
+    return new SimulatedEnd(
+        registry, catalog, replication, process, updates, mover, this::takeFiles);
   }
 
   private boolean lacks(Guard guard) {
@@ -177,9 +192,9 @@ final class SimulatedLife {
         process);
   }
 
-  private ShardRouter router() {
-    return new ShardRouter(
-        ReplicationSimulation.SHARD,
+  private RoutingTable routes() {
+    return new RoutingTable(
+        catalog,
         new ShardRouter.Dependencies(
             registry::find,
             line.replicas(),
@@ -350,7 +365,8 @@ final class SimulatedLife {
     @Override
     public void differs(ReplicaId replica, PeerId other) {
       var theirs = cluster.peer(other).disk().logged(replica).map(Replica::knowledge);
-      if (peer.disk().logged(replica).map(Replica::knowledge).equals(theirs)) {
+      if (peer.disk().logged(replica).map(Replica::knowledge).equals(theirs)
+          && !peer.disk().points(replica).equals(cluster.peer(other).disk().points(replica))) {
         cluster.bug(
             new AssertionError(
                 "SameOperationsSamePoints: replicas on peers %s and %s differ"
@@ -373,7 +389,7 @@ final class SimulatedLife {
     @Override
     public List<List<Copy>> send(
         ReplicaId replica, List<OperationTaken> operations, boolean await) {
-      operations.forEach(taken -> cluster.book().stamped(taken.update(), taken.stamp()));
+      operations.forEach(taken -> cluster.stamped(replica, taken));
       return copying.send(replica, operations, await);
     }
   }

@@ -105,6 +105,10 @@ final class SimulatedPeer {
     return cluster.time().nowNanos() < fullUntilNanos;
   }
 
+  boolean wasFullWithin(long nanos) {
+    return cluster.time().nowNanos() - nanos < fullUntilNanos;
+  }
+
   void start() {
     if (!runs()) {
       faultNanos = Math.max(faultNanos, cluster.time().nowNanos());

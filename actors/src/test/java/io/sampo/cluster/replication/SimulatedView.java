@@ -1,6 +1,7 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.cluster.consensus.MemberId;
+import io.sampo.cluster.formation.Heartbeat;
 import io.sampo.cluster.formation.Liveness;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.model.PeerId;
@@ -9,9 +10,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /** The others as one peer hears them, by their heartbeats. */
 final class SimulatedView implements PeerView {
+  private static final Duration POLL = Duration.ofMillis(20);
+
   private final SimulatedPeer self;
   private final SimulatedCluster cluster;
   private final Liveness liveness;
@@ -40,7 +45,26 @@ final class SimulatedView implements PeerView {
 
   @Override
   public CompletionStage<Void> awaitCatalog(long index, Duration limit) {
-    return CompletableFuture.failedFuture(new UnsupportedOperationException());
+    if (heartbeats().allMatch(heard -> heard.catalogIndex() >= index)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return limit.isNegative()
+        ? CompletableFuture.failedFuture(new TimeoutException("not all peers have the metadata"))
+        : self.process().pause(POLL).thenCompose(_ -> awaitCatalog(index, limit.minus(POLL)));
+  }
+
+  private Stream<Heartbeat> heartbeats() {
+    return known().stream()
+        .flatMap(
+            peer -> liveness.heartbeat(MemberId.of(peer, 0), cluster.time().nowNanos()).stream());
+  }
+
+  @Override
+  public boolean mayHaveMissedMetadata() {
+    long now = cluster.time().nowNanos();
+    return !cluster.lacks(Guard.WAKING)
+        && liveness.hasJustWoken(now)
+        && !(liveness.hasHeardAllSinceWaking(now, now().toEpochMilli()) && isUpToDate());
   }
 
   @Override
@@ -71,10 +95,7 @@ final class SimulatedView implements PeerView {
   @Override
   public boolean isUpToDate() {
     long index = self.knows().index();
-    return canAgree()
-        && known().stream()
-            .map(peer -> liveness.heartbeat(MemberId.of(peer, 0), cluster.time().nowNanos()))
-            .allMatch(heard -> heard.isEmpty() || heard.get().catalogIndex() <= index);
+    return canAgree() && heartbeats().allMatch(heard -> heard.catalogIndex() <= index);
   }
 
   @Override

@@ -105,7 +105,8 @@ class TakenAloneTest {
           .run(
               () ->
                   at.life()
-                      .router
+                      .routes
+                      .router(SHARD)
                       .write(new ShardWrite.Schema(update), WriteOptions.WAIT)
                       .thenAccept(_ -> acknowledged.add(id)));
       cluster.pass(SECOND / 50);

@@ -79,7 +79,8 @@ class UndisturbedMoveSimTest {
         .run(
             () ->
                 at.life()
-                    .router
+                    .routes
+                    .router(SHARD)
                     .write(new ShardWrite.Schema(update), options)
                     .whenComplete(
                         (_, failure) -> outcomes.add(failure == null ? "" : failure.toString())));

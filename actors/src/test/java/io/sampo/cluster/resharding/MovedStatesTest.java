@@ -86,6 +86,7 @@ class MovedStatesTest {
           int before = owner;
           owner = to;
           forget(before);
+          give(to, List.of(known[before])); // the last stage is done again
         }
       }
     }

@@ -92,13 +92,18 @@ class ReshardingWorkTest {
     }
 
     @Override
+    public CompletionStage<Void> awaitGraphs(PeerId peer, ReplicaId replica) {
+      return note("%s has the graphs of %s".formatted(peer, replica.shard()));
+    }
+
+    @Override
     public CompletionStage<Void> clean(PeerId peer, ReplicaId shard) {
       return note(peer, "%s cleans %s".formatted(peer, shard.shard()));
     }
 
     @Override
-    public CompletionStage<Void> after(Duration pause) {
-      return note("pause");
+    public CompletionStage<Void> within(Duration limit, CompletionStage<Void> work) {
+      return work;
     }
 
     @Override
@@ -134,6 +139,9 @@ class ReshardingWorkTest {
             "all know 2",
             "1 gives from 0",
             "2 gives from 1",
+            "1 has the graphs of 2",
+            "1 gives from 0",
+            "2 gives from 1",
             "HandingOver");
     assertThat(work())
         .containsExactly(
@@ -149,7 +157,10 @@ class ReshardingWorkTest {
     assertThat(work())
         .containsExactly(
             "all know 6",
-            "pause",
+            "1 knows 6",
+            "2 knows 6",
+            "1 gets from 2 what it has of 0",
+            "2 knows 6",
             "1 gives from 0",
             "2 gives from 1",
             "1 cleans 0",

@@ -1,8 +1,15 @@
 package io.sampo.cluster.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.cluster.catalog.SpreadCollections;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -74,5 +81,28 @@ class QuotasTest {
     memory = 30;
     assertThat(quotas.refusal(31L)).isEmpty();
     assertThat(quotas.refusal(30L).orElseThrow().text()).contains("strict mode config");
+  }
+
+  @Test
+  void aFullPeerRefusesWritesToItsCollectionsAtEveryPeer() {
+    var others =
+        new PeerQuotas(
+            quotas,
+            () -> CompletableFuture.completedFuture(Map.of(new PeerId(2), quotas.standing())),
+            () -> now);
+    disk = 95;
+
+    assertThat(others.admit(heldBy(1))).isCompleted();
+    assertThatThrownBy(others.admit(heldBy(2)).toCompletableFuture()::join)
+        .hasMessageContainingAll("Insufficient storage: Disk usage is at 95%", "Peer: 2");
+
+    disk = 10;
+    now += SECOND;
+    assertThat(others.admit(heldBy(2))).isCompleted();
+  }
+
+  private static CollectionEntry heldBy(long peer) {
+    return SpreadCollections.entry(
+        SpreadCollections.with(List.of(Map.of(peer, ReplicaState.ACTIVE)), List.of()));
   }
 }

@@ -5,8 +5,11 @@ import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.OperationHistory;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Stamp;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -68,6 +71,11 @@ public final class ModelledDisk implements OperationHistory {
   /** What that replica has logged, if there is one. */
   public Optional<Replica> logged(ReplicaId id) {
     return Optional.ofNullable(logs.get(id.persistenceId())).map(Log::state);
+  }
+
+  /** The points that its log leads to. */
+  public Optional<Map<PointId, Stamp>> points(ReplicaId id) {
+    return Optional.ofNullable(logs.get(id.persistenceId())).map(log -> log.points().alive());
   }
 
   @Override

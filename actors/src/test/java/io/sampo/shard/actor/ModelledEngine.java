@@ -3,7 +3,7 @@ package io.sampo.shard.actor;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
-import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -18,6 +18,7 @@ import io.sampo.storage.shard.ShardRead;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -90,15 +91,6 @@ final class ModelledEngine implements ShardEngine {
   @Override
   public void close() {}
 
-  /** Only filters by id are asked for. */
-  private static boolean isAmong(PointId id, Filter filter) {
-    var must = filter.must();
-    return must == null
-        || must.stream()
-            .allMatch(
-                condition -> condition instanceof Condition.HasId(var ids) && ids.contains(id));
-  }
-
   private final class View implements LocalView {
     @Override
     public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
@@ -112,8 +104,14 @@ final class ModelledEngine implements ShardEngine {
 
     private <A> A answer(ShardRead<A> request) {
       if (request instanceof ShardRead.States states) {
+        return request.answer(points.after(states.after(), states.limit(), states.among()));
+      }
+      if (request instanceof ShardRead.Matching(var filter)) {
+        return request.answer(points.matching(filter).stream().map(PointRecord::id).toList());
+      }
+      if (request instanceof ShardRead.Retrieve retrieve) {
         return request.answer(
-            points.after(states.after(), states.limit(), id -> isAmong(id, states.among())));
+            points.matching(Filter.must(new Condition.HasId(Set.copyOf(retrieve.ids())))));
       }
       if (request instanceof ShardRead.Sum) {
         return request.answer(points.digest());

@@ -2,37 +2,43 @@ package io.sampo.shard.actor;
 
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
+import io.sampo.storage.filter.RingHash;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointStamps;
 import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Points of which nothing is known but the stamps of their writes: a value is its last stamp. */
+/** Points of which nothing is known but the stamp and the payload of their last write. */
 public final class ModelledPoints {
   private final TreeMap<PointId, PointStamps> points = new TreeMap<>();
+  private final Map<PointId, Payload> payloads = new HashMap<>();
 
   /** The same points, to go their own way. */
   ModelledPoints copy() {
     var copy = new ModelledPoints();
     copy.points.putAll(points);
+    copy.payloads.putAll(payloads);
     return copy;
   }
 
   void apply(Stamp stamp, UpdateOperation update) {
     if (update instanceof UpdateOperation.Upsert(var some)) {
-      some.forEach(point -> join(point.id(), PointStamps.put(stamp)));
+      some.forEach(point -> join(point.id(), PointStamps.put(stamp), point.payload()));
     } else if (update instanceof UpdateOperation.DeletePoints(var ids)) {
-      ids.forEach(id -> join(id, PointStamps.deleted(stamp)));
+      ids.forEach(id -> join(id, PointStamps.deleted(stamp), Payload.EMPTY));
     } else if (update instanceof UpdateOperation.MergePoints(var states)) {
-      states.forEach(state -> join(state.id(), state.stamps()));
+      states.forEach(state -> join(state.id(), state.stamps(), state.payload()));
     } else if (update instanceof UpdateOperation.Reset) {
       points.clear();
     } else {
@@ -40,7 +46,10 @@ public final class ModelledPoints {
     }
   }
 
-  private void join(PointId id, PointStamps stamps) {
+  private void join(PointId id, PointStamps stamps, Payload payload) {
+    if (stamps.existence().isAfter(points.getOrDefault(id, PointStamps.UNKNOWN).existence())) {
+      payloads.put(id, payload);
+    }
     points.merge(id, stamps, PointStamps::joined);
   }
 
@@ -53,13 +62,41 @@ public final class ModelledPoints {
     return points.get(id);
   }
 
-  List<PointState> after(@Nullable PointId last, int limit, Predicate<PointId> among) {
+  List<PointState> after(@Nullable PointId last, int limit, Filter among) {
     return (last == null ? points : points.tailMap(last, false))
         .entrySet().stream()
-            .filter(point -> among.test(point.getKey()))
+            .filter(point -> matches(point.getKey(), among))
             .limit(limit)
-            .map(point -> PointState.of(point.getKey(), point.getValue()))
+            .map(
+                point ->
+                    new PointState(
+                        point.getKey(),
+                        point.getValue(),
+                        payloads.getOrDefault(point.getKey(), Payload.EMPTY),
+                        Map.of()))
             .toList();
+  }
+
+  /** The points that a client finds. */
+  public List<PointRecord> matching(Filter filter) {
+    return points.entrySet().stream()
+        .filter(point -> point.getValue().alive() && matches(point.getKey(), filter))
+        .map(Map.Entry::getKey)
+        .map(id -> new PointRecord(id, payloads.get(id), null, null, null))
+        .toList();
+  }
+
+  private static boolean matches(PointId id, Filter filter) {
+    return (filter.must() == null || filter.must().stream().allMatch(one -> matches(id, one)))
+        && (filter.mustNot() == null
+            || filter.mustNot().stream().noneMatch(one -> matches(id, one)));
+  }
+
+  /** Only conditions on ids are asked for. */
+  private static boolean matches(PointId id, Condition condition) {
+    return (condition instanceof Condition.HasId(var ids) && ids.contains(id))
+        || (condition instanceof Condition.HashIn ranges && RingHash.isIn(RingHash.of(id), ranges))
+        || (condition instanceof Condition.Sub(var filter) && matches(id, filter));
   }
 
   /** Points that are there, with the stamp of their last write. */

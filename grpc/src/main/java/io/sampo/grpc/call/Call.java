@@ -1,6 +1,7 @@
 package io.sampo.grpc.call;
 
 import io.sampo.cluster.access.Rights;
+import io.sampo.storage.model.UsageAccount;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout how long the client will wait ({@code grpc-timeout}), {@code null} = for ever
  * @param agent what the client calls itself, {@code null} = nothing
  * @param affinity of the replicas that a read asks, {@code null} = none given
+ * @param usage is told what it takes; {@code null} = nobody asks
  */
 public record Call<Q>(
     Q message,
@@ -20,10 +22,15 @@ public record Call<Q>(
     @Nullable String agent,
     @Nullable String affinity,
     long startedNanos,
-    LongSupplier clock) {
+    LongSupplier clock,
+    @Nullable UsageAccount usage) {
 
   /** Seconds since the call came in. */
   public double seconds() {
     return (clock.getAsLong() - startedNanos) / 1e9;
+  }
+
+  Call<Q> chargedTo(UsageAccount account) {
+    return new Call<>(message, rights, timeout, agent, affinity, startedNanos, clock, account);
   }
 }

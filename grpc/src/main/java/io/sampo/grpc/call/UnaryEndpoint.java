@@ -183,7 +183,8 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
           header(request, "user-agent"),
           header(request, ReadOptions.AFFINITY_HEADER),
           startedNanos,
-          wire.clock());
+          wire.clock(),
+          null);
     } catch (IOException e) {
       throw new CompletionException(e);
     }

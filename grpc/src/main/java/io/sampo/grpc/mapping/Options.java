@@ -32,12 +32,13 @@ public final class Options {
         limit == null || (deadline != null && deadline.compareTo(limit) < 0) ? deadline : limit;
     var consistency = field(request, "read_consistency");
     return new ReadOptions(
-        request.hasField(consistency)
-            ? consistency((Points.ReadConsistency) request.getField(consistency))
-            : null,
-        shorter,
-        call.affinity(),
-        call.rights().readable());
+            request.hasField(consistency)
+                ? consistency((Points.ReadConsistency) request.getField(consistency))
+                : null,
+            shorter,
+            call.affinity(),
+            call.rights().readable())
+        .chargedTo(call.usage());
   }
 
   private static Consistency consistency(Points.ReadConsistency consistency) {
@@ -63,18 +64,20 @@ public final class Options {
   }
 
   /** How a write is to be acknowledged. */
-  public static WriteOptions write(Message request) {
+  public static WriteOptions write(Call<? extends Message> call) {
+    var request = call.message();
     var ordering = (Points.WriteOrdering) request.getField(field(request, "ordering"));
     return new WriteOptions(
-        (boolean) request.getField(field(request, "wait")),
-        switch (ordering.getType()) {
-          case Weak -> Ordering.WEAK;
-          case Medium -> Ordering.MEDIUM;
-          case Strong -> Ordering.STRONG;
-          case UNRECOGNIZED ->
-              throw new BadCall("invalid write ordering type value " + ordering.getTypeValue());
-        },
-        timeout(request));
+            (boolean) request.getField(field(request, "wait")),
+            switch (ordering.getType()) {
+              case Weak -> Ordering.WEAK;
+              case Medium -> Ordering.MEDIUM;
+              case Strong -> Ordering.STRONG;
+              case UNRECOGNIZED ->
+                  throw new BadCall("invalid write ordering type value " + ordering.getTypeValue());
+            },
+            timeout(request))
+        .chargedTo(call.usage());
   }
 
   private static @Nullable Duration timeout(Message request) {

@@ -133,7 +133,7 @@ public final class PointsService {
     var m = call.message();
     Rules.updateBatch(m);
     return points
-        .updateBatch(m.getCollectionName(), Updates.batch(m), Options.write(m))
+        .updateBatch(m.getCollectionName(), Updates.batch(m), Options.write(call))
         .thenApply(
             results ->
                 Points.UpdateBatchResponse.newBuilder()
@@ -152,7 +152,7 @@ public final class PointsService {
             m.getCollectionName(),
             Paths.path(m.getFieldName()),
             FieldSchemas.schema(m),
-            Options.write(m)));
+            Options.write(call)));
   }
 
   private CompletionStage<PointsOperationResponse> deleteFieldIndex(
@@ -162,7 +162,7 @@ public final class PointsService {
     return changed(
         call,
         collections.deleteFieldIndex(
-            m.getCollectionName(), Paths.path(m.getFieldName()), Options.write(m)));
+            m.getCollectionName(), Paths.path(m.getFieldName()), Options.write(call)));
   }
 
   private CompletionStage<PointsOperationResponse> createVectorName(
@@ -175,7 +175,7 @@ public final class PointsService {
             m.getCollectionName(),
             m.getVectorName(),
             VectorConfigs.newVector(m),
-            Options.write(m)));
+            Options.write(call)));
   }
 
   private CompletionStage<PointsOperationResponse> deleteVectorName(
@@ -184,12 +184,13 @@ public final class PointsService {
     Rules.named(m.getCollectionName());
     return changed(
         call,
-        collections.deleteVectorName(m.getCollectionName(), m.getVectorName(), Options.write(m)));
+        collections.deleteVectorName(
+            m.getCollectionName(), m.getVectorName(), Options.write(call)));
   }
 
   private CompletionStage<PointsOperationResponse> update(
       Call<? extends Message> call, String collection, UpdateRequest operation) {
-    return changed(call, points.update(collection, operation, Options.write(call.message())));
+    return changed(call, points.update(collection, operation, Options.write(call)));
   }
 
   /** Single changes carry an account of their use, which is empty unless reporting is on. */

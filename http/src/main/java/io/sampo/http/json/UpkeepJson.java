@@ -2,14 +2,17 @@ package io.sampo.http.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.upkeep.Issue;
+import io.sampo.cluster.upkeep.PeerQuotas;
 import io.sampo.cluster.upkeep.QuotaConfig;
 import io.sampo.cluster.upkeep.Quotas;
 import io.sampo.cluster.upkeep.ResourceUsage;
 import io.sampo.http.json.At.Rule;
+import io.sampo.storage.model.PeerId;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +36,31 @@ public final class UpkeepJson {
   }
 
   /** Limits, and how this node stands. */
-  public static void quotas(Quotas.Status status, JsonGenerator out) throws IOException {
+  public static void quotas(
+      Quotas.Status status, Map<PeerId, PeerQuotas.Standing> peers, JsonGenerator out)
+      throws IOException {
     Members.object(
         out,
-        all ->
-            all.object("config", config -> config(status.config(), config))
-                .object("usage", usage -> usage(status.usage(), usage)));
+        all -> {
+          all.object("config", config -> config(status.config(), config))
+              .object("usage", usage -> usage(status.usage(), usage));
+          if (!peers.isEmpty()) {
+            all.object("peers", members -> peers(peers, members));
+          }
+        });
+  }
+
+  private static void peers(Map<PeerId, PeerQuotas.Standing> peers, Members members)
+      throws IOException {
+    for (var peer : peers.entrySet()) {
+      var standing = peer.getValue();
+      members.object(
+          peer.getKey().toString(),
+          one ->
+              one.always("exceeded", standing.refusal() != null)
+                  .some("resident_memory_percent", standing.memoryPercent())
+                  .some("disk_usage_percent", standing.diskPercent()));
+    }
   }
 
   static void config(QuotaConfig config, Members members) throws IOException {

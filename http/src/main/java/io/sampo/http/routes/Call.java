@@ -1,6 +1,7 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.access.Rights;
+import io.sampo.storage.model.UsageAccount;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param rights of the client
  * @param affinity of the replicas that a read asks; {@code null} = none given
  * @param body empty where the endpoint takes none, or a form
+ * @param usage is told what it takes; {@code null} = nobody asks
  */
 public record Call(
     Map<String, String> path,
@@ -22,7 +24,8 @@ public record Call(
     Rights rights,
     @Nullable String affinity,
     byte[] body,
-    Upload upload) {
+    Upload upload,
+    @Nullable UsageAccount usage) {
   /** One that sends no form, and may do everything. */
   public Call(
       Map<String, String> path,
@@ -30,7 +33,7 @@ public record Call(
       String contentType,
       @Nullable String affinity,
       byte[] body) {
-    this(path, query, contentType, Rights.ALL, affinity, body, Upload.NONE);
+    this(path, query, contentType, Rights.ALL, affinity, body, Upload.NONE, null);
   }
 
   /** A variable of the path. */

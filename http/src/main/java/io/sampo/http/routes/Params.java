@@ -104,7 +104,8 @@ final class Params {
     boolean await = bool(call, "wait");
     var ordering = ordering(call);
     var seconds = seconds(call);
-    return new WriteOptions(await, ordering, seconds == null ? null : Duration.ofSeconds(seconds));
+    return new WriteOptions(await, ordering, seconds == null ? null : Duration.ofSeconds(seconds))
+        .chargedTo(call.usage());
   }
 
   /** For reads zero seconds are of a wrong type. */
@@ -115,10 +116,11 @@ final class Params {
       throw malformed(Part.QUERY, "invalid value: integer `0`, expected a nonzero u64");
     }
     return new ReadOptions(
-        consistency,
-        seconds == null ? null : Duration.ofSeconds(seconds),
-        call.affinity(),
-        call.rights().readable());
+            consistency,
+            seconds == null ? null : Duration.ofSeconds(seconds),
+            call.affinity(),
+            call.rights().readable())
+        .chargedTo(call.usage());
   }
 
   /** A parameter that is off where nothing is said. */

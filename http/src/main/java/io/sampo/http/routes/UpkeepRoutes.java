@@ -34,7 +34,8 @@ public final class UpkeepRoutes {
             "/quotas",
             _ -> {
               var status = upkeep.quotas().status();
-              return Answers.now(out -> UpkeepJson.quotas(status, out));
+              return Answers.later(
+                  upkeep.peers().all(), (peers, out) -> UpkeepJson.quotas(status, peers, out));
             }),
         Route.withBody(Access.MANAGE, "PUT", "/quotas", call -> change(upkeep, call)));
   }

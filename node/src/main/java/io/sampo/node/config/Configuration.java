@@ -121,7 +121,8 @@ public final class Configuration {
         Duration.ofMillis((long) (from.decimal("service.slow_query_secs") * 1000)),
         AccessKeys.of(from),
         Certificates.ofClients(from, workingFolder),
-        audit(from, workingFolder));
+        audit(from, workingFolder),
+        from.flag("service.hardware_reporting"));
   }
 
   private static Optional<ServiceSettings.Audit> audit(Merged from, Path workingFolder) {

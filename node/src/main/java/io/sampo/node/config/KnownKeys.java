@@ -159,7 +159,7 @@ final class KnownKeys {
     add("service.jwt_rbac", new Kind.Flag(), false, EFFECTIVE);
     optional("service.hide_jwt_dashboard", new Kind.Flag(), LATER);
     add("service.enforce_internal_auth", new Kind.Flag(), false, EFFECTIVE);
-    optional("service.hardware_reporting", new Kind.Flag(), LATER);
+    add("service.hardware_reporting", new Kind.Flag(), false, EFFECTIVE);
     add("service.slow_query_secs", new Kind.Decimal(0, 86_400), 1.2, EFFECTIVE);
     optional("service.enable_static_content", new Kind.Flag(), LATER);
     optional("service.static_content_dir", new Kind.Text(), LATER);

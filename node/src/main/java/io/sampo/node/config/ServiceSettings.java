@@ -34,7 +34,8 @@ public record ServiceSettings(
     Duration slowRead,
     ApiKeys keys,
     Optional<Tls> tls,
-    Optional<Audit> audit) {
+    Optional<Audit> audit,
+    boolean reportsUsage) {
 
   /**
    * Files that tell who asked for what.

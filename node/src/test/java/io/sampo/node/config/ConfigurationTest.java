@@ -51,7 +51,8 @@ class ConfigurationTest {
                 Duration.ofMillis(1200),
                 ApiKeys.NONE,
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty(),
+                false));
     assertThat(loaded.settings().storage().storagePath()).isEqualTo(folder.resolve("storage"));
     assertThat(loaded.settings().log().level()).contains(Level.INFO);
     assertThat(loaded.notes())

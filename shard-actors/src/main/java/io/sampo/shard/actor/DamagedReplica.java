@@ -104,6 +104,11 @@ record DamagedReplica(ReplicaState state, String why) implements ReplicaHandle {
   }
 
   @Override
+  public CompletionStage<Missing> loggedAfter(long operation, long mostBytes) {
+    return refusedLater("Get Info");
+  }
+
+  @Override
   public CompletionStage<Void> settled() {
     return refusedLater("Get Info");
   }

@@ -22,35 +22,51 @@ record HistoryReader(OperationHistory history) {
     if (from < 0) {
       return new Missing.GivenUp();
     }
-    var found = new Collector(known, mostBytes);
+    var found = new Collector(mostBytes);
     boolean whole =
         history.read(
             persistenceId,
             from + 1,
             replica.lastOperation(),
-            event -> !(event instanceof OperationTaken taken) || found.take(taken));
+            event ->
+                !(event instanceof OperationTaken taken)
+                    || taken.stamp().isLocal()
+                    || known.has(taken.stamp())
+                    || found.take(taken));
     if (!whole) {
       return new Missing.GivenUp();
     }
     return new Missing.Operations(found.operations, found.full);
   }
 
+  /** See {@link ReplicaHandle#loggedAfter}. */
+  Missing loggedAfter(String persistenceId, Replica replica, long operation, long mostBytes) {
+    var found = new Collector(mostBytes);
+    long last = replica.lastOperation();
+    boolean kept =
+        operation == last
+            || (operation < last
+                && history.read(
+                    persistenceId,
+                    operation + 1,
+                    last,
+                    event -> event instanceof OperationTaken taken && found.take(taken)));
+    return kept && (found.full || operation + found.operations.size() == last)
+        ? new Missing.Operations(found.operations, found.full)
+        : new Missing.GivenUp();
+  }
+
   private static final class Collector {
     final ArrayList<OperationTaken> operations = new ArrayList<>();
-    private final VersionVector known;
     private final long mostBytes;
     private long bytes;
     boolean full;
 
-    Collector(VersionVector known, long mostBytes) {
-      this.known = known;
+    Collector(long mostBytes) {
       this.mostBytes = mostBytes;
     }
 
     boolean take(OperationTaken taken) {
-      if (taken.stamp().isLocal() || known.has(taken.stamp())) {
-        return true;
-      }
       long size = OperationSize.estimateBytes(taken.update());
       if (!operations.isEmpty() && bytes + size > mostBytes) {
         full = true;

@@ -18,8 +18,10 @@ import io.sampo.storage.shard.ShardInfo;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -46,7 +48,16 @@ final class LocalReplica implements ReplicaHandle {
   private final UpdateQueue queue = new UpdateQueue();
   private final CompletableFuture<Void> active = new CompletableFuture<>();
   private final CompletableFuture<Void> arrived = new CompletableFuture<>();
+
+  /** One for each question that the actor has not answered yet. */
+  private final Set<Runnable> refusals = ConcurrentHashMap.newKeySet();
+
   private volatile ShardEngine engine;
+
+  /** What is read: a reopened engine lacks the latest writes until the log is replayed. */
+  private volatile ShardEngine shown;
+
+  private volatile boolean actorEnded;
   private volatile ApplyWorker worker;
   private volatile ReplicaState state = ReplicaState.INITIALIZING;
   private volatile @Nullable Consumer<ShardReplica.Command> actor;
@@ -80,6 +91,7 @@ final class LocalReplica implements ReplicaHandle {
     this.history = history;
     this.reads = reads;
     this.engine = engine;
+    this.shown = engine;
     this.worker = new ApplyWorker(engine, applying);
   }
 
@@ -113,7 +125,9 @@ final class LocalReplica implements ReplicaHandle {
     if (replica.state() != ReplicaState.INITIALIZING) {
       arrived.complete(null);
     }
+    shown = engine;
     actor = self;
+    actorEnded = false;
     paused = false;
     logged(replica.lastOperation());
     become(replica.state());
@@ -128,6 +142,12 @@ final class LocalReplica implements ReplicaHandle {
   /** The actor ends, and another one begins on other files: updates wait for it. */
   void pause() {
     paused = true;
+  }
+
+  /** The actor is gone, and with it the questions in its mailbox. */
+  void ended() {
+    actorEnded = true;
+    refusals.forEach(Runnable::run);
   }
 
   /** The actor could not log what others may have. */
@@ -197,13 +217,13 @@ final class LocalReplica implements ReplicaHandle {
   @Override
   public Optional<LocalView> view() {
     return !closed && confirmed && state.servesReads() && surroundings.readable().test(id)
-        ? Optional.of(engine.view())
+        ? Optional.of(shown.view())
         : Optional.empty();
   }
 
   @Override
   public LocalView data() {
-    return engine.view();
+    return shown.view();
   }
 
   @Override
@@ -272,6 +292,13 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   @Override
+  public CompletionStage<Missing> loggedAfter(long operation, long mostBytes) {
+    return replica()
+        .thenApplyAsync(
+            now -> history.loggedAfter(id.persistenceId(), now, operation, mostBytes), reads);
+  }
+
+  @Override
   public CompletionStage<Void> settled() {
     return replica()
         .thenCompose(
@@ -296,9 +323,12 @@ final class LocalReplica implements ReplicaHandle {
 
   private <T> CompletionStage<T> ask(Function<CompletableFuture<T>, ShardReplica.Command> command) {
     var answer = new CompletableFuture<T>();
+    Runnable refuse = () -> answer.completeExceptionally(new RefusedException(CLOSED));
+    refusals.add(refuse);
+    answer.whenComplete((_, _) -> refusals.remove(refuse));
     var live = actor;
-    if (closed || paused || live == null) {
-      answer.completeExceptionally(new RefusedException(CLOSED));
+    if (closed || paused || actorEnded || live == null) {
+      refuse.run();
     } else {
       live.accept(command.apply(answer));
     }

@@ -108,6 +108,12 @@ public interface ReplicaHandle {
    */
   CompletionStage<Missing> missing(VersionVector known, long mostBytes);
 
+  /**
+   * All that has changed its points since that entry of its own log, repairs too. It gives up where
+   * the replica has changed its state since: it may have been filled anew.
+   */
+  CompletionStage<Missing> loggedAfter(long operation, long mostBytes);
+
   /** Completes when all that was logged before is applied. */
   CompletionStage<Void> settled();
 

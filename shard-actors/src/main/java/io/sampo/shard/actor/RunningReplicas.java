@@ -132,7 +132,10 @@ final class RunningReplicas {
 
   /** Its actor is gone and its engine closed. */
   void remove(ReplicaId id) {
-    running.remove(id);
+    var known = running.remove(id);
+    if (known != null) {
+      known.replica().ended();
+    }
   }
 
   /** Whether all engines are closed. */

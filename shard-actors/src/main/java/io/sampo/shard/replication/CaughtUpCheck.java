@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -48,6 +49,9 @@ public final class CaughtUpCheck {
 
   /** When the replicas that are looked after were doubted last. */
   private final Map<ReplicaId, Long> doubted = new ConcurrentHashMap<>();
+
+  /** Those of them that another replica has shown to lack something. */
+  private final Set<ReplicaId> behind = ConcurrentHashMap.newKeySet();
 
   public CaughtUpCheck(
       ReplicaRegistry replicas,
@@ -206,17 +210,34 @@ public final class CaughtUpCheck {
     return peers.canAgree() ? Hearing.MAJORITY : Hearing.TOO_FEW;
   }
 
+  /** The silence of those who said that it is behind does not take that back; the metadata can. */
+  private List<Said> remembered(ReplicaId id, List<Said> said) {
+    if (said.contains(Said.NOT_YOU)
+        || said.contains(Said.NOT_TAKEN)
+        || said.contains(Said.TOO_FAR)) {
+      behind.add(id);
+      return said;
+    }
+    return behind.contains(id)
+            && said.contains(Said.GONE)
+            && !said.contains(Said.EVEN)
+            && !peers.isUpToDate()
+        ? List.of(Said.NOT_YOU)
+        : said;
+  }
+
   /** What was said before the replica was doubted anew is of no use. */
   private void conclude(ReplicaId id, int epoch, List<Said> said) {
     var local = replicas.find(id);
     var since = doubted.get(id);
     if (local.isEmpty() || since == null) {
       doubted.remove(id);
+      behind.remove(id);
       return;
     }
     var verdict =
         CaughtUpRule.decide(
-            said,
+            remembered(id, said),
             local.get().leadershipEpoch() != epoch,
             hearing(),
             peers.isUpToDate(),
@@ -239,6 +260,7 @@ public final class CaughtUpCheck {
       return;
     }
     doubted.remove(id);
+    behind.remove(id);
     if (!local.get().markCaughtUp(epoch)) {
       confirm(id);
       return;

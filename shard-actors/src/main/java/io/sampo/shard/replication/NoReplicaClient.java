@@ -49,6 +49,11 @@ final class NoReplicaClient implements ReplicaClient {
   }
 
   @Override
+  public CompletionStage<Boolean> clean(PeerId peer, ReplicaId replica, Duration limit) {
+    return nobody(peer);
+  }
+
+  @Override
   public CompletionStage<Page> page(
       PeerId peer, ReplicaId replica, @Nullable PointId after, int most, Duration limit) {
     return nobody(peer);

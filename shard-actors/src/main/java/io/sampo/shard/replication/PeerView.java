@@ -45,6 +45,14 @@ public interface PeerView {
   boolean isUpToDate();
 
   /**
+   * Whether this peer has just started or stood still, and has not heard since that it is up to
+   * date.
+   */
+  default boolean mayHaveMissedMetadata() {
+    return false;
+  }
+
+  /**
    * Whether the others have removed this peer, as far as it knows: what it holds is of the past,
    * and nobody is to read or change it.
    */

@@ -64,6 +64,13 @@ public interface ReplicaClient {
    */
   CompletionStage<Boolean> join(PeerId peer, ReplicaId replica, long number, Duration limit);
 
+  /**
+   * Has that peer's complete replica, and so its shard, forget points that belong to other shards.
+   *
+   * @return whether none is left
+   */
+  CompletionStage<Boolean> clean(PeerId peer, ReplicaId replica, Duration limit);
+
   /** Some of a replica's points, ascending by id; an empty page is the last. */
   record Page(List<PointState> points) {
     public Page {

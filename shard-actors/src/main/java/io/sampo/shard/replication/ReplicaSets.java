@@ -153,7 +153,8 @@ public final class ReplicaSets {
   /**
    * A replica whose state was changed by agreement is used again as that state says. So are all
    * others of a shard of which this peer's own replica is not complete: what it had alone they get
-   * from it before it is complete again, so that then they lack nothing.
+   * from it before it is complete again, so that then they lack nothing. The same holds where no
+   * other replica is left to use: the last one is never declared Dead.
    */
   private synchronized void changed() {
     for (var id : Set.copyOf(disabled.keySet())) {
@@ -161,7 +162,11 @@ public final class ReplicaSets {
       var left = new HashMap<>(disabled.getOrDefault(id, Map.of()));
       left.entrySet().removeIf(entry -> replicas.get(entry.getKey()) != entry.getValue());
       var own = replicas.get(self);
-      if (own != null && !own.isUpdateTruth()) {
+      boolean noneLeft =
+          replicas.entrySet().stream()
+              .noneMatch(
+                  other -> other.getValue().isUpdateTruth() && !left.containsKey(other.getKey()));
+      if (noneLeft || (own != null && !own.isUpdateTruth())) {
         left.clear();
       }
       if (left.isEmpty()) {

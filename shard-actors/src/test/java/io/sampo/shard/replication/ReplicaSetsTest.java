@@ -36,6 +36,16 @@ class ReplicaSetsTest {
     assertThat(sets.of(SHARD).isEnabled(OTHER)).isTrue();
   }
 
+  @Test
+  void aPeerWithoutAReplicaUsesTheLastOneAgain() {
+    var outsider = new ReplicaSets(agreed, new PeerId(9));
+    assertThat(outsider.disable(SHARD, OTHER)).isTrue();
+
+    agreed.agree(ReplicaState.DEAD, ReplicaState.ACTIVE, ReplicaState.DEAD);
+
+    assertThat(outsider.of(SHARD).isEnabled(OTHER)).isTrue();
+  }
+
   /** A set that is made while a replica fails must not stay. */
   @Test
   void aReplicaThatFailsWhileItsSetIsReadStaysUnused() throws InterruptedException {

@@ -9,20 +9,38 @@ import org.jspecify.annotations.Nullable;
  *
  * @param affinity reads with the same text ask the same replica of a shard while they can
  * @param readable collections that the client may read, {@code null} = all
+ * @param usage is told what it takes; {@code null} = nobody asks
  */
 public record ReadOptions(
     @Nullable Consistency consistency,
     @Nullable Duration timeout,
     @Nullable String affinity,
-    @Nullable Set<String> readable) {
+    @Nullable Set<String> readable,
+    @Nullable UsageAccount usage) {
   /** Header of both protocols that has the affinity. */
   public static final String AFFINITY_HEADER = "x-qdrant-route-affinity";
 
-  public static final ReadOptions DEFAULT = new ReadOptions(null, null, null, null);
+  public static final ReadOptions DEFAULT = new ReadOptions(null, null);
 
   /** For whoever may read everything, without affinity. */
   public ReadOptions(@Nullable Consistency consistency, @Nullable Duration timeout) {
     this(consistency, timeout, null, null);
+  }
+
+  /** Without an account. */
+  public ReadOptions(
+      @Nullable Consistency consistency,
+      @Nullable Duration timeout,
+      @Nullable String affinity,
+      @Nullable Set<String> readable) {
+    this(consistency, timeout, affinity, readable, null);
+  }
+
+  /** The same, of which that account is told, if there is one. */
+  public ReadOptions chargedTo(@Nullable UsageAccount account) {
+    return account == null
+        ? this
+        : new ReadOptions(consistency, timeout, affinity, readable, account.open());
   }
 
   /** Refuses what names another collection that the client may not read. */

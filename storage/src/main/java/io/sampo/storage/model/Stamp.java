@@ -14,6 +14,9 @@ public record Stamp(PeerId peer, int clock, long tick, long hlt) {
   /** Before every operation. */
   public static final Stamp BEGINNING = new Stamp(new PeerId(0), 0, 0, Long.MIN_VALUE);
 
+  /** Wins each tie against a real peer. */
+  private static final PeerId NOBODY = new PeerId(Long.MAX_VALUE);
+
   /** Whether this is the later one by time, then by peer: what it stamps wins. */
   public boolean isAfter(Stamp other) {
     return hlt != other.hlt ? hlt > other.hlt : peer.value() > other.peer.value();
@@ -27,5 +30,15 @@ public record Stamp(PeerId peer, int clock, long tick, long hlt) {
   /** Whether the operation is for one replica alone, so that others never lack it. */
   public boolean isLocal() {
     return tick == 0;
+  }
+
+  /** Right after this one and before any later time: it marks a point as gone to another shard. */
+  public Stamp mark() {
+    return new Stamp(NOBODY, 0, 0, hlt);
+  }
+
+  /** Whether it is a {@link #mark}, and no write of a client. */
+  public boolean marksMove() {
+    return peer.equals(NOBODY);
   }
 }

@@ -96,7 +96,8 @@ final class PointWriter {
     if (stamps.equals(known.stamps())) {
       return;
     }
-    var state = PointStates.joined(known, incoming, stamps);
+    boolean replacesAll = stamps.alive() && stamps.isPlain();
+    var state = replacesAll ? incoming : PointStates.joined(known, incoming, stamps);
     if (!stamps.alive()) {
       shard.addTombstone(state, operation, tombstone);
       return;
@@ -118,7 +119,10 @@ final class PointWriter {
     }
     if (!stamps.alive()) {
       var state = PointStates.read(segment, old.row(), shard.schema(), shard.tally());
-      shard.addTombstone(PointStates.joined(state, incoming, stamps), operation, null);
+      // Cells that stayed hidden here would show their old values when a moved point comes back.
+      boolean moved = stamps.existence().marksMove();
+      shard.addTombstone(
+          moved ? incoming : PointStates.joined(state, incoming, stamps), operation, null);
       shard.points().end(old, operation);
       return;
     }

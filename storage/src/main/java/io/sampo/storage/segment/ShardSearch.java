@@ -112,6 +112,8 @@ final class ShardSearch {
         for (; number < parts.size(); number = next.getAndIncrement()) {
           var part = parts.get(number);
           part.searcher().search(part.from(), part.to(), hits, tally);
+          tally.publish(); // another thread may give the answer
+
           if (unfinished.decrementAndGet() == 0) {
             found.stream().filter(other -> other != hits).forEach(hits::addAll);
             searchers.forEach(searcher -> searcher.review(hits, tally));

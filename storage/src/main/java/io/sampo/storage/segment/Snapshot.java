@@ -61,14 +61,35 @@ record Snapshot(
     return switch (request) {
       case ShardRead.Direct<A> direct ->
           CompletableFuture.supplyAsync(() -> readHere(direct, deadline), settings.search());
-      case ShardRead.Search search -> search(search, deadline).thenApply(request::answer);
-      case ShardRead.ByExamples(var search) -> search(search, deadline).thenApply(request::answer);
+      case ShardRead.Search search ->
+          charged(deadline).search(search, deadline).thenApply(request::answer);
+      case ShardRead.ByExamples(var search) ->
+          charged(deadline).search(search, deadline).thenApply(request::answer);
     };
   }
 
   @Override
   public <A> A readHere(ShardRead.Direct<A> request, Deadline deadline) {
     deadline.check();
+    return charged(deadline).answer(request, deadline);
+  }
+
+  private Snapshot charged(Deadline deadline) {
+    var account = deadline.usage();
+    return account == null
+        ? this
+        : new Snapshot(
+            operation,
+            schema,
+            segments,
+            seen,
+            deferred,
+            tombstones,
+            settings,
+            usage.charging(account));
+  }
+
+  private <A> A answer(ShardRead.Direct<A> request, Deadline deadline) {
     return request.answer(
         switch (request) {
           case ShardRead.Retrieve(var ids, var payload, var vectors) ->

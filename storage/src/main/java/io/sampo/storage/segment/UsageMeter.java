@@ -1,28 +1,50 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.model.UsageAccount;
+import io.sampo.storage.model.UsageAccount.Counter;
 import io.sampo.storage.shard.ShardFigures;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** Adds up what a shard reads and writes, in bytes. Any thread; each counts in a {@link Tally}. */
 final class UsageMeter {
-  private final LongAdder vectorsRead = new LongAdder();
-  private final LongAdder vectorsWritten = new LongAdder();
-  private final LongAdder payloadsRead = new LongAdder();
-  private final LongAdder payloadsWritten = new LongAdder();
-  private final LongAdder indexesRead = new LongAdder();
-  private final LongAdder indexesWritten = new LongAdder();
-  private final LongAdder vectorsCompared = new LongAdder();
+  private final Map<Counter, LongAdder> sums;
+  private final @Nullable UsageAccount account;
+
+  UsageMeter() {
+    this(new EnumMap<>(Counter.class), null);
+    for (var counter : Counter.values()) {
+      sums.put(counter, new LongAdder());
+    }
+  }
+
+  private UsageMeter(Map<Counter, LongAdder> sums, @Nullable UsageAccount account) {
+    this.sums = sums;
+    this.account = account;
+  }
+
+  /** The same meter, which also tells the account of a request. */
+  UsageMeter charging(UsageAccount request) {
+    return new UsageMeter(sums, request);
+  }
 
   /** All that was published. */
   ShardFigures.Usage usage() {
     return new ShardFigures.Usage(
-        vectorsRead.sum(),
-        vectorsWritten.sum(),
-        payloadsRead.sum(),
-        payloadsWritten.sum(),
-        indexesRead.sum(),
-        indexesWritten.sum(),
-        vectorsCompared.sum());
+        of(Counter.VECTOR_IO_READ).sum(),
+        of(Counter.VECTOR_IO_WRITE).sum(),
+        of(Counter.PAYLOAD_IO_READ).sum(),
+        of(Counter.PAYLOAD_IO_WRITE).sum(),
+        of(Counter.PAYLOAD_INDEX_IO_READ).sum(),
+        of(Counter.PAYLOAD_INDEX_IO_WRITE).sum(),
+        of(Counter.CPU).sum());
+  }
+
+  private LongAdder of(Counter counter) {
+    return Objects.requireNonNull(sums.get(counter));
   }
 
   /** Counts for one thread. */
@@ -78,18 +100,21 @@ final class UsageMeter {
 
     /** Tells the meter what was counted, and begins anew. */
     void publish() {
-      vectorsRead = add(vectorsRead, meter.vectorsRead);
-      vectorsWritten = add(vectorsWritten, meter.vectorsWritten);
-      payloadsRead = add(payloadsRead, meter.payloadsRead);
-      payloadsWritten = add(payloadsWritten, meter.payloadsWritten);
-      indexesRead = add(indexesRead, meter.indexesRead);
-      indexesWritten = add(indexesWritten, meter.indexesWritten);
-      vectorsCompared = add(vectorsCompared, meter.vectorsCompared);
+      vectorsRead = add(vectorsRead, Counter.VECTOR_IO_READ);
+      vectorsWritten = add(vectorsWritten, Counter.VECTOR_IO_WRITE);
+      payloadsRead = add(payloadsRead, Counter.PAYLOAD_IO_READ);
+      payloadsWritten = add(payloadsWritten, Counter.PAYLOAD_IO_WRITE);
+      indexesRead = add(indexesRead, Counter.PAYLOAD_INDEX_IO_READ);
+      indexesWritten = add(indexesWritten, Counter.PAYLOAD_INDEX_IO_WRITE);
+      vectorsCompared = add(vectorsCompared, Counter.CPU);
     }
 
-    private static long add(long bytes, LongAdder sum) {
+    private long add(long bytes, Counter counter) {
       if (bytes != 0) {
-        sum.add(bytes);
+        meter.of(counter).add(bytes);
+        if (meter.account != null) {
+          meter.account.add(counter, bytes);
+        }
       }
       return 0;
     }

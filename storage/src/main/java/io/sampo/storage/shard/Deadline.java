@@ -2,18 +2,31 @@ package io.sampo.storage.shard;
 
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.UsageAccount;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * When a read gives up. Checked between blocks of work, so that a read ends a few milliseconds
  * after it at most.
  *
  * @param atNanos on the scale of {@link System#nanoTime()}
+ * @param usage is told what the read takes until then; {@code null} = nobody asks
  */
-public record Deadline(String operation, Duration allowed, long atNanos) {
+public record Deadline(
+    String operation, Duration allowed, long atNanos, @Nullable UsageAccount usage) {
+  /** Without an account. */
+  public Deadline(String operation, Duration allowed, long atNanos) {
+    this(operation, allowed, atNanos, null);
+  }
 
   public static Deadline in(String operation, Duration allowed) {
     return new Deadline(operation, allowed, System.nanoTime() + allowed.toNanos());
+  }
+
+  /** The same with that account. */
+  public Deadline chargedTo(@Nullable UsageAccount account) {
+    return new Deadline(operation, allowed, atNanos, account);
   }
 
   /** Refuses to go on once the time is up. */

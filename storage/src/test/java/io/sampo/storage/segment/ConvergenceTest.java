@@ -13,6 +13,7 @@ import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.PointVectors;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -43,6 +44,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -412,6 +414,31 @@ class ConvergenceTest {
       assertThat(from.known()).isEqualTo(to.known());
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("-Dseed=" + seed, e);
+    }
+  }
+
+  /** The other shard has dropped the stamp of the key by then, as it does after some minutes. */
+  @Test
+  void aPointThatComesBackFromAnotherShardHasTheValuesThatItGotThere() {
+    var id = PointId.num(1);
+    var put = new Stamp(new PeerId(1), 0, 1, 10);
+    var set = new Stamp(new PeerId(1), 0, 2, 500);
+    var back = PointStamps.put(new Stamp(new PeerId(1), 0, 1, 20));
+    try (var replica = new Replica(folder.resolve("back"), new Random(1))) {
+      replica.rig.apply(
+          put, new UpdateOperation.Upsert(List.of(new Point(id, Map.of(), Payload.EMPTY))));
+      replica.rig.apply(
+          set,
+          new UpdateOperation.SetPayload(List.of(id), Payloads.encode(Map.of("a", "old")), null));
+      for (var state :
+          List.of(
+              PointState.of(id, PointStamps.deleted(put.mark())),
+              new PointState(id, back, Payloads.encode(Map.of("a", "new")), Map.of()))) {
+        replica.rig.apply(ANY, new UpdateOperation.MergePoints(List.of(state)));
+      }
+
+      assertThat(replica.content())
+          .containsEntry(id, new RegisterModel.Content(Map.of("a", "new"), Map.of()));
     }
   }
 

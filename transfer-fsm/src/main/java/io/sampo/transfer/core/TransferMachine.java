@@ -47,7 +47,8 @@ public final class TransferMachine {
     }
     boolean opened =
         transfer.method() != TransferMethod.STREAM_RECORDS && target == ReplicaState.PARTIAL;
-    return opened ? new Settling(1) : new Filling(1);
+    // Opening once more has the peer of this actor learn the agreement that the others are to know.
+    return opened ? new Opening(1) : new Filling(1);
   }
 
   /** What the end of a stage's work leads to. */

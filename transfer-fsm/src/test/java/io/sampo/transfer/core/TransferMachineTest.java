@@ -70,9 +70,9 @@ class TransferMachineTest {
     assertThat(TransferMachine.begin(by(TransferMethod.WAL_DELTA), ReplicaState.RECOVERY))
         .isEqualTo(new Filling(1));
     assertThat(TransferMachine.begin(by(TransferMethod.WAL_DELTA), ReplicaState.PARTIAL))
-        .isEqualTo(new Settling(1));
+        .isEqualTo(new Opening(1));
     assertThat(TransferMachine.begin(by(TransferMethod.SNAPSHOT), ReplicaState.PARTIAL))
-        .isEqualTo(new Settling(1));
+        .isEqualTo(new Opening(1));
     assertThat(TransferMachine.begin(by(TransferMethod.STREAM_RECORDS), ReplicaState.PARTIAL))
         .isEqualTo(new Filling(1));
   }

@@ -135,6 +135,12 @@ final class Draft {
         .map(Site::peer);
   }
 
+  /** Whether an empty peer has just come, which will be the best target in a few seconds. */
+  boolean hasNewcomer() {
+    return sites.values().stream()
+        .anyMatch(site -> site.later() && site.heard() && count(site.peer()) == 0);
+  }
+
   /** Whether there will be a target though there is none now. */
   boolean hasLaterTarget(Shard shard) {
     return sites.values().stream()

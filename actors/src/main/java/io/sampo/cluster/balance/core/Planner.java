@@ -102,7 +102,7 @@ public final class Planner {
     var staying = shard.replicas.entrySet().stream().filter(this::stays).toList();
     var target = draft.target(shard);
     if (staying.size() < wanted && target.isPresent()) {
-      return oneMore(shard, target.get(), staying.size());
+      return draft.hasNewcomer() ? Optional.empty() : oneMore(shard, target.get(), staying.size());
     }
     var good = staying.stream().filter(this::isGood).toList();
     if (good.stream().noneMatch(replica -> replica.getValue() == Held.COMPLETE)) {

@@ -18,7 +18,8 @@ final class ReshardingPlan {
   private ReshardingPlan() {}
 
   /**
-   * The command, with peers for the new shard: those that hold the fewest of the collection.
+   * The command, with peers for the new shard: those that hold the fewest of the collection. Where
+   * too few live, the others get their replicas when they are back.
    *
    * @param known all peers of the cluster
    * @param alive those that were heard of lately
@@ -47,14 +48,15 @@ final class ReshardingPlan {
         name,
         start.up(),
         start.key(),
-        start.up() ? holders(entry, start, alive) : holder(entry, start));
+        start.up() ? holders(entry, start, known, alive) : holder(entry, start));
   }
 
   private static List<PeerId> holders(
-      CollectionEntry entry, ReshardingChange.Start start, List<PeerId> alive) {
-    return alive.stream()
+      CollectionEntry entry, ReshardingChange.Start start, List<PeerId> known, List<PeerId> alive) {
+    return known.stream()
         .sorted(
             Comparator.comparing((PeerId peer) -> !peer.equals(start.peer()))
+                .thenComparing(peer -> !alive.contains(peer))
                 .thenComparingLong(peer -> replicas(entry, peer))
                 .thenComparingLong(PeerId::value))
         .limit(Math.max(1, entry.config().params().replicationFactor()))

@@ -44,6 +44,19 @@ public final class RoutingTable {
     return built;
   }
 
+  /**
+   * A number that changes at least when reads of that collection have to ask other shards, or to
+   * leave out other points.
+   */
+  public long readVersion(String nameOrAlias) {
+    return catalog.state().resolve(nameOrAlias).map(RoutingTable::readVersion).orElse(0L);
+  }
+
+  private static long readVersion(CollectionEntry entry) {
+    var change = entry.resharding();
+    return change == null || change.stage().readsAnew() ? entry.lastResharding() : -change.number();
+  }
+
   private CollectionRoutes build(CollectionEntry entry) {
     return new CollectionRoutes(
         entry, shard -> router(entry.replica(shard)), dependencies.sets()::of);

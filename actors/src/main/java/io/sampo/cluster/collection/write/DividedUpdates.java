@@ -6,6 +6,7 @@ import io.sampo.cluster.collection.routing.PointsMovedException;
 import io.sampo.cluster.collection.routing.RoutingTable;
 import io.sampo.cluster.collection.routing.ShardWrite;
 import io.sampo.cluster.collection.routing.UpdateGather;
+import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
@@ -19,14 +20,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Divides updates among the shards of their points. A part that comes to a shard whose points
  * change places is divided anew until they have; others may then be written twice, which clients
  * cannot tell from once.
  */
-public record DividedUpdates(RoutingTable routes) {
+public record DividedUpdates(RoutingTable routes, Scheduler scheduler) {
   /** Some tenths of a second are usual, and a peer that dies meanwhile is noticed in seconds. */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
@@ -37,7 +37,7 @@ public record DividedUpdates(RoutingTable routes) {
       CollectionRoutes target, List<KeyRing> rings, UpdateRequest request, WriteOptions options) {
     var limit = Objects.requireNonNullElse(options.timeout(), LONGEST_WAIT);
     long untilNanos =
-        System.nanoTime() + (limit.compareTo(LONGEST_WAIT) < 0 ? limit : LONGEST_WAIT).toNanos();
+        scheduler.nanoTime() + (limit.compareTo(LONGEST_WAIT) < 0 ? limit : LONGEST_WAIT).toNanos();
     return write(target, rings, request, new Way(options, untilNanos));
   }
 
@@ -71,14 +71,16 @@ public record DividedUpdates(RoutingTable routes) {
   /** Divided anew only where others own the points by now: each part of a filter goes to all. */
   private CompletionStage<UpdateResult> later(
       CollectionRoutes before, KeyRing ring, ShardId shard, UpdateRequest part, Way way) {
-    if (System.nanoTime() - way.untilNanos() > 0) {
+    if (scheduler.nanoTime() - way.untilNanos() > 0) {
       return CompletableFuture.failedFuture(
           new RefusedException(
               new Refusal.ShardUnavailable(
                   "points of shard " + shard + " are handed over to another one")));
     }
-    return CompletableFuture.supplyAsync(
-            () -> {
+    return scheduler
+        .pause(POLL)
+        .thenCompose(
+            _ -> {
               var now = routes.of(before.entry().name());
               if (!now.entry().uuid().equals(before.entry().uuid())) {
                 throw new RefusedException(Refusal.NotFound.collection(before.entry().name()));
@@ -86,8 +88,6 @@ public record DividedUpdates(RoutingTable routes) {
               return now.entry().ring() == before.entry().ring()
                   ? send(now, ring, shard, part, way)
                   : write(now, List.of(now.writer(ring.key())), part, way);
-            },
-            CompletableFuture.delayedExecutor(POLL.toMillis(), TimeUnit.MILLISECONDS))
-        .thenCompose(stage -> stage);
+            });
   }
 }

@@ -1,0 +1,78 @@
+package io.sampo.cluster.node;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.metadata.Metadata;
+import io.sampo.cluster.upkeep.PeerQuotas.Standing;
+import io.sampo.cluster.upkeep.Quotas;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.Protocol;
+import io.sampo.cluster.wire.Service;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.storage.model.PeerId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+
+/** Peers ask each other how they stand with the quotas. */
+record QuotaExchange(PeerNetwork network, Metadata metadata, PeerView peers) {
+  private static final ObjectMapper JSON =
+      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+  /** Writes wait for the answers. */
+  private static final Duration LIMIT = Duration.ofMillis(500);
+
+  /** Answers from now on, by limits that are no older than the asker's. */
+  void serve(Quotas own, Executor executor) {
+    network.onQuestion(
+        Service.QUOTA,
+        body ->
+            metadata
+                .catalog()
+                .await(ByteBuffer.wrap(body).getLong(), LIMIT)
+                .thenApplyAsync(
+                    _ ->
+                        JSON.valueToTree(own.standing())
+                            .toString()
+                            .getBytes(StandardCharsets.UTF_8),
+                    executor));
+  }
+
+  /** Peers that are silent, or of an earlier build, are left out. */
+  CompletionStage<Map<PeerId, Standing>> askAll() {
+    var answers = new ConcurrentSkipListMap<PeerId, Standing>(ReplicaSet.BY_ID);
+    var question =
+        ByteBuffer.allocate(Long.BYTES).putLong(metadata.catalog().state().index()).array();
+    var asked = new ArrayList<CompletableFuture<?>>();
+    for (var peer : peers.alive()) {
+      metadata
+          .state()
+          .peers()
+          .of(peer)
+          .map(known -> network.at(known.uri()))
+          .filter(at -> network.protocolOf(at) >= Protocol.USAGE)
+          .map(at -> network.ask(at, Service.QUOTA, question, LIMIT).toCompletableFuture())
+          .ifPresent(answer -> asked.add(answer.thenAccept(body -> answers.put(peer, read(body)))));
+    }
+    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+        .handleAsync((_, _) -> answers, SystemScheduler.INSTANCE);
+  }
+
+  private static Standing read(byte[] body) {
+    try {
+      return JSON.readValue(body, Standing.class);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

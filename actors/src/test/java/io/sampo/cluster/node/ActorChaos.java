@@ -1,0 +1,101 @@
+package io.sampo.cluster.node;
+
+import io.sampo.shard.actor.SystemScheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorRefWithCell;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.internal.AdaptMessage;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** Kills single actors of peers in this process, has them throw, or holds their mailboxes. */
+final class ActorChaos {
+  private static final int LONGEST_STALL_MILLIS = 1_000;
+
+  /** Actors, by the end of their paths. */
+  enum Victim {
+    COORDINATOR("coordinator/coordinator"),
+    BALANCER("balancer/balancer"),
+    TRANSFER("/transfer-[^/]+"),
+    RESHARDING("/resharding-[^/]+"),
+    REPLICA("/replica-host/replica-[^/]+");
+
+    private final Pattern path;
+
+    Victim(String end) {
+      path = Pattern.compile(".*" + end);
+    }
+  }
+
+  /** What happens to one. */
+  enum Fault {
+    /** It is stopped; a singleton with its actor system, since nothing else stops it. */
+    KILLED,
+    /** An exception leaves its behavior. */
+    FAILED,
+    /** It handles no message for a while. */
+    STALLED
+  }
+
+  private final List<TestNode> peers;
+  private final SplittableRandom random;
+
+  ActorChaos(List<TestNode> peers, SplittableRandom random) {
+    this.peers = peers;
+    this.random = random;
+  }
+
+  /** Strikes one of that kind; whether there was one. */
+  boolean strike(Victim victim, Fault fault) {
+    var actors =
+        peers.stream()
+            .flatMap(peer -> Stream.of(peer.system(), peer.control().get()))
+            .filter(Objects::nonNull)
+            .flatMap(
+                system -> below(((ExtendedActorSystem) system.classicSystem()).systemGuardian()))
+            .filter(actor -> victim.path.matcher(actor.path().toString()).matches())
+            .toList();
+    if (actors.isEmpty()) {
+      return false;
+    }
+    var actor = actors.get(random.nextInt(actors.size()));
+    switch (fault) {
+      case KILLED -> {
+        if (victim == Victim.COORDINATOR || victim == Victim.BALANCER) {
+          actor.underlying().system().terminate();
+        } else {
+          actor.stop();
+        }
+      }
+      case FAILED -> fail(actor, victim);
+      case STALLED -> {
+        actor.suspend();
+        SystemScheduler.INSTANCE.later(
+            Duration.ofMillis(random.nextInt(LONGEST_STALL_MILLIS)), () -> actor.resume(null));
+      }
+    }
+    return true;
+  }
+
+  /** Persistent actors throw at a message that they do not know, others where its adapter does. */
+  private static void fail(ActorRef actor, Victim victim) {
+    boolean persists = victim == Victim.COORDINATOR || victim == Victim.REPLICA;
+    actor.tell(
+        persists ? "chaos" : new AdaptMessage<String, Integer>("chaos", Integer::valueOf),
+        ActorRef.noSender());
+  }
+
+  private static Stream<ActorRefWithCell> below(ActorRef parent) {
+    return parent instanceof ActorRefWithCell actor
+        ? Stream.concat(
+            Stream.of(actor),
+            CollectionConverters.asJavaCollection(actor.children()).stream()
+                .flatMap(ActorChaos::below))
+        : Stream.empty();
+  }
+}

@@ -1,0 +1,205 @@
+package io.sampo.cluster.replication;
+
+import io.sampo.cluster.collection.read.DividedReads;
+import io.sampo.cluster.collection.routing.ReadShard;
+import io.sampo.cluster.collection.write.DividedUpdates;
+import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateRequest.UpdateMode;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.ShardRead;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Clients of the whole collection, whose requests the real routes divide among its shards. */
+final class CollectionClients {
+  /** Points below this id are always there; as many after them come and go. */
+  private static final int LASTING = 12;
+
+  private static final long SECOND = 1_000_000_000;
+
+  private final SimulatedCluster cluster;
+  private final Clients clients;
+  private final PointHistory history;
+  private final SplittableRandom random;
+
+  /** Points that were there before the first fault, and that a filter is to delete. */
+  private final Deque<PointId> doomed = new ArrayDeque<>();
+
+  private int values;
+  private int unused = 2 * LASTING;
+
+  CollectionClients(
+      SimulatedCluster cluster, Clients clients, PointHistory history, SplittableRandom random) {
+    this.cluster = cluster;
+    this.clients = clients;
+    this.history = history;
+    this.random = random;
+  }
+
+  /** Writes the points that conditions count on. */
+  void fill() {
+    for (int id = 0; id < LASTING; id++) {
+      upsert(PointId.num(id), UpdateMode.UPSERT);
+      doomed.add(PointId.num(unused++));
+      upsert(doomed.getLast(), UpdateMode.UPSERT);
+    }
+  }
+
+  void write() {
+    var lasting = PointId.num(random.nextInt(LASTING));
+    var passing = PointId.num(random.nextInt(LASTING, 2 * LASTING));
+    switch (random.nextInt(6)) {
+      case 0 -> upsert(lasting, UpdateMode.UPDATE_ONLY);
+      case 1 ->
+          send(request(lasting, value(), UpdateMode.INSERT_ONLY), () -> {}); // nobody may see it
+      case 2 -> upsert(PointId.num(unused++), UpdateMode.UPSERT);
+      case 3 -> delete(passing, new PointSelector.Ids(List.of(passing)));
+      default -> upsert(passing, UpdateMode.UPSERT);
+    }
+    if (random.nextInt(12) == 0 && !doomed.isEmpty()) {
+      var point = doomed.remove();
+      delete(point, new PointSelector.Matching(Filter.must(new Condition.HasId(Set.of(point)))));
+    }
+  }
+
+  /** Like no other; nothing here reads it as CBOR. */
+  private Payload value() {
+    return new Payload(ByteBuffer.allocate(Integer.BYTES).putInt(++values).array());
+  }
+
+  private static UpdateRequest request(PointId point, Payload value, UpdateMode mode) {
+    return new UpdateRequest.Upsert(List.of(new Point(point, Map.of(), value)), mode, null, null);
+  }
+
+  private void upsert(PointId point, UpdateMode mode) {
+    var value = value();
+    var write = history.begin(point, value);
+    send(request(point, value, mode), () -> history.acknowledge(write));
+  }
+
+  private void delete(PointId point, PointSelector selector) {
+    var write = history.begin(point, null);
+    send(new UpdateRequest.Delete(selector, null), () -> history.acknowledge(write));
+  }
+
+  private void send(UpdateRequest request, Runnable acknowledged) {
+    var orderings = WriteOptions.Ordering.values();
+    var options = new WriteOptions(true, orderings[random.nextInt(orderings.length)], null);
+    clients.byAnyPeer(
+        entry -> {
+          var target = entry.life().routes.of("c");
+          new DividedUpdates(entry.life().routes, entry.process())
+              .write(target, target.writers(null), request, options)
+              .thenRun(acknowledged);
+        });
+  }
+
+  /** Reads all points. A peer that cannot hear what all agree on answers by what it knows. */
+  void read() {
+    read(clients::byAnyPeer);
+  }
+
+  void readAt(SimulatedPeer entry) {
+    read(request -> request.accept(entry));
+  }
+
+  private void read(Consumer<Consumer<SimulatedPeer>> way) {
+    long begunNanos = cluster.time().nowNanos();
+    way.accept(
+        entry -> {
+          var life = entry.life();
+          var found =
+              cluster.lacks(Guard.REREAD)
+                  ? scan(entry)
+                  : new DividedReads(life.routes, life.view, life.process)
+                      .read("c", () -> scan(entry));
+          found.thenAccept(
+              points -> {
+                cluster.trace("peer", entry.id(), "reads by the metadata", entry.knows().index());
+                if (isInformed(entry)) {
+                  life.process.run(() -> history.read(begunNanos, points));
+                }
+              });
+        });
+  }
+
+  private boolean isInformed(SimulatedPeer entry) {
+    return entry.knows().index() == cluster.consensus().latest().index()
+        || (cluster.network().isWholeFor(4 * SECOND)
+            && !entry.wasFullWithin(4 * SECOND)
+            && cluster.peers().stream()
+                .allMatch(other -> other == entry || other.agreedFor(4 * SECOND)));
+  }
+
+  private CompletionStage<List<PointRecord>> scan(SimulatedPeer entry) {
+    CompletionStage<List<PointRecord>> all = CompletableFuture.completedFuture(List.of());
+    for (var shard : entry.life().routes.of("c").readers(null)) {
+      all =
+          all.thenCombine(
+              scan(entry, shard),
+              (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
+    }
+    return all;
+  }
+
+  private CompletionStage<List<PointRecord>> scan(SimulatedPeer entry, ReadShard shard) {
+    var id = cluster.consensus().collection().replica(shard.shard());
+    var set = entry.life().sets.of(id);
+    var peers =
+        ReplicaSetRules.readers(
+            set,
+            new ArrayList<>(set.states().keySet()),
+            entry.life().view::isAlive,
+            random.nextBoolean());
+    if (peers.isEmpty()) {
+      return unanswered();
+    }
+    var filter = ((ShardRead.Matching) shard.ofOwn(new ShardRead.Matching(Filter.ALL))).filter();
+    return cluster
+        .network()
+        .ask(
+            entry,
+            cluster.peer(peers.getFirst()),
+            1,
+            other -> List.of(answer(other, id, filter)),
+            5 * SECOND)
+        .getFirst();
+  }
+
+  /** What a replica may say that was just declared Dead is judged by {@link Book}, not here. */
+  private CompletionStage<List<PointRecord>> answer(
+      SimulatedPeer peer, ReplicaId id, Filter filter) {
+    var state = cluster.consensus().collection().stateAt(peer.id(), id.shard());
+    return peer.life()
+        .replicas
+        .readable(id)
+        .filter(_ -> state.filter(ReplicaState::isActive).isPresent())
+        .map(points -> CompletableFuture.completedStage(points.matching(filter)))
+        .orElseGet(CollectionClients::unanswered);
+  }
+
+  private static <T> CompletionStage<T> unanswered() {
+    return CompletableFuture.failedFuture(new TimeoutException("no replica answers"));
+  }
+}

@@ -1,0 +1,85 @@
+package io.sampo.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.cluster.catalog.CatalogCommand;
+import io.sampo.storage.model.PeerId;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Reshardings under faults, from fixed seeds. {@code ./dev sim resharding} runs others. */
+class ReshardingSimTest {
+  private static final int SEEDS = 200;
+  private static final long SECOND = 1_000_000_000;
+
+  private static SimulationCounts run(long seed, Set<Guard> lacking) {
+    try {
+      return new ReshardingSimulation(seed, lacking, null).run();
+    } catch (AssertionError | RuntimeException e) {
+      throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+    }
+  }
+
+  @Test
+  void eachPointIsFoundOnceInEveryStage() {
+    var all = SimulationCounts.NONE;
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      all = all.plus(run(seed, Set.of()));
+    }
+    assertThat(all.faults()).isGreaterThan(3 * SEEDS);
+    assertThat(all.reshardings()).isGreaterThan(2 * SEEDS);
+    assertThat(all.acknowledged()).isGreaterThan(100 * SEEDS);
+    assertThat(all.reads()).isGreaterThan(50 * SEEDS);
+  }
+
+  @Test
+  void aReadThatLastsLongerThanAnAbortedReshardingIsRepeated() {
+    run(102130, Set.of());
+  }
+
+  @Test
+  void aReplicaThatIsBroughtBackIsNotTakenForOneOfANewShard() {
+    run(2328, Set.of());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"REREAD", "WAKING"})
+  void aPeerThatHasMissedAReshardingFindsAllPoints(Guard guard) {
+    assertThat(readsAfterAbsence(Set.of())).isOne();
+    assertThatThrownBy(() -> readsAfterAbsence(Set.of(guard)))
+        .hasMessageContaining("ReshardKeepsAll");
+  }
+
+  private static int readsAfterAbsence(Set<Guard> lacking) {
+    var random = new SplittableRandom(1);
+    var cluster = new SimulatedCluster(random, 3, 1_000, 1, lacking, null);
+    var operators = new Clients(cluster, random);
+    var history = new PointHistory(cluster);
+    var clients = new CollectionClients(cluster, operators, history, random);
+    var away = cluster.peers().getLast();
+    ReplicationSimulation.begin(cluster, 1, 1);
+    clients.fill();
+    cluster.pass(SECOND);
+
+    away.crash();
+    cluster.pass(5 * SECOND);
+    operators.ask(
+        new CatalogCommand.StartResharding(
+            cluster.consensus().collection().uuid(),
+            new UUID(0, 1),
+            true,
+            null,
+            List.of(new PeerId(2))));
+    cluster.pass(5 * SECOND + SECOND / 100); // the log comes ten times a second
+    away.start();
+    clients.readAt(away);
+    cluster.pass(2 * SECOND);
+    return history.reads();
+  }
+}

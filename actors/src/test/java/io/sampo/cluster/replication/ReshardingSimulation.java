@@ -1,0 +1,142 @@
+package io.sampo.cluster.replication;
+
+import io.sampo.cluster.catalog.CatalogCommand;
+import io.sampo.cluster.catalog.CatalogEvent;
+import io.sampo.cluster.placement.HashRing;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PointRecord;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One seed: shards are added and removed, replicas move, and faults strike, while clients write and
+ * read. Beside what {@link Healing} asks for, this must hold:
+ *
+ * <ul>
+ *   <li>ReshardKeepsAll: in every stage a read finds each point once, with its last acknowledged
+ *       write. Filters and conditional updates find it too.
+ *   <li>AckedWritesSurvive: in the end all points are there, each in the shard that owns it.
+ * </ul>
+ */
+final class ReshardingSimulation {
+  private static final int[] KEPT_EVENTS = {1_000_000, 200, 20};
+  private static final long SECOND = 1_000_000_000;
+  private static final long FAULTS = 15 * SECOND;
+  private static final long CALM = 5 * SECOND;
+  private static final int MOST_SHARDS = 4;
+
+  private final SplittableRandom random;
+  private final SimulatedCluster cluster;
+  private final Clients operators;
+  private final PointHistory history;
+  private final CollectionClients clients;
+  private final Faults faults;
+  private int reshardings;
+
+  /** As {@link ReplicationSimulation#ReplicationSimulation}. */
+  ReshardingSimulation(long seed, Set<Guard> lacking, @Nullable Consumer<String> lines) {
+    random = new SplittableRandom(seed);
+    int size = random.nextInt(4) == 0 ? 5 : 3;
+    cluster =
+        new SimulatedCluster(
+            random.split(),
+            size,
+            KEPT_EVENTS[random.nextInt(3)],
+            PointHistory.MOST_SKEW_MILLIS,
+            lacking,
+            lines);
+    operators = new Clients(cluster, random.split());
+    history = new PointHistory(cluster);
+    clients = new CollectionClients(cluster, operators, history, random.split());
+    faults = new Faults(cluster, operators, random.split());
+    int replicas = random.nextInt(1, 4);
+    ReplicationSimulation.begin(cluster, replicas, Math.min(replicas, random.nextInt(1, 3)));
+    cluster.consensus().listen(this::agreed);
+  }
+
+  SimulationCounts run() {
+    clients.fill();
+    cluster.pass(2 * SECOND);
+    sometime(100, FAULTS + CALM, clients::write);
+    sometime(100, FAULTS + CALM, clients::read);
+    sometime(15, FAULTS, this::reshard);
+    sometime(random.nextInt(5), FAULTS, faults::strike);
+    sometime(random.nextInt(4), FAULTS, this::moveReplica);
+    cluster.pass(FAULTS);
+    faults.end();
+    cluster.pass(CALM);
+    var healing = new Healing(cluster);
+    healing.await();
+    history.survives(owned(healing));
+    return new SimulationCounts(
+        faults.count(),
+        cluster.consensus().transfers(),
+        reshardings,
+        history.acknowledged(),
+        history.reads());
+  }
+
+  private List<PointRecord> owned(Healing healed) {
+    var entry = cluster.consensus().collection();
+    var ring = new HashRing(entry.shardIds());
+    var all = new ArrayList<PointRecord>();
+    for (var shard : entry.shardIds()) {
+      for (var point : healed.points(entry.replica(shard)).matching(Filter.ALL)) {
+        if (!ring.owner(point.id()).equals(shard)) {
+          throw new AssertionError(
+              "ReshardKeepsAll: point %s stays in shard %s".formatted(point.id(), shard));
+        }
+        all.add(point);
+      }
+    }
+    return all;
+  }
+
+  private void reshard() {
+    var entry = cluster.consensus().collection();
+    var peers = new ArrayList<>(cluster.peers().stream().map(SimulatedPeer::id).toList());
+    Collections.shuffle(peers, random);
+    boolean up = entry.shards().size() <= random.nextInt(1, MOST_SHARDS);
+    operators.ask(
+        new CatalogCommand.StartResharding(
+            entry.uuid(),
+            new UUID(0, 1),
+            up,
+            null,
+            peers.subList(0, entry.config().params().replicationFactor())));
+  }
+
+  private void abort() {
+    operators.ask(
+        new CatalogCommand.AbortResharding(
+            cluster.consensus().collection().uuid(), 0, "user request"));
+  }
+
+  private void moveReplica() {
+    var shards = cluster.consensus().collection().shardIds();
+    operators.moveReplica(shards.get(random.nextInt(shards.size())));
+  }
+
+  private void sometime(int times, long within, Runnable task) {
+    for (int i = 0; i < times; i++) {
+      cluster.time().after(random.nextLong(within), task);
+    }
+  }
+
+  /** Peers hear of each change one after the other, so most can go wrong then. */
+  private void agreed(CatalogEvent event) {
+    faults.agreed(event);
+    sometime(2, SECOND / 50, clients::write);
+    sometime(1, SECOND / 50, clients::read);
+    if (event instanceof CatalogEvent.ReshardingStarted) {
+      reshardings++;
+      sometime(random.nextInt(4) == 0 ? 1 : 0, SECOND, this::abort);
+    }
+  }
+}

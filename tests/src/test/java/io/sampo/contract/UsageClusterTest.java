@@ -1,0 +1,94 @@
+package io.sampo.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.qdrant.client.QdrantGrpcClient;
+import io.qdrant.client.QueryFactory;
+import io.qdrant.client.grpc.Points.QueryPoints;
+import io.sampo.peers.Answer;
+import io.sampo.peers.Clusters;
+import io.sampo.peers.LocalCluster;
+import io.sampo.peers.Peer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Peers tell what requests take and how full they are, wherever the shards lie. */
+@Timeout(180)
+class UsageClusterTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String POINTS = "/collections/c/points";
+  private static final int COUNT = 600;
+  private static final int VECTOR_BYTES = COUNT * 2 * Float.BYTES;
+
+  @RegisterExtension final Clusters clusters = new Clusters();
+
+  private final LocalCluster cluster = clusters.direct(2);
+
+  private static JsonNode ask(Peer peer, String method, String path, String body)
+      throws IOException {
+    try (var http = new WireHttp(peer.process().url())) {
+      return JSON.readTree(
+          http.send(method, path, Optional.of(body).filter(text -> !text.isEmpty())).text());
+    }
+  }
+
+  @Test
+  void answersTellTheUsageOfAllPeers() throws Exception {
+    var reporting = cluster.peer(0);
+    reporting.set("service.hardware_reporting", "true");
+    cluster.start();
+    assertThat(
+            ask(
+                    reporting,
+                    "PUT",
+                    "/collections/c",
+                    "{\"vectors\":{\"size\":2,\"distance\":\"Dot\"},\"shard_number\":2}")
+                .has("usage"))
+        .isFalse();
+    var points =
+        IntStream.range(0, COUNT)
+            .mapToObj("{\"id\":%d,\"vector\":[1,2]}"::formatted)
+            .collect(Collectors.joining(",", "{\"points\":[", "]}"));
+    var query = "{\"query\":[1,0]}";
+
+    var written = ask(reporting, "PUT", POINTS + "?wait=true", points);
+    var searched = ask(reporting, "POST", POINTS + "/query", query);
+    var streamed =
+        ask(reporting, "POST", POINTS + "/scroll", "{\"limit\":1000,\"with_vector\":true}");
+
+    assertThat(written.at("/usage/hardware/vector_io_write").asInt()).isEqualTo(VECTOR_BYTES);
+    assertThat(searched.at("/usage/hardware/cpu").asInt()).isEqualTo(VECTOR_BYTES);
+    assertThat(searched.at("/usage/hardware")).hasSize(7);
+    assertThat(streamed.at("/usage/hardware/vector_io_read").asInt())
+        .isGreaterThanOrEqualTo(VECTOR_BYTES);
+    assertThat(comparedOverGrpc(reporting)).isEqualTo(VECTOR_BYTES);
+    assertThat(ask(cluster.peer(1), "POST", POINTS + "/query", query).has("usage")).isFalse();
+    assertThat(ask(reporting, "PUT", POINTS, points).has("usage")).as("without waiting").isFalse();
+    var peers =
+        cluster.await(
+            "quotas of both peers",
+            Duration.ofSeconds(60),
+            () ->
+                Optional.of(((Answer.Given) reporting.get("/quotas")).result().path("peers"))
+                    .filter(all -> all.size() == 2));
+    assertThat(peers)
+        .allMatch(peer -> peer.has("disk_usage_percent") && !peer.path("exceeded").asBoolean(true));
+  }
+
+  private static long comparedOverGrpc(Peer peer) throws Exception {
+    try (var client =
+        QdrantGrpcClient.newBuilder("127.0.0.1", peer.process().grpcPort(), false).build()) {
+      var query =
+          QueryPoints.newBuilder().setCollectionName("c").setQuery(QueryFactory.nearest(1f, 0f));
+      return client.points().query(query.build()).get().getUsage().getHardware().getCpu();
+    }
+  }
+}
