@@ -1,10 +1,13 @@
 package io.sampo.fault;
 
 import io.sampo.fault.Contradiction.Kind;
+import io.sampo.peers.Answer;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,8 +36,9 @@ final class HistoryRound {
   private final LocalCluster cluster;
   private final RoundSettings settings;
   private final Nemesis nemesis;
-  private final Step trouble;
+
   private final ReplicatedCollection collection;
+  private final Operator operator;
   private final History history = new History();
   private final List<Contradiction> wrong = new ArrayList<>();
 
@@ -43,34 +47,58 @@ final class HistoryRound {
     void run() throws InterruptedException;
   }
 
-  private HistoryRound(
-      LocalCluster cluster, RoundSettings settings, Nemesis nemesis, Step trouble) {
+  private HistoryRound(LocalCluster cluster, RoundSettings settings, Nemesis nemesis) {
     this.cluster = cluster;
     this.settings = settings;
     this.nemesis = nemesis;
-    this.trouble = trouble;
+
     this.collection =
         ReplicatedCollection.create(
             cluster, settings.shards(), settings.copies(), settings.factor());
+    this.operator = new Operator(collection, settings.seed());
   }
 
   /** Runs it on a cluster that is well. */
   static RoundReport run(LocalCluster cluster, RoundSettings settings) throws InterruptedException {
     var nemesis = new Nemesis(cluster, settings.faults(), settings.seed());
-    return new HistoryRound(cluster, settings, nemesis, () -> nemesis.rage(settings.length()))
-        .run();
+    return new HistoryRound(cluster, settings, nemesis)
+        .run(cluster.peers(), () -> nemesis.rage(settings.length()));
+  }
+
+  /**
+   * Runs it while an {@link Operator} moves replicas and changes the number of shards.
+   *
+   * @param leaving is emptied meanwhile, and is no peer of the cluster afterwards
+   */
+  static RoundReport operated(LocalCluster cluster, RoundSettings settings, Optional<Peer> leaving)
+      throws InterruptedException {
+    var round =
+        new HistoryRound(
+            cluster, settings, new Nemesis(cluster, settings.faults(), settings.seed()));
+    var staying = new ArrayList<>(cluster.peers());
+    leaving.ifPresent(staying::remove);
+    return round.run(staying, () -> round.operate(leaving));
+  }
+
+  private void operate(Optional<Peer> leaving) throws InterruptedException {
+    try (operator) {
+      operator.start(leaving);
+      nemesis.rage(settings.length());
+    }
+    operator.awaitDrain();
   }
 
   /** Runs it with trouble of one's own, in which peers that run always hear each other. */
   static RoundReport run(LocalCluster cluster, RoundSettings settings, Step trouble)
       throws InterruptedException {
-    return new HistoryRound(cluster, settings, new Nemesis(cluster, Set.of(), 0), trouble).run();
+    return new HistoryRound(cluster, settings, new Nemesis(cluster, Set.of(), 0))
+        .run(cluster.peers(), trouble);
   }
 
-  private RoundReport run() throws InterruptedException {
+  private RoundReport run(List<Peer> asked, Step trouble) throws InterruptedException {
     var clients =
         HistoryClients.start(
-            cluster.peers(), collection.name(), settings.ordering(), history, settings.seed());
+            asked, collection.name(), settings.ordering(), history, settings.seed());
     try (clients) {
       attempt(
           () -> {
@@ -89,6 +117,7 @@ final class HistoryRound {
     return new RoundReport(
         settings,
         nemesis.begun(),
+        operator.accepted(),
         history,
         clients.failedReads(),
         recovery,
@@ -131,16 +160,36 @@ final class HistoryRound {
         Kind.NOT_WELL,
         "active replicas",
         ACTIVE_LIMIT,
-        () -> cluster.peers().stream().allMatch(collection::seesAllActive),
+        () -> cluster.peers().stream().allMatch(this::seesAllActive),
         this::states);
     awaitTold(
         Kind.UNEQUAL,
         "equal replicas",
         EQUAL_LIMIT,
-        () ->
-            ReplicatedCollection.areEqual(
-                collection.digests(), settings.shards(), settings.copies()),
+        this::areEqual,
         () -> collection.digests().toString());
+  }
+
+  /** A move that was given up may leave one replica more. */
+  private boolean seesAllActive(Peer peer) {
+    return collection
+        .states(peer)
+        .filter(ReplicaStates::areActive)
+        .filter(states -> Collections.min(states.copies().values()) >= settings.copies())
+        .isPresent();
+  }
+
+  private boolean areEqual() {
+    var equal = new HashMap<Integer, Long>();
+    collection
+        .digests()
+        .forEach(
+            (shard, digests) ->
+                equal.put(shard, Set.copyOf(digests.values()).size() == 1 ? digests.size() : 0L));
+    return collection
+        .states(cluster.peer(0))
+        .filter(states -> states.copies().equals(equal))
+        .isPresent();
   }
 
   private void awaitTold(
@@ -167,6 +216,18 @@ final class HistoryRound {
           "scrolled",
           points,
           () -> PointReads.scrolled(peer.process().url(), collection.name(), READ_LIMIT));
+    }
+    checkCount(points);
+  }
+
+  /** Reads by id and scrolls would not show a point that two shards hold. */
+  private void checkCount(List<Long> points) {
+    int found = cluster.await("points", READ_LIMIT, () -> read(cluster.peer(0), points)).size();
+    var counted = collection.count(cluster.peer(0));
+    if (!(counted instanceof Answer.Given given)
+        || given.result().path("count").asInt(-1) != found) {
+      wrong.add(
+          Contradiction.of(Kind.UNEQUAL, "%d points are counted as %s".formatted(found, counted)));
     }
   }
 

@@ -112,11 +112,13 @@ final class Nemesis {
     boolean parts = PARTING.contains(first);
     try {
       ends.add(begin(first));
+      parts |= lacksMajority();
       TimeUnit.MILLISECONDS.sleep(random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS));
       if (random.nextInt(3) == 0 && cluster.running().size() > 1) {
         var second = SECOND.get(random.nextInt(SECOND.size()));
         parts |= PARTING.contains(second);
         ends.add(begin(second));
+        parts |= lacksMajority();
         if (random.nextBoolean()) {
           end(ends);
         }
@@ -128,6 +130,12 @@ final class Nemesis {
         end(ends);
       }
     }
+  }
+
+  /** Peers that are left cannot tell that from a cut. */
+  private boolean lacksMajority() {
+    int running = cluster.running().size();
+    return running > 0 && running <= cluster.peers().size() / 2;
   }
 
   private Runnable begin(ClusterFault fault) {

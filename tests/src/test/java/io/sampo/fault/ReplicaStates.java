@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The replicas of a collection as one peer knows them.
@@ -17,7 +19,11 @@ import java.util.TreeMap;
  * @param remote states by shard and peer, such as {@code 0@123}
  */
 record ReplicaStates(
-    long peer, Map<Integer, String> local, Map<String, String> remote, List<String> transfers) {
+    long peer,
+    Map<Integer, String> local,
+    Map<String, String> remote,
+    List<String> transfers,
+    boolean reshards) {
 
   ReplicaStates {
     local = Map.copyOf(local);
@@ -48,15 +54,33 @@ record ReplicaStates(
                     shard.path("shard_id").asInt() + "@" + shard.path("peer_id").asLong(),
                     shard.path("state").asText()));
     result.path("shard_transfers").forEach(transfer -> transfers.add(transfer.toString()));
-    return new ReplicaStates(result.path("peer_id").asLong(), local, remote, transfers);
+    return new ReplicaStates(
+        result.path("peer_id").asLong(),
+        local,
+        remote,
+        transfers,
+        !result.path("resharding_operations").isEmpty());
   }
 
   int replicas() {
     return local.size() + remote.size();
   }
 
+  /** How many replicas each shard has. */
+  Map<Integer, Long> copies() {
+    return Stream.concat(
+            local.keySet().stream(),
+            remote.keySet().stream().map(key -> Integer.valueOf(key.split("@", 2)[0])))
+        .collect(Collectors.groupingBy(shard -> shard, Collectors.counting()));
+  }
+
+  int shards() {
+    return copies().size();
+  }
+
   boolean areActive() {
-    return transfers.isEmpty()
+    return !reshards
+        && transfers.isEmpty()
         && local.values().stream().allMatch("Active"::equals)
         && remote.values().stream().allMatch("Active"::equals);
   }

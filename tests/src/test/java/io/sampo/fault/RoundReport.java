@@ -12,12 +12,14 @@ import java.util.Map;
 /**
  * What came of a round.
  *
+ * @param commands of operators that were accepted, by kind
  * @param excused reads of peers that were cut off and saw what was old
  * @param details where something is wrong, how it came to that
  */
 record RoundReport(
     RoundSettings settings,
     Map<ClusterFault, Integer> faults,
+    Map<String, Integer> commands,
     long operations,
     Map<Heard, Long> heard,
     long reads,
@@ -36,6 +38,7 @@ record RoundReport(
   RoundReport(
       RoundSettings settings,
       Map<ClusterFault, Integer> faults,
+      Map<String, Integer> commands,
       History history,
       long failedReads,
       Duration recovery,
@@ -45,6 +48,7 @@ record RoundReport(
     this(
         settings,
         faults,
+        commands,
         history.writes().size(),
         history.writes().stream()
             .collect(groupingBy(PastWrite::heard, () -> new EnumMap<>(Heard.class), counting())),
@@ -66,10 +70,11 @@ record RoundReport(
 
   @Override
   public String toString() {
-    return "%s: %s; %d writes, %d applied, %d logged, %d unknown, %d unsent; %d points read, %d reads failed, %d old while cut off; well after %.1f s; %s"
+    return "%s: %s; %s; %d writes, %d applied, %d logged, %d unknown, %d unsent; %d points read, %d reads failed, %d old while cut off; well after %.1f s; %s"
         .formatted(
             settings,
             Nemesis.names(faults),
+            commands,
             operations,
             heard(Heard.APPLIED),
             heard(Heard.LOGGED),

@@ -2,6 +2,7 @@ package io.sampo.fault;
 
 import io.sampo.fault.PastWrite.Heard;
 import io.sampo.peers.LocalCluster;
+import io.sampo.peers.Peer;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
@@ -25,7 +27,10 @@ public final class Soak {
   /** A JVM has to start in it, beside others. */
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(60);
 
+  private static final int ROUNDS_PER_DRAIN = 5;
+
   private final SoakOptions options;
+  private final List<SmallDisk> disks = new ArrayList<>();
   private final List<RoundReport> reports = new ArrayList<>();
 
   private Soak(SoakOptions options) {
@@ -42,12 +47,10 @@ public final class Soak {
     long from = System.nanoTime();
     var folder = Files.createTempDirectory("sampo-soak");
     System.out.println(options + ", files in " + folder);
-    var disks = new ArrayList<SmallDisk>();
+
     try (var cluster = LocalCluster.cuttable(folder, options.peers())) {
       for (var peer : cluster.peers()) {
-        if (options.disk().isPresent()) {
-          disks.add(SmallDisk.of(peer, options.disk().get()));
-        }
+        giveDisk(peer);
       }
       System.out.printf(
           "%d peers agree after %d ms%n", options.peers(), cluster.start().toMillis());
@@ -55,8 +58,6 @@ public final class Soak {
           && System.nanoTime() - from < options.length().toNanos()) {
         round(cluster, folder);
       }
-    } catch (SmallDisk.NotPossible e) {
-      throw new IOException(e);
     } finally {
       disks.forEach(SmallDisk::close);
     }
@@ -72,8 +73,31 @@ public final class Soak {
     return reports.stream().allMatch(RoundReport::isWell);
   }
 
+  private void giveDisk(Peer peer) throws IOException {
+    try {
+      if (options.disk().isPresent()) {
+        disks.add(SmallDisk.of(peer, options.disk().get()));
+      }
+    } catch (SmallDisk.NotPossible e) {
+      throw new IOException(e);
+    }
+  }
+
+  /** In some rounds a new peer joins, and the oldest is to leave. */
+  private Optional<Peer> replaced(LocalCluster cluster, long seed) throws IOException {
+    if (seed % ROUNDS_PER_DRAIN != 0) {
+      return Optional.empty();
+    }
+    var added = cluster.add();
+    giveDisk(added);
+    added.launch();
+    cluster.awaitAgreement(RESTART_LIMIT);
+    return Optional.of(cluster.peer(0));
+  }
+
   private void round(LocalCluster cluster, Path folder) throws IOException, InterruptedException {
-    var report = HistoryRound.run(cluster, options.round(reports.size()));
+    var settings = options.round(reports.size());
+    var report = HistoryRound.operated(cluster, settings, replaced(cluster, settings.seed()));
     reports.add(report);
     System.out.println(report);
     if (!report.isWell()) {
@@ -121,6 +145,11 @@ public final class Soak {
         total(RoundReport::failedReads),
         total(report -> report.wrong().size()));
     out.println("Faults: " + Nemesis.names(faults()) + ".");
+    var commands = new TreeMap<String, Integer>();
+    reports.forEach(
+        report ->
+            report.commands().forEach((kind, count) -> commands.merge(kind, count, Integer::sum)));
+    out.println("Commands: " + commands + ".");
     out.println();
     out.println("| seed | shards | replicas | factor | ordering | writes | applied | violations |");
     out.println("|---|---|---|---|---|---|---|---|");
