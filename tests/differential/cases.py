@@ -65,6 +65,22 @@ class Field:
         )
 
 
+# Every request is checked against these and keeps them. Neither judge has a strict mode: refusals
+# are compared with the recorded answers.
+WIDE_LIMITS = models.StrictModeConfig(
+    enabled=True,
+    max_query_limit=10**9,
+    search_max_hnsw_ef=10_000,
+    search_max_oversampling=50,
+    upsert_max_batchsize=100,
+    max_points_count=1_000,
+    max_collection_vector_size_bytes=10**7,
+    max_collection_payload_size_bytes=10**7,
+    filter_max_conditions=1_000,
+    condition_max_size=1_000,
+)
+
+
 class Case:
     def __init__(self, seed, can_round=True):
         r = self.random = random.Random(seed)
@@ -99,6 +115,7 @@ class Case:
             shard_number=self.shards,
             optimizers_config={"indexing_threshold": 1} if self.has_graphs else None,
             quantization_config=self.quantization,
+            strict_mode_config=WIDE_LIMITS if self.seed % 3 == 0 else None,
         )
 
     def rescored(self, asked):
