@@ -18,7 +18,7 @@ from qdrant_client import QdrantClient, grpc, models
 import node
 from bench.rivals import LIMIT, reference_engine
 
-WIDTHS = (16, 32, 64, 128, 256, 512)
+WIDTHS = (16, 32, 64, 96, 112, 128, 256, 512)
 ROUNDS = 3
 BATCH = 250
 WARM_UP = 40_000  # searches; the JVM compiles for so long

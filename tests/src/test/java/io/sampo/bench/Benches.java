@@ -21,13 +21,22 @@ public final class Benches {
   private static final Map<String, Bench> BENCHES =
       new TreeMap<>(
           Map.of(
-              "features", FeaturesBench::run,
-              "index", IndexBench::run,
-              "quantization", QuantizationBench::run,
-              "scale", ScaleBench::run,
-              "upload", UploadBench::run,
-              "search", SearchBench::run,
-              "selfdriving", SelfDrivingBench::run));
+              "features",
+              FeaturesBench::run,
+              "index",
+              IndexBench::run,
+              "quantization",
+              QuantizationBench::run,
+              "scale",
+              ScaleBench::run,
+              "upload",
+              UploadBench::run,
+              "search",
+              SearchBench::run,
+              "selfdriving",
+              SelfDrivingBench::run,
+              "replacement",
+              ReplacementBench::run));
 
   private Benches() {}
 

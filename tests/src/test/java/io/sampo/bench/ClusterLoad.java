@@ -69,16 +69,35 @@ final class ClusterLoad implements AutoCloseable {
     }
   }
 
+  /** What readers do. */
+  interface Search {
+    void ask(GrpcDoor door, String collection, float[] vector) throws IOException;
+  }
+
   private ClusterLoad(SpreadCollection collection, DataSet data) {
     this.collection = collection;
     this.data = data;
   }
 
-  /** Clients of these peers begin. */
+  /** Clients of these peers begin; readers search exactly. */
   static ClusterLoad start(SpreadCollection collection, DataSet data, List<Peer> peers) {
+    return start(
+        collection,
+        data,
+        peers,
+        (door, name, vector) ->
+            door.search(
+                name,
+                Optional.empty(),
+                new Question("", Metric.COSINE, vector, Optional.empty(), NO_SCORES)));
+  }
+
+  /** The same with other searches. */
+  static ClusterLoad start(
+      SpreadCollection collection, DataSet data, List<Peer> peers, Search search) {
     var load = new ClusterLoad(collection, data);
     for (var peer : peers) {
-      load.threads.add(Thread.ofPlatform().start(() -> load.read(peer)));
+      load.threads.add(Thread.ofPlatform().start(() -> load.read(peer, search)));
     }
     load.threads.add(Thread.ofPlatform().start(() -> load.write(peers.getFirst())));
     return load;
@@ -101,14 +120,14 @@ final class ClusterLoad implements AutoCloseable {
     }
   }
 
-  private void read(Peer peer) {
+  private void read(Peer peer, Search search) {
     try (var door = new GrpcDoor(peer.process().grpcPort())) {
       for (int i = 0; !stopped; i++) {
         var vector = data.queries().row(i % data.queries().rows());
-        var question = new Question("", Metric.COSINE, vector, Optional.empty(), NO_SCORES);
+
         long start = System.nanoTime();
         try {
-          door.search(collection.name(), Optional.empty(), question);
+          search.ask(door, collection.name(), vector);
         } catch (IOException _) {
           failedReads.incrementAndGet();
         }

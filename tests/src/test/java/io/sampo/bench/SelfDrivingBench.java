@@ -4,6 +4,7 @@ import io.sampo.peers.Answer;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.truth.DataSet;
+import io.sampo.truth.GrpcDoor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,10 @@ import java.util.regex.Pattern;
 final class SelfDrivingBench {
   private static final int PEERS = 3;
   private static final int SHARDS = 4;
+
+  /** In the first one the peers still compile. */
+  private static final int ROUNDS = 2;
+
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration BEFORE = Duration.ofSeconds(10);
 
@@ -39,9 +44,13 @@ final class SelfDrivingBench {
       collection.store(data, data.size());
       var bench = new SelfDrivingBench(cluster, collection, data);
       TransferBench.await(() -> cluster.peers().stream().allMatch(bench::isGreen));
-      bench.underLoad("before", () -> Waits.sleep(BEFORE));
-      bench.underLoad("up", () -> bench.reshard("up", SHARDS, 2 * SHARDS));
-      bench.underLoad("down", () -> bench.reshard("down", 2 * SHARDS, SHARDS));
+      bench.underLoad("warming", () -> Waits.sleep(BEFORE));
+      for (int round = 1; round <= ROUNDS; round++) {
+        TransferBench.await(() -> cluster.peers().stream().allMatch(bench::isGreen));
+        bench.underLoad("before", () -> Waits.sleep(BEFORE));
+        bench.underLoad("up", () -> bench.reshard("up", SHARDS, 2 * SHARDS));
+        bench.underLoad("down", () -> bench.reshard("down", 2 * SHARDS, SHARDS));
+      }
     }
   }
 
@@ -51,22 +60,13 @@ final class SelfDrivingBench {
   }
 
   private void underLoad(String what, Runnable work) {
-    try (var load = ClusterLoad.start(collection, data, cluster.peers().subList(0, 2))) {
+    try (var load =
+        ClusterLoad.start(
+            collection, data, cluster.peers().subList(0, 2), GrpcDoor::searchIndexed)) {
       work.run();
       System.out.println(what + ": " + load.end());
     }
-    var counted =
-        cluster
-            .peer(0)
-            .send(
-                "POST",
-                "/collections/" + collection.name() + "/points/count",
-                Optional.of("{\"exact\": true}"),
-                LIMIT);
-    if (!(counted instanceof Answer.Given given)
-        || given.result().path("count").asInt() != data.size()) {
-      throw new IllegalStateException("%d points became %s".formatted(data.size(), counted));
-    }
+    collection.checkCount(data.size());
   }
 
   /** One shard more or less at a time. */

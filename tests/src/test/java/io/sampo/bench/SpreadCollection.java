@@ -67,6 +67,22 @@ record SpreadCollection(LocalCluster cluster, String name) {
     }
   }
 
+  /** Fails where points were lost or doubled. */
+  void checkCount(int points) {
+    var counted =
+        cluster
+            .peer(0)
+            .send(
+                "POST",
+                "/collections/" + name + "/points/count",
+                Optional.of("{\"exact\": true}"),
+                LIMIT);
+    if (!(counted instanceof Answer.Given given)
+        || given.result().path("count").asInt() != points) {
+      throw new IllegalStateException("%d points became %s".formatted(points, counted));
+    }
+  }
+
   void awaitActive(Duration limit) {
     cluster.awaitTrue("active replicas", limit, this::isActive);
   }
