@@ -67,6 +67,9 @@ public final class Balancer {
   private final Since<PeerId> silent;
   private final Since<Set<PeerId>> members;
 
+  /** Also those that have left since this process began. */
+  private final Set<PeerId> everKnown = new HashSet<>();
+
   /** Collections whose factor was changed, until that is an order. */
   private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
 
@@ -157,6 +160,12 @@ public final class Balancer {
     mentioned.removeAll(here);
     silent.follow(mentioned);
     var grace = dependencies.settings().grace();
+    var lost = new HashSet<>(lasting(mentioned, silent, grace));
+    // A command that was under way may give a replica to a peer that has just left.
+    everKnown.addAll(known);
+    mentioned.stream()
+        .filter(peer -> everKnown.contains(peer) && !known.contains(peer))
+        .forEach(lost::add);
     return new Survey(
         state.catalog(),
         Agreed.of(state.catalog().keys()),
@@ -164,7 +173,7 @@ public final class Balancer {
         here,
         // A peer that has lost its disk is removed first, and joins moments later.
         members.of(known).compareTo(STEADY) < 0 ? Set.of() : lasting(here, heard, STEADY),
-        grace.isZero() ? Set.of() : lasting(mentioned, silent, grace),
+        grace.isZero() ? Set.of() : lost,
         sizes);
   }
 

@@ -175,6 +175,18 @@ class BalancerTest {
   }
 
   @Test
+  void aReplicaThatIsGivenToAPeerThatHasJustLeftIsMadeElsewhere() {
+    var balancer = balancer(Auto.PLAN);
+    look(balancer, 10);
+
+    execute(new CatalogCommand.RemovePeer(new PeerId(2), false));
+    collection(1);
+    look(balancer, 20);
+
+    assertThat(replicas().getFirst()).hasSize(2).doesNotContain(2L);
+  }
+
+  @Test
   void withoutAWordNothingMovesAndThePlanIsTold() {
     collection(4);
     var balancer = balancer(Auto.PLAN);

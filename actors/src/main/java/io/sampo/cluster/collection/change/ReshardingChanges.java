@@ -20,8 +20,10 @@ import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
 import io.sampo.storage.shard.Failures;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,7 +58,8 @@ public record ReshardingChanges(
         }
         var name = Objects.requireNonNullElseGet(start.uuid(), ids);
         yield gateway.execute(
-            ReshardingPlan.command(entry, start, peers.known(), peers.alive(), name), timeout);
+            ReshardingPlan.command(entry, start, peers.known(), peers.alive(), draining(), name),
+            timeout);
       }
       case ReshardingChange.Abort() ->
           gateway.execute(
@@ -64,6 +67,12 @@ public record ReshardingChanges(
       case ReshardingChange.Give(var shard, var to) -> given(entry, shard, to);
       case ReshardingChange.Await(var step, var shard) -> reached(entry, step, shard, timeout);
     };
+  }
+
+  private Set<PeerId> draining() {
+    var draining = new HashSet<>(peers.alive());
+    peers.takers().forEach(draining::remove);
+    return draining;
   }
 
   private static CompletionStage<Boolean> given(CollectionEntry entry, ShardId shard, ShardId to) {

@@ -11,6 +11,7 @@ import io.sampo.storage.model.RefusedException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /** What is asked of the coordinator for another number of shards, purely. */
@@ -23,6 +24,7 @@ final class ReshardingPlan {
    *
    * @param known all peers of the cluster
    * @param alive those that were heard of lately
+   * @param draining those that are being emptied
    * @throws RefusedException where it would be refused anyway
    */
   static StartResharding command(
@@ -30,6 +32,7 @@ final class ReshardingPlan {
       ReshardingChange.Start start,
       List<PeerId> known,
       List<PeerId> alive,
+      Set<PeerId> draining,
       UUID name) {
     ReshardingRules.refusesToStart(entry, start.up(), start.key())
         .ifPresent(
@@ -48,14 +51,19 @@ final class ReshardingPlan {
         name,
         start.up(),
         start.key(),
-        start.up() ? holders(entry, start, known, alive) : holder(entry, start));
+        start.up() ? holders(entry, start, known, alive, draining) : holder(entry, start));
   }
 
   private static List<PeerId> holders(
-      CollectionEntry entry, ReshardingChange.Start start, List<PeerId> known, List<PeerId> alive) {
+      CollectionEntry entry,
+      ReshardingChange.Start start,
+      List<PeerId> known,
+      List<PeerId> alive,
+      Set<PeerId> draining) {
     return known.stream()
         .sorted(
             Comparator.comparing((PeerId peer) -> !peer.equals(start.peer()))
+                .thenComparing(draining::contains)
                 .thenComparing(peer -> !alive.contains(peer))
                 .thenComparingLong(peer -> replicas(entry, peer))
                 .thenComparingLong(PeerId::value))
