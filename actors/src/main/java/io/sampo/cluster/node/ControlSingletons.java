@@ -54,7 +54,7 @@ record ControlSingletons(
                         transfers,
                         recoveries,
                         settings.metrics().transfers(),
-                        new PeerReshardings(others, gateway, peers))),
+                        new PeerReshardings(others, metadata.catalog(), gateway, peers))),
                 readers,
                 settings.maxCollections()),
             "coordinator"));

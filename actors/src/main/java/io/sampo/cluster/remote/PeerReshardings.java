@@ -1,5 +1,6 @@
 package io.sampo.cluster.remote;
 
+import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.catalog.CatalogCommand;
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.collection.routing.RemoteReplicas;
@@ -37,22 +38,26 @@ public final class PeerReshardings implements ReshardingPort {
 
   private final PeerQuestions peers;
   private final RemoteReplicas replicas;
+  private final Catalog catalog;
   private final Scheduler scheduler;
   private final Supplier<MetadataGateway> gateway;
   private final PeerView others;
 
-  public PeerReshardings(PeerReplicas peers, Supplier<MetadataGateway> gateway, PeerView others) {
-    this(peers, peers, gateway, others, SystemScheduler.INSTANCE);
+  public PeerReshardings(
+      PeerReplicas peers, Catalog catalog, Supplier<MetadataGateway> gateway, PeerView others) {
+    this(peers, peers, catalog, gateway, others, SystemScheduler.INSTANCE);
   }
 
   PeerReshardings(
       PeerQuestions peers,
       RemoteReplicas replicas,
+      Catalog catalog,
       Supplier<MetadataGateway> gateway,
       PeerView others,
       Scheduler scheduler) {
     this.peers = peers;
     this.replicas = replicas;
+    this.catalog = catalog;
     this.scheduler = scheduler;
     this.gateway = gateway;
     this.others = others;
@@ -65,7 +70,10 @@ public final class PeerReshardings implements ReshardingPort {
 
   @Override
   public CompletionStage<Void> allKnow(long index) {
-    return others.awaitCatalog(index, LONGEST_AGREEMENT);
+    // The coordinator may know them before its own peer does.
+    return catalog
+        .await(index, LONGEST_AGREEMENT)
+        .thenCompose(_ -> others.awaitCatalog(index, LONGEST_AGREEMENT));
   }
 
   @Override

@@ -110,8 +110,19 @@ final class ReshardingWork {
     return port.give(source(giver), entry.replica(giver), division.change().number());
   }
 
+  /** A point that the source no longer has may still show where a deletion of it is under way. */
   private CompletionStage<Void> clean(ShardId shard) {
-    return port.clean(source(shard), entry.replica(shard));
+    var id = entry.replica(shard);
+    var source = source(shard);
+    return port.clean(source, id)
+        .thenCompose(_ -> each(others(shard), peer -> port.pull(peer, id, source)));
+  }
+
+  /** The complete replicas beside the source. */
+  private List<PeerId> others(ShardId shard) {
+    return holders(shard, ReplicaState::isUpdateTruth).stream()
+        .filter(peer -> !peer.equals(source(shard)))
+        .toList();
   }
 
   /**
@@ -140,15 +151,12 @@ final class ReshardingWork {
       ShardId shard, Function<PeerId, CompletionStage<Void>> silent) {
     var id = entry.replica(shard);
     var source = source(shard);
-    var others =
-        holders(shard, ReplicaState::isUpdateTruth).stream()
-            .filter(peer -> !peer.equals(source))
-            .toList();
+
     return port.knows(source, id, since())
         .thenCompose(
             _ ->
                 each(
-                    others,
+                    others(shard),
                     peer ->
                         port.knows(peer, id, since())
                             .handle(

@@ -72,8 +72,9 @@ public final class SimulatedLine implements PeerQuestions, PeerCopies {
   }
 
   /** What the real work of reshardings uses over this line. */
-  public ReshardingPort reshardings(MetadataGateway gateway, PeerView others, Scheduler scheduler) {
-    return new PeerReshardings(this, replicas(), () -> gateway, others, scheduler);
+  public ReshardingPort reshardings(
+      Catalog catalog, MetadataGateway gateway, PeerView others, Scheduler scheduler) {
+    return new PeerReshardings(this, replicas(), catalog, () -> gateway, others, scheduler);
   }
 
   /** Hands writes on, as the real one does. */

@@ -6,6 +6,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateOperation;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,6 +37,10 @@ final class PointHistory {
     private final long begunNanos;
     private final List<PeerId> leaders = new ArrayList<>();
     private boolean acknowledged;
+    private @Nullable ShardId shard;
+
+    /** The replica that led it was dropped, and no resharding waits for what it has alone. */
+    private boolean orphaned;
 
     /**
      * Its filter may have been resolved again, after its first attempt had reached only some
@@ -72,6 +77,7 @@ final class PointHistory {
   private final SimulatedCluster cluster;
   private final Map<PointId, List<Write>> writes = new TreeMap<>();
   private final Map<Write, ReplicaId> deleting = new HashMap<>();
+  private final List<Write> takenAlone = new ArrayList<>();
   private int acknowledged;
   private int reads;
 
@@ -96,19 +102,23 @@ final class PointHistory {
 
   private void stamped(ReplicaId shard, OperationTaken taken) {
     if (taken.update() instanceof UpdateOperation.Upsert(var points)) {
-      points.forEach(point -> led(point.id(), point.payload(), taken.stamp().peer()));
+      points.forEach(point -> led(shard, point.id(), point.payload(), taken.stamp().peer()));
     } else if (taken.update() instanceof UpdateOperation.DeletePoints(var ids)) {
-      ids.forEach(id -> led(id, null, taken.stamp().peer()));
+      ids.forEach(id -> led(shard, id, null, taken.stamp().peer()));
       ids.forEach(id -> of(id, null).forEach(write -> deleting.put(write, shard)));
       deleting.keySet().removeIf(write -> write.acknowledged);
       deleting.forEach((write, at) -> write.resolvedAgain |= ids.isEmpty() && at.equals(shard));
     }
   }
 
-  private void led(PointId point, @Nullable Payload value, PeerId leader) {
+  private void led(ReplicaId at, PointId point, @Nullable Payload value, PeerId leader) {
     of(point, value)
         .filter(write -> !write.acknowledged)
-        .forEach(write -> write.leaders.add(leader));
+        .forEach(
+            write -> {
+              write.leaders.add(leader);
+              write.shard = at.shard();
+            });
   }
 
   private Stream<Write> of(PointId point, @Nullable Payload value) {
@@ -129,9 +139,24 @@ final class PointHistory {
             ? cluster.peers().stream()
             : write.leaders.stream().map(cluster::peer);
     boolean alone = leaders.anyMatch(peer -> peer.wasAloneSince(write.begunNanos));
+    if (alone) {
+      takenAlone.add(write);
+      agreed();
+    }
     cluster.trace(alone ? "acknowledged alone" : "acknowledged", write);
     write.bindsNanos =
         alone ? NEVER : cluster.time().nowNanos() + (write.resolvedAgain ? ANTI_ENTROPY_NANOS : 0);
+  }
+
+  /** The metadata have changed. */
+  void agreed() {
+    var entry = cluster.consensus().collection();
+    for (var write : takenAlone) {
+      write.orphaned |=
+          write.shard != null
+              && entry.hasActive(write.shard)
+              && entry.stateAt(write.leaders.getLast(), write.shard).isEmpty();
+    }
   }
 
   /** A client that asked at that time gets these points. */
@@ -167,7 +192,9 @@ final class PointHistory {
     writes.forEach(
         (point, all) -> {
           if (!there.contains(point)
-              && all.stream().allMatch(write -> write.acknowledged && write.value != null)) {
+              && all.stream()
+                  .allMatch(
+                      write -> write.acknowledged && !write.orphaned && write.value != null)) {
             throw new AssertionError("AckedWritesSurvive: there is no " + all.getLast());
           }
         });

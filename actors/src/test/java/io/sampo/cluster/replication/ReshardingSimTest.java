@@ -38,16 +38,6 @@ class ReshardingSimTest {
     assertThat(all.reads()).isGreaterThan(50 * SEEDS);
   }
 
-  @Test
-  void aReadThatLastsLongerThanAnAbortedReshardingIsRepeated() {
-    run(102130, Set.of());
-  }
-
-  @Test
-  void aReplicaThatIsBroughtBackIsNotTakenForOneOfANewShard() {
-    run(2328, Set.of());
-  }
-
   @ParameterizedTest
   @EnumSource(names = {"REREAD", "WAKING"})
   void aPeerThatHasMissedAReshardingFindsAllPoints(Guard guard) {

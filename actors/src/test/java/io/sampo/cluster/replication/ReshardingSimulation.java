@@ -131,6 +131,7 @@ final class ReshardingSimulation {
 
   /** Peers hear of each change one after the other, so most can go wrong then. */
   private void agreed(CatalogEvent event) {
+    history.agreed();
     faults.agreed(event);
     sometime(2, SECOND / 50, clients::write);
     sometime(1, SECOND / 50, clients::read);

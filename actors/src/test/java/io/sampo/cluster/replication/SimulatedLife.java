@@ -110,7 +110,7 @@ final class SimulatedLife {
                 process,
                 process));
     routes = routes();
-    reshardings = line.reshardings(gateway, view, process);
+    reshardings = line.reshardings(catalog, gateway, view, process);
     transfers = transfers();
     replicas =
         new SimulatedReplicas(

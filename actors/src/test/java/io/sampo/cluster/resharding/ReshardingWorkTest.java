@@ -19,6 +19,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -164,6 +165,7 @@ class ReshardingWorkTest {
             "1 gives from 0",
             "2 gives from 1",
             "1 cleans 0",
+            "2 gets from 1 what it has of 0",
             "2 cleans 1",
             "EndResharding");
     assertThat(SpreadCollections.entry(state).resharding()).isNull();
@@ -224,5 +226,21 @@ class ReshardingWorkTest {
             ReshardingStage.ABORTING)) {
       assertThat(AfterFailure.of(stage, 1000)).isInstanceOf(AfterFailure.Again.class);
     }
+  }
+
+  @Test
+  void aReplicaThatIsBroughtBackIsNotOpenedAsANewOne() {
+    var added = new ShardId(2);
+    var late = new PeerId(2);
+    start(true);
+    peers.agree(new SetReplicaStates(LIFE, List.of(added), new PeerId(1), PARTIAL, ACTIVE));
+    peers.agree(
+        new CatalogCommand.StartTransfer(
+            LIFE, added, new PeerId(1), late, true, TransferMethod.STREAM_RECORDS));
+
+    assertThat(work()).doesNotContain("2 at 2 is Active");
+    peers.agree(
+        new SetReplicaStates(LIFE, List.of(added), late, PARTIAL, ACTIVE)); // of an earlier attempt
+    assertThat(SpreadCollections.entry(state).stateAt(late, added)).contains(PARTIAL);
   }
 }

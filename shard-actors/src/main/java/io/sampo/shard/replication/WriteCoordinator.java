@@ -15,6 +15,7 @@ import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
 import io.sampo.storage.model.WriteOptions;
@@ -87,7 +88,13 @@ public final class WriteCoordinator {
     return submission
         .copies()
         .thenCompose(copies -> gather(set, here, copies, options))
-        .thenCompose(outcomes -> new End(id, local, epoch, set, outcomes, options).conclude());
+        .thenCompose(
+            outcomes ->
+                new End(id, local, epoch, set, outcomes, options).conclude(movesPoints(draft)));
+  }
+
+  private static boolean movesPoints(Draft draft) {
+    return draft instanceof Draft.Resolved(UpdateOperation.MergePoints _);
   }
 
   /** Outcomes of all, that of this peer first. */
@@ -209,7 +216,12 @@ public final class WriteCoordinator {
       this.options = options;
     }
 
-    CompletionStage<UpdateResult> conclude() {
+    /**
+     * The answer.
+     *
+     * @param needsAll whether every replica that may serve must have it, whatever the write factor
+     */
+    CompletionStage<UpdateResult> conclude(boolean needsAll) {
       if (local.leadershipEpoch() != epoch) {
         return outdated();
       }
@@ -224,7 +236,7 @@ public final class WriteCoordinator {
       return deactivated
           .thenCompose(_ -> deactivation.pending(id))
           .handle((_, failure) -> failure)
-          .thenCompose(failure -> failure == null ? agreed(verdict) : unagreed(verdict));
+          .thenCompose(failure -> failure == null ? agreed(verdict) : unagreed(verdict, needsAll));
     }
 
     /** All agree on who serves; whoever does has the write. */
@@ -242,10 +254,10 @@ public final class WriteCoordinator {
      * The peers cannot agree now: the first write that a replica lacks fails, later ones are
      * answered by the replicas that are left, if they are enough for the write factor.
      */
-    private CompletionStage<UpdateResult> unagreed(WriteVerdict verdict) {
+    private CompletionStage<UpdateResult> unagreed(WriteVerdict verdict, boolean needsAll) {
       if (verdict.failed().isEmpty()) {
         var now = sets.of(id);
-        return ReplicaSetRules.reachedFactor(now, outcomes)
+        return !needsAll && ReplicaSetRules.reachedFactor(now, outcomes)
             ? answer(verdict)
             : refuse(tooFew(id, now));
       }
