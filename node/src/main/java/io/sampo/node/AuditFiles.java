@@ -66,7 +66,8 @@ final class AuditFiles implements AuditLog {
             .resolve(
                 "audit.%d{" + (settings.hourly() ? "yyyy-MM-dd-HH" : "yyyy-MM-dd") + ", UTC}.log")
             .toString());
-    rolling.setMaxHistory(Math.max(settings.mostFiles() - 1, 0));
+    // It counts earlier files, and takes 0 for all of them.
+    rolling.setMaxHistory(settings.mostFiles() == 0 ? 0 : Math.max(settings.mostFiles() - 1, 1));
     rolling.setCleanHistoryOnStart(true);
     rolling.start();
     files.setContext(context);

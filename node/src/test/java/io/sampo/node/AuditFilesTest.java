@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class AuditFilesTest {
@@ -90,6 +91,7 @@ class AuditFilesTest {
   }
 
   @Test
+  @Timeout(60)
   void theOldestFilesGo() throws Exception {
     var today = LocalDate.now(ZoneOffset.UTC);
     for (int day = 1; day <= 5; day++) {
@@ -98,6 +100,9 @@ class AuditFilesTest {
     try (var log = open(3, false)) {
       record(log, Map.of());
       assertThat(log.bytes()).isPresent();
+      while (files().size() > 3 && !Thread.interrupted()) {
+        Thread.onSpinWait(); // another thread removes them, and ends with the log
+      }
     }
     assertThat(files())
         .extracting(file -> file.getFileName().toString())
