@@ -187,6 +187,17 @@ class BalancerTest {
   }
 
   @Test
+  void lostReplicasAreReplacedWhileAReshardingWaitsForThem() {
+    collection(2);
+    execute(new CatalogCommand.StartResharding(LIFE, CLUSTER, false, null, List.of(new PeerId(1))));
+    here.remove(new PeerId(2));
+
+    look(balancer(Auto.PLAN), 630);
+
+    assertThat(replicas()).allMatch(peers -> peers.size() == 2 && !peers.contains(2L));
+  }
+
+  @Test
   void withoutAWordNothingMovesAndThePlanIsTold() {
     collection(4);
     var balancer = balancer(Auto.PLAN);

@@ -1,0 +1,34 @@
+package io.sampo.cluster.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** A replica that is known to lack writes, and then hears nobody. */
+class KnownBehindTest {
+  private static final long SECOND = 1_000_000_000;
+
+  @Test
+  void itDoesNotServeUntilTheOthersAreBack() {
+    var random = new SplittableRandom(1);
+    var cluster = new SimulatedCluster(random, 3, 1_000, 1, Set.of(), null);
+    var clients = new Clients(cluster, random);
+    var behind = cluster.peers().getFirst();
+    var others = cluster.peers().subList(1, 3);
+    ReplicationSimulation.begin(cluster, 2, 1);
+    behind.fillDisk(30 * SECOND);
+    cluster.pass(4 * SECOND);
+    clients.write(others.getFirst());
+    cluster.pass(3 * SECOND);
+    assertThat(cluster.book().acknowledged()).isOne();
+
+    others.forEach(SimulatedPeer::crash);
+    cluster.pass(20 * SECOND);
+
+    assertThat(behind.life().replicas.readable(ReplicationSimulation.SHARD)).isEmpty();
+    others.forEach(SimulatedPeer::start);
+    new Healing(cluster).await();
+  }
+}
