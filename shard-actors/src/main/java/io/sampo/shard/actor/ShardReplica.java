@@ -123,10 +123,11 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
                 Behaviors.withTimers(
                     timers -> new ShardReplica(context, timers, replica, settings, mayBeginAnew)));
     // The journal rejects what it cannot encode, for want of memory too: that write alone fails.
-    return Behaviors.supervise(behavior)
-        .onFailure(
-            EventRejectedException.class,
-            SupervisorStrategy.restartWithBackoff(FIRST_RETRY, LAST_RETRY, 0.2));
+    return RepeatedFailures.droppedFor(
+        Behaviors.supervise(behavior)
+            .onFailure(
+                EventRejectedException.class,
+                SupervisorStrategy.restartWithBackoff(FIRST_RETRY, LAST_RETRY, 0.2)));
   }
 
   private ShardReplica(

@@ -450,6 +450,29 @@ class ReplicaHostTest {
   }
 
   @Test
+  void commandsKeepTheirOrderAfterALargeWriteHasFailed() {
+    want(true);
+    var replica = registry.find(ID).orElseThrow();
+    PersistenceTestKit.create(kit.system()).failNextNPersisted(2);
+    for (int updates : List.of(1, 500)) { // the many gather while the actor begins anew
+      var logged =
+          LongStream.range(0, updates)
+              .mapToObj(id -> submit(upsert(id)).here().logged().toCompletableFuture())
+              .toArray(CompletableFuture[]::new);
+      assertThatThrownBy(() -> await(CompletableFuture.allOf(logged)))
+          .hasRootCauseInstanceOf(RefusedException.class);
+    }
+
+    for (long id = 0; id < 20; id++) {
+      var logged = submit(upsert(id)).here().logged().toCompletableFuture();
+      var meanwhileAsked = replica.replica();
+      await(logged);
+      await(replica.replica().toCompletableFuture());
+      assertThat(meanwhileAsked).isDone();
+    }
+  }
+
+  @Test
   void whoCouldNotLogWhatOthersMayHaveSaysSoFirst() {
     var lacking = new CopyOnWriteArrayList<ReplicaId>();
     registry.onLacking(lacking::add);
