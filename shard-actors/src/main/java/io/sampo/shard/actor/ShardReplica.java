@@ -106,6 +106,11 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
    */
   private @Nullable UpdateGroup persisting;
 
+  /**
+   * The latest change of state. Nobody repeats one that could not be logged, so each flush does.
+   */
+  private Command.@Nullable Become becoming;
+
   private boolean live;
   private boolean beginsAnew;
 
@@ -293,6 +298,7 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
   }
 
   private Effect<ReplicaEvent, Replica> onBecome(Replica state, Command.Become become) {
+    becoming = become;
     return switch (ReplicaMachine.decide(state, new ReplicaCommand.Become(become.state()))) {
       case Decision.Accepted(var event) ->
           Effect()
@@ -341,7 +347,9 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
 
   private Effect<ReplicaEvent, Replica> onFlushDue(Replica state, FlushDue due) {
     flushes.flush(state);
-    return Effect().none();
+    return becoming != null && !becoming.done().isDone() && settings.space().availableBytes() > 0
+        ? onBecome(state, becoming)
+        : Effect().none();
   }
 
   private Effect<ReplicaEvent, Replica> onFlushEnded(FlushEnded ended) {

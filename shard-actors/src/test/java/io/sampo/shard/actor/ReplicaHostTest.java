@@ -473,6 +473,15 @@ class ReplicaHostTest {
   }
 
   @Test
+  void aStateThatCouldNotBeLoggedIsLoggedLater() {
+    PersistenceTestKit.create(kit.system()).failNextPersisted();
+
+    want(true);
+
+    eventually(() -> registry.find(ID).orElseThrow().state() == ReplicaState.ACTIVE);
+  }
+
+  @Test
   void whoCouldNotLogWhatOthersMayHaveSaysSoFirst() {
     var lacking = new CopyOnWriteArrayList<ReplicaId>();
     registry.onLacking(lacking::add);
