@@ -210,11 +210,12 @@ public final class CaughtUpCheck {
     return peers.canAgree() ? Hearing.MAJORITY : Hearing.TOO_FEW;
   }
 
-  /** The silence of those who said that it is behind does not take that back; the metadata can. */
+  /**
+   * Operations that it could not get still lack when their holders fall silent. That another peer
+   * takes it for incomplete proves nothing: that one may not have heard of a new replica yet.
+   */
   private List<Said> remembered(ReplicaId id, List<Said> said) {
-    if (said.contains(Said.NOT_YOU)
-        || said.contains(Said.NOT_TAKEN)
-        || said.contains(Said.TOO_FAR)) {
+    if (said.contains(Said.NOT_TAKEN) || said.contains(Said.TOO_FAR)) {
       behind.add(id);
       return said;
     }
