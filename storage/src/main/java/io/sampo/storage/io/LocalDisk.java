@@ -169,9 +169,15 @@ public final class LocalDisk implements Disk {
   }
 
   private static final class Deleting extends SimpleFileVisitor<Path> {
+    private static final SpaceReclaimer RECLAIMER = SpaceReclaimer.inBackground();
+
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-      Files.deleteIfExists(file);
+      if (attributes.size() < SpaceReclaimer.LARGE_BYTES) {
+        Files.deleteIfExists(file);
+      } else {
+        RECLAIMER.delete(file);
+      }
       return FileVisitResult.CONTINUE;
     }
 

@@ -1,5 +1,6 @@
 package io.sampo.storage.memory;
 
+import io.sampo.storage.system.SystemFunction;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
@@ -18,7 +19,7 @@ public final class LargePages {
    * that were in memory before stay as they were. What cannot be read is left out.
    */
   public static void fetch(MemorySegment mapped) {
-    if (SystemCalls.IS_LINUX && SystemCalls.advise(mapped, SystemCalls.HUGE_PAGES)) {
+    if (SystemFunction.IS_LINUX && SystemCalls.advise(mapped, SystemCalls.HUGE_PAGES)) {
       SystemCalls.advise(mapped, SystemCalls.POPULATE_READ);
     }
   }
