@@ -18,7 +18,9 @@ storage:
   storage_path: ./storage
   snapshots_path: ./snapshots
   snapshots_config:
-    snapshots_storage: local # s3: finished snapshots go to a bucket, and none stays in snapshots_path
+    # local: archives in snapshots_path. links: folders of hard links there, made in moments and packed when fetched.
+    # s3: finished archives go to a bucket.
+    snapshots_storage: local
     s3_config:
       bucket: null
       prefix: null # a folder in the bucket

@@ -5,7 +5,7 @@ import io.sampo.cluster.snapshot.SnapshotScope;
 import io.sampo.cluster.snapshot.SnapshotSource;
 import io.sampo.cluster.snapshot.SnapshotsApi;
 import io.sampo.storage.model.RefusedException;
-import java.nio.file.Files;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +52,7 @@ record StartSnapshots(List<Given> given, boolean overwrites) {
 
   private static Path file(Path workingFolder, String path) throws StartFailure {
     var file = workingFolder.resolve(path);
-    if (!Files.isRegularFile(file)) {
+    if (!UnpackedSnapshot.canOpen(file)) {
       throw StartFailure.snapshot("Snapshot file " + file + " does not exist");
     }
     return file;

@@ -61,7 +61,8 @@ final class Wiring {
         new SnapshotSettings(
             storage.snapshotsPath(),
             settings.service().fetchesSnapshots(),
-            storage.snapshotsBucket()),
+            storage.snapshotsBucket(),
+            storage.linksSnapshots()),
         storage.defaults(),
         storage.maxCollections(),
         storage.searchTimeout(),

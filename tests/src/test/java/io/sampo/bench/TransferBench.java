@@ -189,6 +189,15 @@ final class TransferBench {
   private static void snapshot(LocalCluster cluster, SpreadCollection collection) {
     var peer = holder(cluster, collection);
     backUp(peer);
+    snapshot(peer, collection, "as an archive");
+    peer.kill();
+    peer.set("storage.snapshots_config.snapshots_storage", "links");
+    peer.launch();
+    await(() -> peer.get("/readyz").isOk() && isIndexed(peer, collection));
+    snapshot(peer, collection, "by links");
+  }
+
+  private static void snapshot(Peer peer, SpreadCollection collection, String how) {
     var path = "/collections/" + collection.name() + "/snapshots";
     for (int round = 0; round < ROUNDS; round++) {
       long start = System.nanoTime();
@@ -206,8 +215,8 @@ final class TransferBench {
       double restored = seconds(start);
       await(() -> isIndexed(peer, collection));
       System.out.printf(
-          "snapshot of %,d MB: created in %.2f s, restored in %.2f s, indexed after %.2f s%n",
-          made.path("size").asLong() / 1_000_000, created, restored, seconds(start));
+          "snapshot of %,d MB, %s: created in %.2f s, restored in %.2f s, indexed after %.2f s%n",
+          made.path("size").asLong() / 1_000_000, how, created, restored, seconds(start));
       require(
           peer.send("DELETE", path + "/" + made.path("name").asText(), Optional.empty(), LIMIT));
     }

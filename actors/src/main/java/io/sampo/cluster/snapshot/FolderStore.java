@@ -3,12 +3,13 @@ package io.sampo.cluster.snapshot;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** A folder of this peer. */
+/** A folder of this peer. An {@link UnpackedSnapshot} in it counts as a file. */
 record FolderStore(Path folder) implements SnapshotStore {
   private static final Disk DISK = LocalDisk.INSTANCE;
 
@@ -27,12 +28,13 @@ record FolderStore(Path folder) implements SnapshotStore {
     var file = folder.resolve(name);
     return WholeFiles.isFile(file)
         ? Optional.of(new Kept(name, WholeFiles.size(file), WholeFiles.modified(file)))
-        : Optional.empty();
+        : UnpackedSnapshot.at(file)
+            .map(one -> new Kept(name, one.sizeBytes(), WholeFiles.modified(file)));
   }
 
   @Override
   public InputStream read(String name) {
-    return WholeFiles.read(folder.resolve(name));
+    return UnpackedSnapshot.open(folder.resolve(name));
   }
 
   @Override
@@ -53,6 +55,7 @@ record FolderStore(Path folder) implements SnapshotStore {
 
   @Override
   public void remove(String name) {
-    DISK.delete(folder.resolve(name));
+    var file = folder.resolve(name);
+    UnpackedSnapshot.at(file).ifPresentOrElse(UnpackedSnapshot::delete, () -> DISK.delete(file));
   }
 }

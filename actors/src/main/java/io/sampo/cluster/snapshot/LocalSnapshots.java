@@ -17,6 +17,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.snapshot.SnapshotWriter;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -246,10 +247,21 @@ public final class LocalSnapshots implements SnapshotsApi {
   }
 
   private SnapshotWriter.Written written(SnapshotScope scope, CatalogState state, Path file) {
-    return scope
-        .named()
-        .map(name -> dependencies.counts().creating(name, () -> maker.write(scope, state, file)))
-        .orElseGet(() -> maker.write(scope, state, file));
+    return counted(scope, () -> maker.write(scope, state, file));
+  }
+
+  private <T> T counted(SnapshotScope scope, Supplier<T> make) {
+    return scope.named().map(name -> dependencies.counts().creating(name, make)).orElseGet(make);
+  }
+
+  private SnapshotEntry make(SnapshotScope scope, CatalogState state, Path file) {
+    var shelf = new SnapshotShelf(store, SnapshotNames.folder(scope));
+    if (dependencies.settings().linked()) {
+      var unpacked = counted(scope, () -> maker.link(scope, state, file));
+      return named(shelf, scope, name -> shelf.add(unpacked, name));
+    }
+    var written = written(scope, state, file);
+    return named(shelf, scope, name -> shelf.add(file, name, written.sha256()));
   }
 
   private SnapshotEntry createNow(SnapshotScope wanted) {
@@ -257,8 +269,7 @@ public final class LocalSnapshots implements SnapshotsApi {
     var scope = SnapshotPlaces.known(state, wanted);
     var file = temporary();
     try {
-      var written = written(scope, state, file);
-      var entry = put(scope, file, written.sha256());
+      var entry = make(scope, state, file);
       LOG.info("made the snapshot {} of {} bytes", entry.name(), entry.sizeBytes());
       return entry;
     } finally {
@@ -286,7 +297,7 @@ public final class LocalSnapshots implements SnapshotsApi {
   }
 
   private CompletionStage<Boolean> restored(SnapshotScope scope, Path file, Recovery recovery) {
-    return copying(() -> restore(scope, WholeFiles.read(file), recovery));
+    return copying(() -> restore(scope, UnpackedSnapshot.open(file), recovery));
   }
 
   private CompletionStage<Boolean> copying(Runnable work) {
@@ -301,7 +312,7 @@ public final class LocalSnapshots implements SnapshotsApi {
     }
     return SnapshotLocation.isInBucket(from, dependencies.settings().bucket())
         ? kept(from)
-        : WholeFiles.read(SnapshotLocation.file(from, dependencies.settings().folder()));
+        : UnpackedSnapshot.open(SnapshotLocation.file(from, dependencies.settings().folder()));
   }
 
   private void requireFetching() {
@@ -379,11 +390,11 @@ public final class LocalSnapshots implements SnapshotsApi {
     return workshop().resolve(dependencies.ids().get().toString());
   }
 
-  private SnapshotEntry put(SnapshotScope scope, Path file, String sha256) {
-    var shelf = new SnapshotShelf(store, SnapshotNames.folder(scope));
+  private SnapshotEntry named(
+      SnapshotShelf shelf, SnapshotScope scope, Function<String, SnapshotEntry> add) {
     var name = claim(shelf, scope);
     try {
-      return shelf.add(file, name, sha256);
+      return add.apply(name);
     } finally {
       release(name);
     }

@@ -3,6 +3,7 @@ package io.sampo.cluster.snapshot;
 import io.sampo.storage.io.WholeFiles;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.net.URI;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ final class SnapshotLocation {
           new Refusal.BadRequest(
               "Invalid snapshot URI, file path must be absolute or on localhost"));
     }
-    if (!WholeFiles.isFile(path)) {
+    if (!UnpackedSnapshot.canOpen(path)) {
       throw new RefusedException(
           new Refusal.BadRequest("Snapshot file \"" + path + "\" does not exist"));
     }

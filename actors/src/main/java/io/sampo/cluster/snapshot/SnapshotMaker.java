@@ -6,12 +6,14 @@ import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.WholeFiles;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.segment.ShardFile;
 import io.sampo.storage.shard.FrozenFiles;
 import io.sampo.storage.snapshot.SnapshotWriter;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,7 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * Writes snapshots of this peer's replicas: first the files of all of them are frozen, which takes
- * moments, then they are copied into the archive. Blocks.
+ * moments, then they are copied into an archive, or linked into a folder. Blocks.
  *
  * @param frozen a folder on the disk of the shards, as links need it; emptied at the start
  */
@@ -44,6 +46,36 @@ record SnapshotMaker(ReplicaRegistry replicas, Path frozen) {
       return write(header(scope, state, parts), freeze(parts, folder), Set.of(), file);
     } finally {
       DISK.delete(folder);
+    }
+  }
+
+  /** Makes it a new folder, in which the files of sealed segments are hard links. */
+  UnpackedSnapshot link(SnapshotScope scope, CatalogState state, Path into) {
+    var parts = parts(scope, state);
+    var folder = frozen.resolve(String.valueOf(into.getFileName()));
+    try {
+      var names = new ArrayList<>(List.of(SnapshotHeader.NAME));
+      DISK.createFolder(into);
+      DISK.replaceLoosely(into.resolve(SnapshotHeader.NAME), header(scope, state, parts).toBytes());
+      for (var shard : freeze(parts, folder)) {
+        link(shard.files(), into.resolve(shard.name()));
+        shard.files().lengths().keySet().forEach(name -> names.add(shard.name() + "/" + name));
+      }
+      var snapshot = new UnpackedSnapshot(into);
+      snapshot.seal(names);
+      return snapshot;
+    } finally {
+      DISK.delete(folder);
+    }
+  }
+
+  private static void link(FrozenFiles files, Path into) {
+    DISK.createFolder(into);
+    WholeFiles.link(files.manifest(), into.resolve(ShardFile.MANIFEST));
+    for (var file : ShardFile.of(DISK.read(files.manifest()))) {
+      var to = into.resolve(file.path());
+      DISK.createFolder(to.resolveSibling(""));
+      file.place(files.folder().resolve(file.path()), to);
     }
   }
 

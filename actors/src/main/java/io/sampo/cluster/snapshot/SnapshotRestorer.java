@@ -84,10 +84,27 @@ record SnapshotRestorer(
               folder.resolve(SnapshotHeader.folder(one.place(), one.shards().getFirst())), own);
         }
       }
+      for (var one : wanted) {
+        for (int shard : one.shards()) {
+          verify(folder.resolve(SnapshotHeader.folder(one.place(), shard)));
+        }
+      }
       return header;
     } catch (BadSnapshotException e) {
       compareChecksum(in, recovery.checksum());
       throw broken(e);
+    }
+  }
+
+  /** The archive's own sums do not tell of a file that was damaged before it was packed. */
+  private static void verify(Path shard) throws BadSnapshotException {
+    var damaged =
+        ShardFile.of(DISK.read(shard.resolve(ShardFile.MANIFEST))).parallelStream()
+            .filter(file -> !file.isAt(shard.resolve(file.path())))
+            .findFirst();
+    if (damaged.isPresent()) {
+      throw new BadSnapshotException(
+          "%s of shard %s in it is damaged".formatted(damaged.get().path(), shard.getFileName()));
     }
   }
 

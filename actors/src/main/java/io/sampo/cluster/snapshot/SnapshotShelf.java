@@ -3,6 +3,7 @@ package io.sampo.cluster.snapshot;
 import io.sampo.cluster.snapshot.SnapshotStore.Kept;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -72,6 +73,12 @@ record SnapshotShelf(SnapshotStore store, String folder) {
       throw e;
     }
     return entry(file(name), true);
+  }
+
+  /** Takes an unpacked one in. Nobody has read its files, so it has no checksum. */
+  SnapshotEntry add(UnpackedSnapshot snapshot, String name) {
+    store.add(snapshot.folder(), place(name));
+    return entry(file(name), false);
   }
 
   void remove(String name) {

@@ -89,6 +89,10 @@ class LocalSnapshotsTest {
   }
 
   private void open(Optional<BucketSettings> bucket) {
+    open(bucket, false);
+  }
+
+  private void open(Optional<BucketSettings> bucket, boolean linked) {
     kit.shutdownTestKit();
     kit =
         ActorTestKit.create(
@@ -105,7 +109,7 @@ class LocalSnapshotsTest {
                 kit.system(),
                 new LocalNode.Settings(
                     folder.resolve("storage"),
-                    new SnapshotSettings(folder.resolve("snapshots"), true, bucket),
+                    new SnapshotSettings(folder.resolve("snapshots"), true, bucket, linked),
                     CollectionDefaults.BUILT_IN,
                     Long.MAX_VALUE,
                     Duration.ofSeconds(10),
@@ -146,6 +150,51 @@ class LocalSnapshotsTest {
     assertThat(file(first)).doesNotExist();
     assertThatThrownBy(() -> await(node().snapshots().file(C, "../c/" + second.name())))
         .hasMessageContaining("not found");
+  }
+
+  private SnapshotEntry linked() {
+    await(node().stop());
+    open(Optional.empty(), true);
+    return await(node().snapshots().create(C));
+  }
+
+  @Test
+  void oneOfLinksOutlivesItsCollectionAndIsFetchedAsAnArchive() throws Exception {
+    var before = points("c");
+    var snapshot = linked();
+    write("c", LongStream.range(500, 1500).mapToObj(id -> point(id, 2)).toList());
+    await(node().collections().delete("c", null));
+
+    recover(C, file(snapshot), null);
+    assertThat(points("c")).isEqualTo(before);
+    assertThat(file(snapshot)).isDirectory();
+    assertThat(await(node().snapshots().list(C))).containsExactly(snapshot);
+
+    var fetched = folder.resolve("snapshots/fetched");
+    try (var content = await(node().snapshots().file(C, snapshot.name())).content().get()) {
+      assertThat(Files.copy(content, fetched)).isEqualTo(snapshot.sizeBytes());
+    }
+    await(node().snapshots().delete(C, snapshot.name()));
+    assertThat(file(snapshot)).doesNotExist();
+    recover(new SnapshotScope.OfCollection("d"), fetched, null);
+    assertThat(points("d")).isEqualTo(before);
+  }
+
+  /** The sums of its archive are made of what is read, so only those of the manifest can tell. */
+  @Test
+  void oneOfLinksWithADamagedFileIsRefusedBeforeAnythingChanges() throws Exception {
+    var snapshot = linked();
+    write("c", LongStream.range(0, POINTS).mapToObj(id -> point(id, 2)).toList());
+    var before = points("c");
+    try (var files = Files.walk(file(snapshot).resolve("collections/0/1"))) {
+      var vectors = files.filter(one -> one.endsWith("vectors-0")).findFirst().orElseThrow();
+      var bytes = Files.readAllBytes(vectors);
+      bytes[0]++;
+      Files.write(vectors, bytes);
+    }
+
+    assertThatThrownBy(() -> recover(C, file(snapshot), null)).hasMessageContaining("vectors-0");
+    assertThat(points("c")).isEqualTo(before);
   }
 
   @Test

@@ -155,6 +155,7 @@ public final class Configuration {
         workingFolder.resolve(from.text("storage.storage_path")).normalize(),
         workingFolder.resolve(from.text("storage.snapshots_path")).normalize(),
         SnapshotBucket.of(from),
+        from.text("storage.snapshots_config.snapshots_storage").equals("links"),
         from.optionalText("storage.temp_path").map(path -> workingFolder.resolve(path).normalize()),
         Fsync.valueOf(from.text("storage.wal.fsync").toUpperCase(Locale.ROOT)),
         from.whole("storage.wal.history_mb") << 20,

@@ -46,7 +46,7 @@ final class KnownKeys {
     optional("storage.temp_path", new Kind.Text(), EFFECTIVE);
     add(
         "storage.snapshots_config.snapshots_storage",
-        new Kind.Word(words("local", "s3")),
+        new Kind.Word(words("local", "links", "s3")),
         "local",
         EFFECTIVE);
     optional("storage.snapshots_config.s3_config.bucket", new Kind.Text(), EFFECTIVE);

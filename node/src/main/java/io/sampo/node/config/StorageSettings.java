@@ -14,6 +14,7 @@ import java.util.OptionalInt;
  * Where data lies and how it is kept.
  *
  * @param snapshotsBucket where finished snapshots lie instead of in the folder
+ * @param linksSnapshots whether snapshots are folders of hard links instead of archives
  * @param tempPath for files that live as long as a request; empty = beside the data
  * @param historyBytes what the log keeps behind the flushes, for replicas that were away; 0 = none
  * @param searchTimeout the longest a read may take if its caller says nothing
@@ -31,6 +32,7 @@ public record StorageSettings(
     Path storagePath,
     Path snapshotsPath,
     Optional<BucketSettings> snapshotsBucket,
+    boolean linksSnapshots,
     Optional<Path> tempPath,
     Fsync fsync,
     long historyBytes,

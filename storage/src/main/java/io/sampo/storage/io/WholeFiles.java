@@ -105,10 +105,15 @@ public final class WholeFiles {
     }
   }
 
-  /** Makes a file durable and then gives it its name, which is durable on return. */
+  /**
+   * Makes a file durable and then gives it its name, which is durable on return. A folder must be
+   * durable before.
+   */
   public static void publish(Path file, Path name) {
-    try (var open = LocalDisk.INSTANCE.open(file)) {
-      WriteBehind.force(open);
+    if (!isFolder(file)) {
+      try (var open = LocalDisk.INSTANCE.open(file)) {
+        WriteBehind.force(open);
+      }
     }
     rename(file, name);
     LocalDisk.INSTANCE.forceFolder(name.toAbsolutePath().resolveSibling(""));

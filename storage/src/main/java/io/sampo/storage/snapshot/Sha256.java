@@ -28,6 +28,11 @@ public final class Sha256 {
     return HexFormat.of().formatHex(digest.digest());
   }
 
+  /** As {@code sha256sum} prints it. */
+  static String line(String sum, String name) {
+    return sum + "  " + name + '\n';
+  }
+
   static String of(byte[] content) {
     return HexFormat.of().formatHex(digest().digest(content));
   }

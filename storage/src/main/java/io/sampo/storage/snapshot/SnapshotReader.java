@@ -87,12 +87,12 @@ public final class SnapshotReader {
 
   private void compare(String sums) throws BadSnapshotException {
     var text = new StringBuilder();
-    found.forEach((name, sum) -> text.append(sum).append("  ").append(name).append('\n'));
+    found.forEach((name, sum) -> text.append(Sha256.line(sum, name)));
     if (text.toString().equals(sums)) {
       return;
     }
     for (var entry : found.entrySet()) {
-      if (!sums.contains(entry.getValue() + "  " + entry.getKey() + '\n')) {
+      if (!sums.contains(Sha256.line(entry.getValue(), entry.getKey()))) {
         throw new BadSnapshotException("the checksum of " + entry.getKey() + " in it differs");
       }
     }

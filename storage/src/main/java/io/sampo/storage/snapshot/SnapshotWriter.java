@@ -64,7 +64,7 @@ public final class SnapshotWriter implements AutoCloseable {
     } catch (IOException e) {
       throw StorageException.of(file, e);
     }
-    sums.append(Sha256.hex(digest)).append("  ").append(name).append('\n');
+    sums.append(Sha256.line(Sha256.hex(digest), name));
   }
 
   private void write(byte[] bytes, int length) throws IOException {

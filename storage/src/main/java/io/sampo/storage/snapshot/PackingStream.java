@@ -1,0 +1,97 @@
+package io.sampo.storage.snapshot;
+
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.WholeFiles;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.function.Supplier;
+
+/**
+ * The bytes that {@link SnapshotWriter} would write of some files, made while they are read. One
+ * file is open at a time. One thread.
+ */
+final class PackingStream extends InputStream {
+  private final Queue<Supplier<InputStream>> parts = new ArrayDeque<>();
+  private final Map<String, MessageDigest> digests = new LinkedHashMap<>();
+  private InputStream part = nullInputStream();
+  private long sizeBytes;
+
+  PackingStream(Path folder, List<Tar.Entry> files) {
+    for (var file : files) {
+      var digest = Sha256.digest();
+      digests.put(file.name(), digest);
+      add(
+          file,
+          () ->
+              new DigestInputStream(read(folder.resolve(file.name()), file.lengthBytes()), digest));
+    }
+    // The sums of nothing are as long as the real ones.
+    add(new Tar.Entry(SnapshotWriter.SUMS, sums().length), () -> new ByteArrayInputStream(sums()));
+    add(new byte[2 * Tar.BLOCK]);
+  }
+
+  private static InputStream read(Path file, long lengthBytes) {
+    if (WholeFiles.size(file) != lengthBytes) {
+      throw new StorageException(
+          new StorageFailure.Corrupt(
+              file, 0, "it had " + lengthBytes + " bytes when the snapshot was made"));
+    }
+    return WholeFiles.read(file);
+  }
+
+  private void add(Tar.Entry entry, Supplier<InputStream> content) {
+    add(Tar.header(entry));
+    parts.add(content);
+    sizeBytes += entry.lengthBytes();
+    add(new byte[entry.padding()]);
+  }
+
+  private void add(byte[] bytes) {
+    parts.add(() -> new ByteArrayInputStream(bytes));
+    sizeBytes += bytes.length;
+  }
+
+  private byte[] sums() {
+    var text = new StringBuilder();
+    digests.forEach((name, digest) -> text.append(Sha256.line(Sha256.hex(digest), name)));
+    return text.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  @Override
+  public int read() throws IOException {
+    var one = new byte[1];
+    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+  }
+
+  @Override
+  public int read(byte[] to, int offset, int length) throws IOException {
+    int read = length == 0 ? 0 : part.read(to, offset, length);
+    while (read < 0 && !parts.isEmpty()) {
+      part.close();
+      part = parts.remove().get();
+      read = part.read(to, offset, length);
+    }
+    return read;
+  }
+
+  @Override
+  public void close() throws IOException {
+    parts.clear();
+    part.close();
+  }
+}
