@@ -54,12 +54,12 @@ class ReplicationSimTest {
   /** Else they could be broken, and nobody would see it. */
   @ParameterizedTest
   @CsvSource({
-    "TOMBSTONES, 5, ReadsSeeAcked",
+    "TOMBSTONES, 128, ReadsSeeAcked",
     "CAUGHT_UP_CHECK, 24, ReadsSeeAcked",
     "STALL, 4, ReadsSeeAcked",
     "LACKING, 27, ReadsSeeAcked",
-    "FILLED, 92, ReadsSeeAcked",
-    "KNOWN, 49, ActiveIsComplete",
+    "FILLED, 9, ReadsSeeAcked",
+    "KNOWN, 628, ActiveIsComplete",
     "LAST_COPY, 12, LastCopyStays",
     "PARTITION_HEALING, 232, ReadsSeeAcked",
     "CLAIM, 474, ReadsSeeAcked",

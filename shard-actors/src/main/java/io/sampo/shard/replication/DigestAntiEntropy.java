@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -30,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds replicas that hold different points although each has all operations, which {@link
  * AntiEntropy} cannot see: of each shard the complete replica of the lowest peer is compared with
- * the others when it has changed, and once a day. What differs is joined in both, by the stamps of
- * its writes. One comparison goes on at a time.
+ * the others when its {@link DigestSchedule} says so. What differs is joined in both, by the stamps
+ * of its writes. One comparison goes on at a time.
  */
 public final class DigestAntiEntropy {
   private static final Logger LOG = LoggerFactory.getLogger(DigestAntiEntropy.class);
@@ -39,9 +38,6 @@ public final class DigestAntiEntropy {
 
   /** Between two looks at what seems to differ; an operation that is under way arrives sooner. */
   private static final Duration SETTLING = Duration.ofSeconds(2);
-
-  /** For what changed without an operation, such as a disk that lies. */
-  private static final Duration UNCHANGED = Duration.ofDays(1);
 
   /** Every point is read: after each comparison there is a pause of so many times its length. */
   private static final int REST = 20;
@@ -52,17 +48,10 @@ public final class DigestAntiEntropy {
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private final Dependencies dependencies;
-  private final Map<ReplicaId, Checked> checked = new HashMap<>();
+  private final Map<ReplicaId, DigestSchedule> schedules = new HashMap<>();
 
   /** When another comparison may begin. */
   private long restsUntilNanos;
-
-  /**
-   * The last comparison of a replica.
-   *
-   * @param equal what it had then, if all others held the same
-   */
-  private record Checked(Optional<VersionVector> equal, long atNanos) {}
 
   /** Sums up the replicas of other peers. */
   @FunctionalInterface
@@ -97,7 +86,7 @@ public final class DigestAntiEntropy {
 
   public DigestAntiEntropy(Dependencies dependencies) {
     this.dependencies = dependencies;
-    this.restsUntilNanos = dependencies.nanoTime().getAsLong();
+    this.restsUntilNanos = nanos();
   }
 
   /** Looks now and then, for as long as the process lives. */
@@ -121,11 +110,11 @@ public final class DigestAntiEntropy {
   /** One after the other; who has waited longest comes first. */
   private CompletionStage<Void> look() {
     var all = dependencies.replicas().all();
-    checked.keySet().retainAll(all.keySet());
+    schedules.keySet().retainAll(all.keySet());
     var complete =
         all.entrySet().stream()
             .filter(entry -> entry.getValue().state().isActive() && entry.getValue().isCaughtUp())
-            .sorted(Comparator.comparingLong(entry -> -sinceCheck(entry.getKey()).toNanos()))
+            .sorted(Comparator.comparingLong(entry -> schedule(entry.getKey()).comparedNanos()))
             .toList();
     CompletionStage<Void> done = DONE;
     for (var entry : complete) {
@@ -141,11 +130,12 @@ public final class DigestAntiEntropy {
     return done;
   }
 
-  private Duration sinceCheck(ReplicaId id) {
-    var last = checked.get(id);
-    return last == null
-        ? UNCHANGED
-        : Duration.ofNanos(dependencies.nanoTime().getAsLong() - last.atNanos());
+  private DigestSchedule schedule(ReplicaId id) {
+    return schedules.computeIfAbsent(id, _ -> new DigestSchedule(nanos()));
+  }
+
+  private long nanos() {
+    return dependencies.nanoTime().getAsLong();
   }
 
   /** The other complete replicas, if this peer is the one that compares. */
@@ -163,28 +153,17 @@ public final class DigestAntiEntropy {
 
   private CompletionStage<Void> look(ReplicaId id, ReplicaHandle replica) {
     var others = others(id);
-    if (others.isEmpty() || dependencies.nanoTime().getAsLong() - restsUntilNanos < 0) {
+    if (others.isEmpty() || nanos() - restsUntilNanos < 0) {
       return DONE;
     }
     return replica
         .replica()
         .thenComposeAsync(
-            now -> {
-              var has = Optional.of(now.knowledge());
-              var last = checked.get(id);
-              return last != null
-                      && last.equal().equals(has)
-                      && sinceCheck(id).compareTo(UNCHANGED) < 0
-                  ? DONE
-                  : compare(id, replica, others)
-                      .thenAccept(
-                          equal ->
-                              checked.put(
-                                  id,
-                                  new Checked(
-                                      equal ? has : Optional.empty(),
-                                      dependencies.nanoTime().getAsLong())));
-            },
+            now ->
+                schedule(id).look(now.knowledge(), nanos())
+                    ? compare(id, replica, others)
+                        .thenAccept(equal -> schedule(id).compared(equal, nanos()))
+                    : DONE,
             dependencies.executor());
   }
 
@@ -245,9 +224,9 @@ public final class DigestAntiEntropy {
     /** Reads all points here, on this thread. */
     private CompletionStage<Digested> digests() {
       var theirs = dependencies.digests().of(peer, id, Deadline.in("Digest", LONGEST_DIGEST));
-      long begin = dependencies.nanoTime().getAsLong();
+      long begin = nanos();
       var own = replica.data().readHere(new ShardRead.Sum(), Deadline.in("Digest", LONGEST_DIGEST));
-      long end = dependencies.nanoTime().getAsLong();
+      long end = nanos();
       restsUntilNanos = end + (end - begin) * REST;
       return theirs.thenApply(other -> new Digested(own, other));
     }
