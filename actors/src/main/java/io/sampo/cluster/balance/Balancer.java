@@ -49,9 +49,6 @@ public final class Balancer {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /** A peer that has just come may go again, as one does whose start fails. */
-  private static final Duration STEADY = Duration.ofSeconds(5);
-
   /** Sizes change slowly, and to ask for them costs every peer a look at all of its shards. */
   private static final Duration SIZES_LAST = Duration.ofSeconds(30);
 
@@ -63,12 +60,7 @@ public final class Balancer {
   private static final int MOST_LOOKED_AT = 50;
 
   private final Dependencies dependencies;
-  private final Since<PeerId> heard;
-  private final Since<PeerId> silent;
-  private final Since<Set<PeerId>> members;
-
-  /** Also those that have left since this process began. */
-  private final Set<PeerId> everKnown = new HashSet<>();
+  private final Presence presence;
 
   /** Collections whose factor was changed, until that is an order. */
   private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
@@ -106,9 +98,7 @@ public final class Balancer {
 
   public Balancer(Dependencies dependencies) {
     this.dependencies = dependencies;
-    this.heard = new Since<>(dependencies.nanoTime());
-    this.silent = new Since<>(dependencies.nanoTime());
-    this.members = new Since<>(dependencies.nanoTime());
+    this.presence = new Presence(dependencies.nanoTime());
     this.last = dependencies.metadata().catalog().state();
     this.sizedNanos = dependencies.nanoTime().getAsLong() - SIZES_LAST.toNanos();
     dependencies.metadata().catalog().listen(this::follow);
@@ -155,32 +145,16 @@ public final class Balancer {
         .flatMap(entry -> entry.shards().values().stream())
         .forEach(replicas -> replicas.keySet().forEach(peer -> mentioned.add(new PeerId(peer))));
     var here = known.stream().filter(dependencies.hears()).collect(Collectors.toSet());
-    members.follow(List.of(known));
-    heard.follow(here);
     mentioned.removeAll(here);
-    silent.follow(mentioned);
-    var grace = dependencies.settings().grace();
-    var lost = new HashSet<>(lasting(mentioned, silent, grace));
-    // A command that was under way may give a replica to a peer that has just left.
-    everKnown.addAll(known);
-    mentioned.stream()
-        .filter(peer -> everKnown.contains(peer) && !known.contains(peer))
-        .forEach(lost::add);
+    presence.follow(known, here, mentioned);
     return new Survey(
         state.catalog(),
         Agreed.of(state.catalog().keys()),
         known,
         here,
-        // A peer that has lost its disk is removed first, and joins moments later.
-        members.of(known).compareTo(STEADY) < 0 ? Set.of() : lasting(here, heard, STEADY),
-        grace.isZero() ? Set.of() : lost,
+        presence.steady(),
+        replaces() ? presence.lost(dependencies.settings().grace()) : Set.of(),
         sizes);
-  }
-
-  private static Set<PeerId> lasting(Set<PeerId> peers, Since<PeerId> since, Duration limit) {
-    return peers.stream()
-        .filter(peer -> since.of(peer).compareTo(limit) >= 0)
-        .collect(Collectors.toSet());
   }
 
   /** Tells all where this peer stands, where they believe something else. */

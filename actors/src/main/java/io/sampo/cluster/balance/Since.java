@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /** Since when something has been so without a break. Not thread-safe. */
 final class Since<K> {
@@ -21,9 +23,12 @@ final class Since<K> {
     now.forEach(key -> nanos.putIfAbsent(key, nanoTime.getAsLong()));
   }
 
-  /** For how long; zero where it is not so. */
-  Duration of(K key) {
-    var since = nanos.get(key);
-    return since == null ? Duration.ZERO : Duration.ofNanos(nanoTime.getAsLong() - since);
+  /** Those that have been so for at least that long. */
+  Set<K> lasting(Duration least) {
+    long now = nanoTime.getAsLong();
+    return nanos.entrySet().stream()
+        .filter(one -> now - one.getValue() >= least.toNanos())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 }

@@ -169,7 +169,11 @@ class BalancerTest {
     execute(new CatalogCommand.RemovePeer(new PeerId(2), true));
     look(balancer, 3);
     comes(5);
-    look(balancer, 20);
+    look(balancer, 5);
+    assertThat(replicas())
+        .as("nobody else is awaited")
+        .allMatch(peers -> peers.stream().filter(peer -> peer != 2).count() == 2);
+    look(balancer, 15);
 
     assertThat(held(5)).isOne();
   }
