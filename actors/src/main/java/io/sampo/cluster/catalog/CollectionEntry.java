@@ -217,11 +217,15 @@ public record CollectionEntry(
         .anyMatch(ReplicaState::isActive);
   }
 
-  CollectionEntry withConfig(CollectionConfig changed) {
+  private CollectionEntry with(
+      CollectionConfig config,
+      Map<String, FieldSchema> indexes,
+      SortedMap<Integer, Map<Long, ReplicaState>> shards,
+      List<TransferEntry> transfers) {
     return new CollectionEntry(
         name,
         uuid,
-        changed,
+        config,
         indexes,
         shards,
         transfers,
@@ -232,19 +236,12 @@ public record CollectionEntry(
         lastResharding);
   }
 
+  CollectionEntry withConfig(CollectionConfig changed) {
+    return with(changed, indexes, shards, transfers);
+  }
+
   CollectionEntry withIndexes(Map<String, FieldSchema> changed) {
-    return new CollectionEntry(
-        name,
-        uuid,
-        config,
-        changed,
-        shards,
-        transfers,
-        keys,
-        lastKeyed,
-        resharding,
-        ring,
-        lastResharding);
+    return with(config, changed, shards, transfers);
   }
 
   CollectionEntry withReplica(int shard, long peer, ReplicaState state) {
@@ -252,18 +249,7 @@ public record CollectionEntry(
     var replicas = new TreeMap<>(changed.getOrDefault(shard, Map.of()));
     replicas.put(peer, state);
     changed.put(shard, replicas);
-    return new CollectionEntry(
-        name,
-        uuid,
-        config,
-        indexes,
-        changed,
-        transfers,
-        keys,
-        lastKeyed,
-        resharding,
-        ring,
-        lastResharding);
+    return with(config, indexes, changed, transfers);
   }
 
   /** Whether that peer is to have a replica of some shard. */
@@ -276,33 +262,11 @@ public record CollectionEntry(
     var replicas = new TreeMap<>(changed.getOrDefault(shard, Map.of()));
     replicas.remove(peer);
     changed.put(shard, replicas);
-    return new CollectionEntry(
-        name,
-        uuid,
-        config,
-        indexes,
-        changed,
-        transfers,
-        keys,
-        lastKeyed,
-        resharding,
-        ring,
-        lastResharding);
+    return with(config, indexes, changed, transfers);
   }
 
   CollectionEntry withTransfers(List<TransferEntry> changed) {
-    return new CollectionEntry(
-        name,
-        uuid,
-        config,
-        indexes,
-        shards,
-        changed,
-        keys,
-        lastKeyed,
-        resharding,
-        ring,
-        lastResharding);
+    return with(config, indexes, shards, changed);
   }
 
   CollectionEntry withoutPeer(long peer) {
@@ -320,18 +284,7 @@ public record CollectionEntry(
         transfers.stream()
             .filter(transfer -> transfer.from() != peer && transfer.to() != peer)
             .toList();
-    return new CollectionEntry(
-        name,
-        uuid,
-        config,
-        indexes,
-        changed,
-        left,
-        keys,
-        lastKeyed,
-        resharding,
-        ring,
-        lastResharding);
+    return with(config, indexes, changed, left);
   }
 
   /**
