@@ -16,7 +16,10 @@ final class ClusterAbsence {
   private static final Duration BEFORE = Duration.ofSeconds(3);
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final double LONGEST_START = 5;
-  private static final Duration POLL = Duration.ofMillis(10);
+
+  /** Each look asks all peers, and takes processor time from the one that starts. */
+  private static final Duration POLL = Duration.ofMillis(100);
+
   private static final Map<Duration, Double> LIMITS =
       Map.of(Duration.ofSeconds(5), 2.5, Duration.ofSeconds(20), 3.0, Duration.ofSeconds(60), 5.0);
 

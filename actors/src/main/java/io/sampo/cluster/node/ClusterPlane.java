@@ -1,6 +1,5 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.balance.Balancer;
 import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.collection.routing.RemoteReplicas;
 import io.sampo.cluster.collection.write.LocalUpdates;
@@ -32,7 +31,6 @@ import io.sampo.cluster.metadata.PeerTransport;
 import io.sampo.cluster.metadata.Peers;
 import io.sampo.cluster.metadata.Proposals;
 import io.sampo.cluster.metadata.RemovalMark;
-import io.sampo.cluster.recovery.Recoveries;
 import io.sampo.cluster.remote.PeerFiles;
 import io.sampo.cluster.remote.PeerReplicaClient;
 import io.sampo.cluster.remote.PeerReplicas;
@@ -65,7 +63,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Metadata of a peer of a cluster: the log over the network, heartbeats, membership, and a control
@@ -93,8 +90,9 @@ final class ClusterPlane implements MetadataPlane {
   private final LogReaders readers;
   private final Throttle throttle;
   private final PeerView peers;
+  private final PeerReplicas remote;
+  private final SelfCare care;
   private volatile boolean removed;
-  private volatile @Nullable Balancer balancer;
 
   /**
    * Starts all of it around a log that runs already.
@@ -136,6 +134,15 @@ final class ClusterPlane implements MetadataPlane {
             () -> removed,
             settings.clock(),
             settings.nanoTime());
+    this.remote = new PeerReplicas(network, metadata, calls);
+    this.care =
+        new SelfCare(
+            self,
+            settings,
+            metadata,
+            liveness,
+            peers,
+            command -> gateway().execute(command, LONGEST_PROPOSAL));
     network.onMessage(Service.RAFT, group::receive);
     network.onQuestion(Service.PROPOSE, body -> Proposals.serve(group, body));
     this.log =
@@ -189,7 +196,7 @@ final class ClusterPlane implements MetadataPlane {
                 network,
                 cluster,
                 peer -> peers().isAlive(peer),
-                this::replace),
+                care::replace),
             joins);
     this.removal = removal;
     this.removed = removal.isSet();
@@ -208,7 +215,7 @@ final class ClusterPlane implements MetadataPlane {
 
   @Override
   public RemoteReplicas replicas() {
-    return new PeerReplicas(network, metadata, calls);
+    return remote;
   }
 
   @Override
@@ -223,8 +230,7 @@ final class ClusterPlane implements MetadataPlane {
 
   @Override
   public Optional<RemoteFiles> files() {
-    return Optional.of(
-        new RemoteFiles(new PeerFiles(new PeerReplicas(network, metadata, calls)), throttle));
+    return Optional.of(new RemoteFiles(new PeerFiles(remote), throttle));
   }
 
   @Override
@@ -242,17 +248,16 @@ final class ClusterPlane implements MetadataPlane {
       LocalFiles files,
       LocalUpdates updates,
       Issues issues,
-      Executor reads,
-      Executor gathers) {
+      PeerServices.Threads executors) {
     new PeerServices(
             network,
             metadata.catalog(),
-            new PeerReplicas(network, metadata, calls),
-            client(self, gathers),
+            remote,
+            client(self, executors.gathers()),
             throttle,
             new DifferingReplicas(self, issues, settings.metrics()::foundDifference),
             settings.nanoTime())
-        .start(replicas, replication, files, updates, reads, gathers);
+        .start(replicas, replication, files, updates, executors);
     liveness.onStall(replication.caughtUp()::mayLack);
     liveness.onBeat(replication.partitionHealing()::look);
     replicas.readableIf(
@@ -284,24 +289,7 @@ final class ClusterPlane implements MetadataPlane {
                 settings.clock(),
                 settings.nanoTime(),
                 reads));
-    var balancing =
-        new Balancer(
-            new Balancer.Dependencies(
-                self,
-                setup.balance(),
-                settings.mode().listener(),
-                metadata,
-                peer -> silence(peer).isPresent(),
-                peers()::isRemoved,
-                peers()::takeFiles,
-                command -> gateway.execute(command, LONGEST_PROPOSAL),
-                () -> status.replicaBytes(LONGEST_PROPOSAL),
-                settings.nanoTime(),
-                reads));
-    balancing.start();
-    balancer = balancing;
-    new EarlierCoordinator(self, peers, metadata.catalog(), new Recoveries(recoveries()))
-        .start(SystemScheduler.INSTANCE);
+    var balancing = care.start(setup.balance(), () -> status.replicaBytes(LONGEST_PROPOSAL), reads);
     RemovalWatch.start(group, metadata, status, settings.nanoTime(), this::leave);
     var readiness =
         Readiness.start(
@@ -321,7 +309,7 @@ final class ClusterPlane implements MetadataPlane {
                     metadata.catalog(),
                     replicas,
                     replicas(),
-                    new PeerFiles(new PeerReplicas(network, metadata, calls)),
+                    new PeerFiles(remote),
                     self,
                     settings.nanoTime()),
                 transport::failures,
@@ -346,7 +334,7 @@ final class ClusterPlane implements MetadataPlane {
         view.condition() instanceof RaftView.Condition.Working && view.leader().isPresent(),
         metadata.catalog().state().index(),
         control.announced(),
-        opensNothing());
+        care.opensNothing());
   }
 
   private Collection<PeerAddress> others() {
@@ -375,57 +363,14 @@ final class ClusterPlane implements MetadataPlane {
     return new ControlSingletons(
             metadata,
             log,
-            new PeerReplicas(network, metadata, calls),
+            remote,
             this::gateway,
             peers,
-            recoveries(),
-            this::balance,
+            care.recoveries(),
+            care::balance,
             readers,
             settings)
         .start(system);
-  }
-
-  private Recoveries.Dependencies recoveries() {
-    var policy = settings.mode().transfers();
-    return new Recoveries.Dependencies(
-        () -> peers.takeFiles() ? policy : policy.withoutFiles(),
-        this::silence,
-        recover -> gateway.execute(recover, LONGEST_PROPOSAL),
-        settings.nanoTime());
-  }
-
-  private CompletionStage<Boolean> replace(PeerId gone) {
-    var present = balancer;
-    return present == null
-        ? CompletableFuture.failedStage(new IllegalStateException("this peer is only starting"))
-        : present
-            .replacement(gone)
-            .map(order -> gateway.execute(order, LONGEST_PROPOSAL))
-            .orElseGet(() -> CompletableFuture.completedStage(true));
-  }
-
-  /** Nothing is done before this peer can observe the others. */
-  private CompletionStage<Void> balance() {
-    var present = balancer;
-    return present == null ? CompletableFuture.completedStage(null) : present.act();
-  }
-
-  private boolean opensNothing() {
-    return settings.mode().recoveryMode().isPresent();
-  }
-
-  /** Who leaves its shards closed has no part in transfers, and none is begun for it. */
-  private Optional<Duration> silence(PeerId peer) {
-    long now = settings.nanoTime().getAsLong();
-    return peer.equals(self)
-        ? Optional.of(Duration.ZERO).filter(_ -> !opensNothing())
-        : metadata
-            .state()
-            .peers()
-            .of(peer)
-            .map(Peers.Peer::memberId)
-            .filter(member -> liveness.opensShards(member, now))
-            .flatMap(member -> liveness.age(member, now));
   }
 
   @Override

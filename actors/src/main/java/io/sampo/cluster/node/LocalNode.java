@@ -159,6 +159,7 @@ public final class LocalNode {
         NodeExecutors.start(
             settings.readThreads(), settings.backgroundThreads(), settings.buildThreads());
     var idle = new IdleProcessors(executors.background(), executors.spare(), settings.nanoTime());
+    var moving = new MovingPoints(settings.nanoTime());
     settings.metrics().watch(executors);
     ReplicaLog.get(system).listen(settings.metrics().journal());
     var plane = MetadataBoot.start(system, settings, self, disk, executors.joins());
@@ -172,15 +173,16 @@ public final class LocalNode {
     var engines =
         new LocalEngines(
             EngineSettings.of(
-                idle.watching(executors.reads()),
-                settings.readThreads(),
-                executors.flushes(),
-                executors.background(),
-                settings.buildThreads() > settings.backgroundThreads()
-                    ? idle
-                    : executors.background(),
-                settings.buildThreads(),
-                settings.clock()),
+                    idle.watching(executors.reads()),
+                    settings.readThreads(),
+                    executors.flushes(),
+                    executors.background(),
+                    settings.buildThreads() > settings.backgroundThreads()
+                        ? idle
+                        : executors.background(),
+                    settings.buildThreads(),
+                    settings.clock())
+                .heldWhile(moving::holdsRewrites),
             copies);
     var client = plane.client(self, executors.gathers());
     var agreed = new CatalogReplicas(catalog);
@@ -298,8 +300,8 @@ public final class LocalNode {
         files,
         apis.updates(),
         upkeep.issues(),
-        executors.reads(),
-        executors.gathers());
+        new PeerServices.Threads(
+            executors.reads(), executors.gathers(), moving.watching(executors.moves())));
     var keeper = new SchemaKeeper(catalog, registry, apis.updates(), self, executors.chores());
     var loaded = new CompletableFuture<Void>();
     var report = new CollectionReport(catalog, registry, self);

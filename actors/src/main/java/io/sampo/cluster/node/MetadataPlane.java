@@ -56,7 +56,6 @@ interface MetadataPlane {
    *
    * @param files of these replicas
    * @param issues is told of replicas that differ
-   * @param gathers may wait for other peers
    */
   void serve(
       ReplicaRegistry replicas,
@@ -64,8 +63,7 @@ interface MetadataPlane {
       LocalFiles files,
       LocalUpdates updates,
       Issues issues,
-      Executor reads,
-      Executor gathers);
+      PeerServices.Threads executors);
 
   /** Begins to tell other peers how this one stands with the quotas; what is returned asks them. */
   default Supplier<CompletionStage<Map<PeerId, PeerQuotas.Standing>>> share(

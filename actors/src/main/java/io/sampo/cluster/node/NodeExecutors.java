@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The threads that touch data, each kind bounded by itself, so that none starves another: reads and
  * searches, applying updates, flushing, background optimisation and its help on idle processors,
- * short chores that no build may hold up, opening shards, what waits for other peers, and copying
- * snapshots.
+ * short chores that no build may hold up, opening shards, what waits for other peers, copying
+ * snapshots, and moving points to other shards.
  */
 record NodeExecutors(
     ThreadPoolExecutor reads,
@@ -25,7 +25,8 @@ record NodeExecutors(
     ExecutorService opens,
     ExecutorService joins,
     ExecutorService gathers,
-    ExecutorService copies) {
+    ExecutorService copies,
+    ExecutorService moves) {
 
   /** Two: one applies while another waits for a page. */
   private static final int APPLY_THREADS = 2;
@@ -46,7 +47,8 @@ record NodeExecutors(
         pool("opens", 2),
         pool("joins", 1),
         Executors.newVirtualThreadPerTaskExecutor(),
-        pool("copies", COPY_THREADS));
+        pool("copies", COPY_THREADS),
+        pool("moves", Math.max(1, readThreads / 2)));
   }
 
   private static ThreadPoolExecutor pool(String name, int threads) {
@@ -67,7 +69,18 @@ record NodeExecutors(
   /** Ends all threads; what they still had to do is lost, so nothing may wait for it. */
   void stop() {
     var all =
-        List.of(copies, gathers, joins, opens, chores, background, spare, applies, flushes, reads);
+        List.of(
+            moves,
+            copies,
+            gathers,
+            joins,
+            opens,
+            chores,
+            background,
+            spare,
+            applies,
+            flushes,
+            reads);
     all.forEach(ExecutorService::shutdownNow);
     try {
       for (var pool : all) {

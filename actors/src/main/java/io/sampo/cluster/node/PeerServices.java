@@ -33,24 +33,28 @@ record PeerServices(
     DigestAntiEntropy.Listener differences,
     LongSupplier nanoTime) {
   /**
-   * Begins with it.
+   * Where the work is done.
    *
-   * @param reads runs what reads points
+   * @param reads runs what reads points for clients
    * @param gathers runs what waits for other peers or for the disk
+   * @param moves reads and takes points that change their shards
    */
+  record Threads(Executor reads, Executor gathers, Executor moves) {}
+
+  /** Begins with it. */
   void start(
       ReplicaRegistry replicas,
       Replication replication,
       LocalFiles files,
       LocalUpdates updates,
-      Executor reads,
-      Executor gathers) {
+      Threads executors) {
+    var gathers = executors.gathers();
     var frozen = new FrozenReplicas(replicas, catalog, files.frozen(), nanoTime, gathers);
     PeerFiles.serve(network, frozen, gathers);
     var fileCopy = new FileCopy(new PeerFiles(others), files, throttle, nanoTime, gathers);
     catalog.listen(_ -> fileCopy.tidy());
     replicas.onOpened(fileCopy::tidy);
-    var feed = new PointFeed(replicas, nanoTime, reads);
+    var feed = new PointFeed(replicas, nanoTime, executors.moves());
     ShardServer.start(
         network,
         replicas,
@@ -60,9 +64,10 @@ record PeerServices(
             frozen,
             fileCopy,
             new ChosenPoints(feed, others::merge),
-            new PointMover(catalog, feed, updates::merge, nanoTime)),
+            new PointMover(catalog, feed, updates::merge, nanoTime),
+            executors.moves()),
         updates,
-        reads);
+        executors.reads());
     CopyServer.start(network, replicas, replication.sets(), catalog, gathers);
     new DigestAntiEntropy(
             new DigestAntiEntropy.Dependencies(

@@ -130,8 +130,7 @@ record SinglePlane(
       LocalFiles files,
       LocalUpdates updates,
       Issues issues,
-      Executor reads,
-      Executor gathers) {}
+      PeerServices.Threads executors) {}
 
   @Override
   public Optional<ClusterApi> operations(

@@ -53,9 +53,18 @@ public final class ShardServer {
   private final LocalUpdates updates;
   private final Executor reads;
 
-  /** What transfers need: files for others, files of others, and points for other shards. */
+  /**
+   * What transfers need: files for others, files of others, and points for other shards.
+   *
+   * @param executor reads the points that come from other shards, so that searches need not wait
+   *     behind them
+   */
   public record Moves(
-      FrozenReplicas frozen, FileCopy fileCopy, ChosenPoints points, PointMover mover) {}
+      FrozenReplicas frozen,
+      FileCopy fileCopy,
+      ChosenPoints points,
+      PointMover mover,
+      Executor executor) {}
 
   /** Begins to answer. */
   public static void start(
@@ -95,8 +104,9 @@ public final class ShardServer {
     boolean begunHere =
         (SearchForms.isQuestion(body) && body.length <= MOST_SEARCH_BYTES_HERE)
             || (WriteForms.isQuestion(body) && body.length <= MOST_WRITE_BYTES_HERE);
+    var executor = WriteForms.isMoved(body) ? moves.executor() : reads;
     var said =
-        begunHere ? come.thenCompose(this::begin) : come.thenComposeAsync(this::begin, reads);
+        begunHere ? come.thenCompose(this::begin) : come.thenComposeAsync(this::begin, executor);
     return said.exceptionally(ShardServer::refused)
         .thenApply(answer -> ShardCodec.write(answer, ShardAnswer.class));
   }

@@ -50,15 +50,19 @@ final class WriteForms {
 
   private WriteForms() {}
 
-  /** Whether those bytes are an upsert, or moved points. */
+  /** Whether those bytes are an upsert. */
   static boolean isQuestion(byte[] bytes) {
-    return bytes.length > 0
-        && (bytes[0] == QUESTION || bytes[0] == RING_QUESTION || bytes[0] == MOVED);
+    return bytes.length > 0 && (bytes[0] == QUESTION || bytes[0] == RING_QUESTION);
+  }
+
+  /** Whether those bytes are points that change their shard. */
+  static boolean isMoved(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] == MOVED;
   }
 
   /** Whether those bytes are of one of the two forms. */
   static boolean isOne(byte[] bytes) {
-    return isQuestion(bytes) || (bytes.length > 0 && bytes[0] == UPDATED);
+    return isQuestion(bytes) || isMoved(bytes) || (bytes.length > 0 && bytes[0] == UPDATED);
   }
 
   /** The form of an upsert or of the answer to a write, {@code null} of anything else. */

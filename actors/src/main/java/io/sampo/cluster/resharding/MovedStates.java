@@ -45,6 +45,9 @@ public final class MovedStates {
   }
 
   private static Map<String, Stamp> later(Map<String, Stamp> stamps, long by) {
+    if (stamps.isEmpty()) {
+      return stamps;
+    }
     var later = new HashMap<>(stamps);
     later.replaceAll((_, stamp) -> later(stamp, by));
     return later;

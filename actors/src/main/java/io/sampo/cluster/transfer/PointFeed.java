@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  * it does not matter in which order they are taken, or how often. Any thread.
  */
 public final class PointFeed {
-  private static final int PAGE = 500;
+  /**
+   * Of usual points less than half a region of a small heap: larger arrays bring collections about.
+   */
+  private static final int PAGE = 250;
 
   /** So that the disks of others are busy while this peer reads. */
   private static final int PAGES_UNDER_WAY = 4;

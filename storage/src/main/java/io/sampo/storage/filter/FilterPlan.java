@@ -23,6 +23,8 @@ public final class FilterPlan {
   private static final int PAYLOAD_COST = 20;
   private static final int NESTED_COST = 40;
 
+  private static final int HASH_SAMPLES = 32;
+
   private final SegmentRows rows;
   private final int bound;
   private final Part part;
@@ -123,11 +125,19 @@ public final class FilterPlan {
                 new Cardinality(0, Long.divideUnsigned(bound, total), bound));
         case Condition.HashIn ranges ->
             Part.tested(
-                row -> RingHash.isIn(RingHash.of(row.id()), ranges),
-                HASH_COST,
-                Cardinality.unknown(bound));
+                row -> RingHash.isIn(RingHash.of(row.id()), ranges), HASH_COST, sampled(ranges));
         case Condition.Sub(var filter) -> filter(filter);
       };
+    }
+
+    /** Mostly nearly all rows or nearly none, and a search by a graph widens by the share. */
+    private Cardinality sampled(Condition.HashIn ranges) {
+      int count = Math.min(bound, HASH_SAMPLES);
+      long inside = 0;
+      for (long i = 0; i < count; i++) {
+        inside += RingHash.isIn(RingHash.of(rows.id((int) (i * bound / count))), ranges) ? 1 : 0;
+      }
+      return new Cardinality(0, inside * bound / Math.max(1, count), bound);
     }
 
     private Part nested(Condition.Nested nested) {

@@ -4,6 +4,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
  * What a shard engine is given by the node that hosts it.
@@ -20,6 +21,7 @@ import java.util.concurrent.Executor;
  * @param sealBytes bytes of vectors, payloads and rows at which the appendable segment is closed
  *     and a new one begun
  * @param clock the time of day, for figures alone
+ * @param holdsRewrites whether rewrites are to leave the processors to others for now; asked often
  */
 public record EngineSettings(
     Disk disk,
@@ -31,7 +33,8 @@ public record EngineSettings(
     int buildThreads,
     long vectorChunkBytes,
     long sealBytes,
-    InstantSource clock) {
+    InstantSource clock,
+    BooleanSupplier holdsRewrites) {
 
   /** Few mappings for large shards, and no more than a few pages too many for small ones. */
   public static final long DEFAULT_VECTOR_CHUNK_BYTES = 32L << 20;
@@ -43,6 +46,48 @@ public record EngineSettings(
     if (searchParallelism < 1 || buildThreads < 1 || vectorChunkBytes < 1 || sealBytes < 1) {
       throw new IllegalArgumentException("sizes of an engine are positive");
     }
+  }
+
+  /** Nothing holds rewrites. */
+  public EngineSettings(
+      Disk disk,
+      Executor search,
+      int searchParallelism,
+      Executor flush,
+      Executor background,
+      Executor helpers,
+      int buildThreads,
+      long vectorChunkBytes,
+      long sealBytes,
+      InstantSource clock) {
+    this(
+        disk,
+        search,
+        searchParallelism,
+        flush,
+        background,
+        helpers,
+        buildThreads,
+        vectorChunkBytes,
+        sealBytes,
+        clock,
+        () -> false);
+  }
+
+  /** The same, with rewrites that pause while that holds. */
+  public EngineSettings heldWhile(BooleanSupplier holds) {
+    return new EngineSettings(
+        disk,
+        search,
+        searchParallelism,
+        flush,
+        background,
+        helpers,
+        buildThreads,
+        vectorChunkBytes,
+        sealBytes,
+        clock,
+        holds);
   }
 
   /** Default sizes on the local disk. */

@@ -118,11 +118,18 @@ final class PointWriter {
       return;
     }
     if (!stamps.alive()) {
-      var state = PointStates.read(segment, old.row(), shard.schema(), shard.tally());
+
       // Cells that stayed hidden here would show their old values when a moved point comes back.
       boolean moved = stamps.existence().marksMove();
       shard.addTombstone(
-          moved ? incoming : PointStates.joined(state, incoming, stamps), operation, null);
+          moved
+              ? incoming
+              : PointStates.joined(
+                  PointStates.read(segment, old.row(), shard.schema(), shard.tally()),
+                  incoming,
+                  stamps),
+          operation,
+          null);
       shard.points().end(old, operation);
       return;
     }

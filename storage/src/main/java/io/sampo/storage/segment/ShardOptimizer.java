@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class ShardOptimizer {
   /** Ended rows that may be caught up with under the lock: well below a millisecond. */
   private static final int FEW = 1000;
+
+  private static final Duration HELD_POLL = Duration.ofMillis(50);
 
   private final ReentrantLock writing;
   private final Condition idle;
@@ -190,6 +193,7 @@ final class ShardOptimizer {
   }
 
   private void run() {
+    giveWay();
     var now = begin();
     if (now == null) {
       return;
@@ -229,6 +233,7 @@ final class ShardOptimizer {
         merge.copy(
             () -> {
               now.tracker.progress(merge.merged().rowCount());
+              giveWay();
               return isOver(now);
             });
     if (!copied) {
@@ -238,13 +243,26 @@ final class ShardOptimizer {
     now.tracker.begin(Work.INDEX, 0);
     merge.finish(
         writer.indexing(),
-        new Workers(settings.helpers(), settings.buildThreads(), () -> isOver(now)));
+        new Workers(
+            settings.helpers(),
+            settings.buildThreads(),
+            () -> {
+              giveWay();
+              return isOver(now);
+            }));
     if (!replace(now)) {
       return false;
     }
     SegmentMemory.release(merge.sources(), writer.indexing());
     SegmentMemory.place(merge.merged(), writer.indexing(), true, () -> closed);
     return true;
+  }
+
+  /** Without the lock. */
+  private void giveWay() {
+    while (!closed && settings.holdsRewrites().getAsBoolean()) {
+      LockSupport.parkNanos(HELD_POLL.toNanos());
+    }
   }
 
   private static long points(SegmentMerge merge) {

@@ -1,0 +1,122 @@
+package io.sampo.cluster.node;
+
+import io.sampo.cluster.balance.BalanceSettings;
+import io.sampo.cluster.balance.Balancer;
+import io.sampo.cluster.catalog.CatalogCommand;
+import io.sampo.cluster.formation.Liveness;
+import io.sampo.cluster.metadata.Metadata;
+import io.sampo.cluster.metadata.Peers;
+import io.sampo.cluster.recovery.Recoveries;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** This peer's part in bringing Dead replicas back and in spreading replicas. Any thread. */
+final class SelfCare {
+  private final PeerId self;
+  private final LocalNode.Settings settings;
+  private final Metadata metadata;
+  private final Liveness liveness;
+  private final PeerView peers;
+  private final Function<CatalogCommand, CompletionStage<Boolean>> propose;
+  private volatile @Nullable Balancer balancer;
+
+  SelfCare(
+      PeerId self,
+      LocalNode.Settings settings,
+      Metadata metadata,
+      Liveness liveness,
+      PeerView peers,
+      Function<CatalogCommand, CompletionStage<Boolean>> propose) {
+    this.self = self;
+    this.settings = settings;
+    this.metadata = metadata;
+    this.liveness = liveness;
+    this.peers = peers;
+    this.propose = propose;
+  }
+
+  /**
+   * Begins to observe the other peers.
+   *
+   * @param sizes asks them for the bytes of their replicas
+   */
+  Balancer start(
+      BalanceSettings balance,
+      Supplier<CompletionStage<Map<ReplicaId, Long>>> sizes,
+      Executor executor) {
+    var started =
+        new Balancer(
+            new Balancer.Dependencies(
+                self,
+                balance,
+                settings.mode().listener(),
+                metadata,
+                peer -> silence(peer).isPresent(),
+                peers::isRemoved,
+                peers::takeFiles,
+                propose,
+                sizes,
+                settings.nanoTime(),
+                executor));
+    started.start();
+    balancer = started;
+    new EarlierCoordinator(self, peers, metadata.catalog(), new Recoveries(recoveries()))
+        .start(SystemScheduler.INSTANCE);
+    return started;
+  }
+
+  Recoveries.Dependencies recoveries() {
+    var policy = settings.mode().transfers();
+    return new Recoveries.Dependencies(
+        () -> peers.takeFiles() ? policy : policy.withoutFiles(),
+        this::silence,
+        propose::apply,
+        settings.nanoTime());
+  }
+
+  /** Orders replicas in the place of those of a peer that is about to be removed. */
+  CompletionStage<Boolean> replace(PeerId gone) {
+    var present = balancer;
+    return present == null
+        ? CompletableFuture.failedStage(new IllegalStateException("this peer is only starting"))
+        : present
+            .replacement(gone)
+            .map(propose)
+            .orElseGet(() -> CompletableFuture.completedStage(true));
+  }
+
+  /** Nothing is done before this peer can observe the others. */
+  CompletionStage<Void> balance() {
+    var present = balancer;
+    return present == null ? CompletableFuture.completedStage(null) : present.act();
+  }
+
+  boolean opensNothing() {
+    return settings.mode().recoveryMode().isPresent();
+  }
+
+  /** Who leaves its shards closed has no part in transfers, and none is begun for it. */
+  private Optional<Duration> silence(PeerId peer) {
+    long now = settings.nanoTime().getAsLong();
+    return peer.equals(self)
+        ? Optional.of(Duration.ZERO).filter(_ -> !opensNothing())
+        : metadata
+            .state()
+            .peers()
+            .of(peer)
+            .map(Peers.Peer::memberId)
+            .filter(member -> liveness.opensShards(member, now))
+            .flatMap(member -> liveness.age(member, now));
+  }
+}

@@ -1,0 +1,43 @@
+package io.sampo.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MovingPointsTest {
+  private long nanos;
+  private final MovingPoints moving = new MovingPoints(() -> nanos);
+
+  /**
+   * For how many tenths of a second of a minute rewrites are held, with a page every so many
+   * tenths.
+   */
+  private int held(int every) {
+    int held = 0;
+    for (int tenth = 0; tenth < 600; tenth++) {
+      if (tenth % every == 0) {
+        moving.watching(Runnable::run).execute(() -> {});
+      }
+      held += moving.holdsRewrites() ? 1 : 0;
+      nanos += Duration.ofMillis(100).toNanos();
+    }
+    return held;
+  }
+
+  @Test
+  void aLongMoveHoldsRewritesOnlyAtItsBeginningAndSoDoesTheNext() {
+    assertThat(moving.holdsRewrites()).isFalse();
+    assertThat(held(1)).isBetween(45, 50);
+    nanos += Duration.ofSeconds(6).toNanos();
+    assertThat(held(1)).isBetween(45, 50);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4, 5, 6, 7, 20})
+  void pagesWithPausesBetweenThemDoNotStarveRewrites(int every) {
+    assertThat(held(every)).isBetween(1, 300);
+  }
+}
