@@ -69,7 +69,7 @@ public final class Balancer {
   private volatile @Nullable Survey idle;
 
   private volatile CatalogState last;
-  private volatile Map<ReplicaId, Long> sizes = Map.of();
+  private ShardWeights weights = ShardWeights.UNKNOWN;
   private volatile long sizedNanos;
 
   /**
@@ -80,7 +80,7 @@ public final class Balancer {
    * @param removed whether this peer has left the cluster, which its metadata may not say
    * @param takeFiles whether all peers can move a replica by its files
    * @param propose asks the coordinator; done when this peer's catalog has it
-   * @param sizes asks all peers for the bytes of their replicas
+   * @param uses asks all peers for size and use of their replicas
    * @param executor may wait for other peers
    */
   public record Dependencies(
@@ -92,7 +92,7 @@ public final class Balancer {
       BooleanSupplier removed,
       BooleanSupplier takeFiles,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
-      Supplier<CompletionStage<Map<ReplicaId, Long>>> sizes,
+      Supplier<CompletionStage<List<ReplicaUse>>> uses,
       LongSupplier nanoTime,
       Executor executor) {}
 
@@ -154,7 +154,7 @@ public final class Balancer {
         here,
         presence.steady(),
         replaces() ? presence.lost(dependencies.settings().grace()) : Set.of(),
-        sizes);
+        weights);
   }
 
   /** Tells all where this peer stands, where they believe something else. */
@@ -226,8 +226,12 @@ public final class Balancer {
     long now = dependencies.nanoTime().getAsLong();
     if (now - sizedNanos >= SIZES_LAST.toNanos()) {
       sizedNanos = now;
-      dependencies.sizes().get().thenAccept(found -> sizes = found);
+      dependencies.uses().get().thenAccept(this::weigh);
     }
+  }
+
+  private synchronized void weigh(List<ReplicaUse> told) {
+    weights = weights.next(told, dependencies.nanoTime().getAsLong());
   }
 
   private CatalogCommand command(Step step) {
@@ -277,14 +281,7 @@ public final class Balancer {
 
   /** What is done and could be done, with the sizes of this moment. */
   public CompletionStage<BalanceReport> report() {
-    return dependencies
-        .sizes()
-        .get()
-        .thenApply(
-            found -> {
-              sizes = found;
-              return report(survey());
-            });
+    return dependencies.uses().get().thenAccept(this::weigh).thenApply(_ -> report(survey()));
   }
 
   private BalanceReport report(Survey now) {

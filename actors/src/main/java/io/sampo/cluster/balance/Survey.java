@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * @param heard those that were heard of lately, and have their shards open
  * @param steady those of them that have been there for a while
  * @param lost peers that have been silent for too long
- * @param bytes of a replica, by shard; missing = small
+ * @param weights shards that are missing in them are small and idle
  */
 record Survey(
     CatalogState catalog,
@@ -38,7 +38,7 @@ record Survey(
     Set<PeerId> heard,
     Set<PeerId> steady,
     Set<PeerId> lost,
-    Map<ReplicaId, Long> bytes) {
+    ShardWeights weights) {
 
   /**
    * Peers and shards.
@@ -89,7 +89,8 @@ record Survey(
         ordered.orElse(otherwise),
         byFactor || ordered.isPresent(),
         replicas,
-        bytes.getOrDefault(id, 0L),
+        weights.bytes().getOrDefault(id, 0L),
+        weights.traffic().getOrDefault(id, 0.0) / Math.max(1, replicas.size()),
         busy);
   }
 

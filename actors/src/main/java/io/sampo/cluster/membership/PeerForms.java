@@ -67,7 +67,11 @@ final class PeerForms {
       String lastUpdate,
       Map<String, List<ReplicaReport>> replicas) {}
 
-  /** One of its replicas. */
+  /**
+   * One of its replicas.
+   *
+   * @param searchedBytes 0 from peers of earlier builds
+   */
   record ReplicaReport(
       int shard,
       String state,
@@ -77,7 +81,8 @@ final class PeerForms {
       long payloadsBytes,
       long points,
       long vectors,
-      Map<String, Long> vectorsByName) {}
+      Map<String, Long> vectorsByName,
+      long searchedBytes) {}
 
   static byte[] write(Object form) {
     try {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.membership;
 
+import io.sampo.cluster.balance.ReplicaUse;
 import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.consensus.MemberId;
 import io.sampo.cluster.consensus.RaftGroup;
@@ -15,7 +16,6 @@ import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.Service;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -25,10 +25,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -112,29 +110,32 @@ public final class StatusService {
             });
   }
 
-  /** Bytes of a replica of each shard; shards of peers that do not answer may be missing. */
-  public CompletionStage<Map<ReplicaId, Long>> replicaBytes(Duration limit) {
+  /** Size and use of the replicas of all peers that answer. */
+  public CompletionStage<List<ReplicaUse>> replicaUses(Duration limit) {
     return all(LEVEL_OF_REPLICAS, limit)
         .thenApply(
             reports -> {
-              var bytes = new HashMap<ReplicaId, Long>();
-              var collections = dependencies.metadata().catalog().state().collections();
-              reports.values().stream()
-                  .flatMap(Optional::stream)
-                  .flatMap(report -> report.replicas().entrySet().stream())
-                  .filter(told -> collections.containsKey(told.getKey()))
-                  .forEach(
-                      told ->
-                          told.getValue()
-                              .forEach(
-                                  replica ->
-                                      bytes.merge(
-                                          Objects.requireNonNull(collections.get(told.getKey()))
-                                              .replica(new ShardId(replica.shard())),
-                                          replica.vectorsBytes() + replica.payloadsBytes(),
-                                          Math::max)));
-              return bytes;
+              var uses = new ArrayList<ReplicaUse>();
+              reports.forEach(
+                  (peer, report) ->
+                      report.ifPresent(told -> uses.addAll(uses(new PeerId(peer), told))));
+              return uses;
             });
+  }
+
+  private List<ReplicaUse> uses(PeerId peer, StatusReport report) {
+    var uses = new ArrayList<ReplicaUse>();
+    for (var entry : dependencies.metadata().catalog().state().collections().values()) {
+      for (var replica : report.replicas().getOrDefault(entry.name(), List.of())) {
+        uses.add(
+            new ReplicaUse(
+                entry.replica(new ShardId(replica.shard())),
+                peer,
+                replica.vectorsBytes() + replica.payloadsBytes(),
+                replica.searchedBytes()));
+      }
+    }
+    return uses;
   }
 
   /** What this peer says of itself. */
@@ -244,6 +245,7 @@ public final class StatusService {
         figures.payloadBytes(),
         figures.points(),
         figures.vectors(),
-        byName);
+        byName,
+        figures.usage().vectorBytesCompared());
   }
 }

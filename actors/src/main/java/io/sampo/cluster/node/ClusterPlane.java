@@ -289,7 +289,7 @@ final class ClusterPlane implements MetadataPlane {
                 settings.clock(),
                 settings.nanoTime(),
                 reads));
-    var balancing = care.start(setup.balance(), () -> status.replicaBytes(LONGEST_PROPOSAL), reads);
+    var balancing = care.start(setup.balance(), () -> status.replicaUses(LONGEST_PROPOSAL), reads);
     RemovalWatch.start(group, metadata, status, settings.nanoTime(), this::leave);
     var readiness =
         Readiness.start(

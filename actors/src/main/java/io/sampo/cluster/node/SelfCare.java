@@ -2,17 +2,17 @@ package io.sampo.cluster.node;
 
 import io.sampo.cluster.balance.BalanceSettings;
 import io.sampo.cluster.balance.Balancer;
+import io.sampo.cluster.balance.ReplicaUse;
 import io.sampo.cluster.catalog.CatalogCommand;
 import io.sampo.cluster.formation.Liveness;
 import io.sampo.cluster.metadata.Metadata;
 import io.sampo.cluster.metadata.Peers;
 import io.sampo.cluster.recovery.Recoveries;
 import io.sampo.shard.actor.SystemScheduler;
-import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,11 +49,11 @@ final class SelfCare {
   /**
    * Begins to observe the other peers.
    *
-   * @param sizes asks them for the bytes of their replicas
+   * @param uses asks them for size and use of their replicas
    */
   Balancer start(
       BalanceSettings balance,
-      Supplier<CompletionStage<Map<ReplicaId, Long>>> sizes,
+      Supplier<CompletionStage<List<ReplicaUse>>> uses,
       Executor executor) {
     var started =
         new Balancer(
@@ -66,7 +66,7 @@ final class SelfCare {
                 peers::isRemoved,
                 peers::takeFiles,
                 propose,
-                sizes,
+                uses,
                 settings.nanoTime(),
                 executor));
     started.start();

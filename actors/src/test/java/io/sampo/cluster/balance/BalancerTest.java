@@ -16,6 +16,7 @@ import io.sampo.cluster.metadata.Metadata;
 import io.sampo.cluster.metadata.MetadataState;
 import io.sampo.cluster.metadata.Peers;
 import io.sampo.cluster.metadata.States;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RefusedException;
@@ -28,10 +29,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +52,11 @@ class BalancerTest {
   private long index;
   private long commands;
   private long nanos;
+
+  /** Searched bytes a second in each replica, by shard. */
+  private final Map<Integer, Long> traffic = new HashMap<>();
+
+  private final Map<Integer, Long> searched = new HashMap<>();
 
   private void log(LogOperation operation) {
     state.apply(++index, LogCodec.write(operation));
@@ -93,7 +101,7 @@ class BalancerTest {
             () -> false,
             () -> true,
             this::execute,
-            () -> CompletableFuture.completedStage(Map.of()),
+            () -> CompletableFuture.completedStage(uses()),
             () -> nanos,
             Runnable::run));
   }
@@ -121,6 +129,7 @@ class BalancerTest {
   private void look(Balancer balancer, int times) {
     for (int i = 0; i < times; i++) {
       nanos += Duration.ofSeconds(1).toNanos();
+      traffic.forEach((shard, bytes) -> searched.merge(shard, bytes, Long::sum));
       balancer.act().toCompletableFuture().join();
       var entry = metadata.catalog().state().collections().get("c");
       if (entry != null) {
@@ -215,6 +224,55 @@ class BalancerTest {
     assertThat(LongStream.rangeClosed(1, 4).map(this::held)).containsOnly(2L);
     balancer.change(null).toCompletableFuture().join();
     assertThat(metadata.catalog().state().keys()).isEmpty();
+  }
+
+  private List<ReplicaUse> uses() {
+    var uses = new ArrayList<ReplicaUse>();
+    searched.forEach(
+        (shard, bytes) ->
+            replicas()
+                .get(shard)
+                .forEach(
+                    peer ->
+                        uses.add(
+                            new ReplicaUse(
+                                new ReplicaId(LIFE, new ShardId(shard)),
+                                new PeerId(peer),
+                                0,
+                                bytes))));
+    return uses;
+  }
+
+  @Test
+  void shardsThatAreSearchedMuchMoveApartAndStayThere() {
+    collection(8);
+    var balancer = balancer(Auto.ON);
+    look(balancer, 60);
+    var even = replicas();
+    var hot =
+        IntStream.range(0, 8)
+            .filter(shard -> even.get(shard).contains(1L))
+            .limit(2)
+            .boxed()
+            .toList();
+    hot.forEach(shard -> traffic.put(shard, 100L << 20));
+
+    look(balancer, 60);
+    assertThat(replicas()).as("after a burst").isEqualTo(even);
+    look(balancer, 1800);
+    assertThat(replicas().get(hot.getFirst()))
+        .doesNotContainAnyElementsOf(replicas().get(hot.getLast()));
+    assertThat(LongStream.rangeClosed(1, 4).map(this::held)).containsOnly(4L);
+
+    done.clear();
+    var random = new Random(1);
+    for (int turn = 0; turn < 20; turn++) {
+      for (int shard = 0; shard < 8; shard++) {
+        traffic.put(shard, ((hot.contains(shard) ? 100L : 0) + random.nextLong(10)) << 20);
+      }
+      look(balancer, 600);
+    }
+    assertThat(done).as("moves for noise").isEmpty();
   }
 
   @Test

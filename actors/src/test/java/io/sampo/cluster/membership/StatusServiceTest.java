@@ -104,7 +104,8 @@ class StatusServiceTest {
         new SegmentFigures(
             1, true, 3, 0, Map.of("a", VectorFigures.of(2, Distance.DOT, 3, 0)), 7, 900, Map.of());
     var rewrites = new Optimizations(1, 6, Duration.ZERO, null);
-    var figures = new ShardFigures(0, rewrites, List.of(sealed, appendable), Usage.NONE);
+    var figures =
+        new ShardFigures(0, rewrites, List.of(sealed, appendable), new Usage(0, 0, 0, 0, 0, 0, 99));
     var info = new ShardInfo(CollectionInfo.Status.YELLOW, null, 8, 0, 2, Map.of(), 0);
 
     assertThat(
@@ -120,6 +121,7 @@ class StatusServiceTest {
                 77,
                 8,
                 9,
-                Map.of("a", 8L, "b", 1L, "c", 0L)));
+                Map.of("a", 8L, "b", 1L, "c", 0L),
+                99));
   }
 }

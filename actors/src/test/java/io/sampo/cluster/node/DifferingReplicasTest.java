@@ -22,13 +22,6 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
-import io.sampo.storage.schema.Distance;
-import io.sampo.storage.schema.HnswConfig;
-import io.sampo.storage.schema.NewCollection;
-import io.sampo.storage.schema.OptimizersConfig;
-import io.sampo.storage.schema.VectorParams;
-import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.schema.WalConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,7 +48,7 @@ class DifferingReplicasTest {
     try (var first = TestNode.start(folder, 1, TestNode.freePort(), Optional.empty(), 0);
         var second = TestNode.start(folder, 2, TestNode.freePort(), Optional.of(first.uri()), 0);
         var stranger = TestPeer.start()) {
-      get(first.node().collections().create("c", replicated(), null));
+      first.create(1, 2, null);
       var toFirst = line(stranger, second, first);
       var toSecond = line(stranger, first, second);
       // Under one stamp, so that each seems to have what the other has. One that hears of the other
@@ -84,25 +77,6 @@ class DifferingReplicasTest {
 
   private static Map<Integer, Digest> digest(TestNode node) {
     return get(node.node().cluster().digests("c"));
-  }
-
-  private static NewCollection replicated() {
-    return new NewCollection(
-        VectorsConfig.unnamed(VectorParams.of(2, Distance.EUCLID)),
-        Map.of(),
-        1,
-        null,
-        2,
-        null,
-        null,
-        null,
-        HnswConfig.UNSET,
-        OptimizersConfig.UNSET,
-        WalConfig.UNSET,
-        null,
-        null,
-        null,
-        null);
   }
 
   /** The way to a peer's replicas that another peer has, which a stranger takes. */

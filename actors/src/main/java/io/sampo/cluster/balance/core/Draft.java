@@ -13,11 +13,18 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.ToDoubleFunction;
 
 /** A layout on which steps are tried out: each is done at once and has succeeded. */
 final class Draft {
   /** Shards below this size weigh little, however small the others are. */
   private static final long SMALL_BYTES = 64L << 20;
+
+  /** The same of searched bytes a second: about a hundredth of what a processor does. */
+  private static final double LITTLE_TRAFFIC = 20 << 20;
+
+  /** Traffic varies, so a difference up to this share of two peers' sum is no reason to move. */
+  private static final double NOISE = 0.15;
 
   private static final Site GONE = new Site(new PeerId(0), "", false, false, false, false);
 
@@ -25,6 +32,7 @@ final class Draft {
   private final Map<ReplicaId, Shard> shards = new HashMap<>();
   private final List<Shard> inOrder = new ArrayList<>();
   private final Map<PeerId, Double> weights = new HashMap<>();
+  private final Map<PeerId, Double> heats = new HashMap<>();
   private final Map<PeerId, Integer> counts = new HashMap<>();
   private final Map<PeerId, Integer> sources = new HashMap<>();
   private final Map<Share, Integer> shares = new HashMap<>();
@@ -40,10 +48,14 @@ final class Draft {
     /** Size of a replica, in parts of the usual size. */
     final double weight;
 
-    Shard(Placed placed, double weight) {
+    /** Its traffic, in parts of the usual one. */
+    final double heat;
+
+    Shard(Placed placed, double weight, double heat) {
       this.placed = placed;
       this.replicas = Placed.byPeer(placed.replicas());
       this.weight = weight;
+      this.heat = heat;
     }
 
     ReplicaId id() {
@@ -57,18 +69,23 @@ final class Draft {
 
   Draft(Layout layout) {
     layout.sites().forEach(site -> sites.put(site.peer(), site));
-    long replicas = layout.shards().stream().mapToLong(shard -> shard.replicas().size()).sum();
-    double bytes =
-        layout.shards().stream()
-            .mapToDouble(it -> (double) it.bytes() * it.replicas().size())
-            .sum();
-    double usual = Math.max(SMALL_BYTES, bytes / Math.max(1, replicas));
+    double usualBytes = Math.max(SMALL_BYTES, mean(layout, Placed::bytes));
+    double usualTraffic = Math.max(LITTLE_TRAFFIC, mean(layout, Placed::traffic));
     for (var placed : layout.shards()) {
-      var shard = new Shard(placed, placed.bytes() / usual);
+      var shard = new Shard(placed, placed.bytes() / usualBytes, placed.traffic() / usualTraffic);
       shards.put(placed.shard(), shard);
       inOrder.add(shard);
       shard.replicas.keySet().forEach(peer -> count(shard, peer, 1));
     }
+  }
+
+  /** Over all replicas. */
+  private static double mean(Layout layout, ToDoubleFunction<Placed> figure) {
+    long replicas = layout.shards().stream().mapToLong(shard -> shard.replicas().size()).sum();
+    return layout.shards().stream()
+            .mapToDouble(shard -> figure.applyAsDouble(shard) * shard.replicas().size())
+            .sum()
+        / Math.max(1, replicas);
   }
 
   List<Shard> shards() {
@@ -84,9 +101,13 @@ final class Draft {
     return sites.getOrDefault(peer, GONE);
   }
 
-  /** Number and size of what it holds, in usual replicas. */
+  /** Number, size and traffic of what it holds, in usual replicas. */
   double load(PeerId peer) {
-    return count(peer) + weight(peer);
+    return count(peer) + weight(peer) + heat(peer);
+  }
+
+  private double heat(PeerId peer) {
+    return heats.getOrDefault(peer, 0.0);
   }
 
   private double weight(PeerId peer) {
@@ -103,14 +124,22 @@ final class Draft {
 
   /**
    * By how much the cluster is more even when that replica moves: the fall of the sum of squares of
-   * what each peer holds, in replicas, in bytes, and in replicas of each collection. Two replicas
-   * more than another peer has are worth a gain of 2.
+   * what each peer holds, in replicas, in bytes, in traffic, and in replicas of each collection.
+   * Two replicas more than another peer has are worth a gain of 2.
    */
   double gain(Shard shard, PeerId from, PeerId to) {
     var collection = shard.id().collection();
     return fall(count(from) - count(to), 1)
         + fall(weight(from) - weight(to), shard.weight)
+        + trafficGain(shard, from, to)
         + fall(share(from, collection) - share(to, collection), 1);
+  }
+
+  /** A loss counts in full, a gain only beyond the noise: so a shard does not go back and forth. */
+  double trafficGain(Shard shard, PeerId from, PeerId to) {
+    double gap = heat(from) - heat(to);
+    double sure = fall(gap - NOISE * (heat(from) + heat(to)), shard.heat);
+    return Math.min(fall(gap, shard.heat), Math.max(0, sure));
   }
 
   private static double fall(double gap, double moved) {
@@ -194,6 +223,7 @@ final class Draft {
   private void count(Shard shard, PeerId peer, int replicas) {
     counts.merge(peer, replicas, Integer::sum);
     weights.merge(peer, replicas * shard.weight, Double::sum);
+    heats.merge(peer, replicas * shard.heat, Double::sum);
     shares.merge(new Share(peer, shard.id().collection()), replicas, Integer::sum);
   }
 }

@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param exact whether more are too many
  * @param replicas as they will be when the transfers that go on are over
  * @param bytes of one replica, as far as is known
+ * @param traffic bytes that searches compare in one replica each second
  * @param busy whether a transfer goes on, so that it is left alone
  */
 public record Placed(
@@ -23,6 +24,7 @@ public record Placed(
     boolean exact,
     SortedMap<PeerId, Held> replicas,
     long bytes,
+    double traffic,
     boolean busy) {
   public Placed {
     replicas = Collections.unmodifiableSortedMap(byPeer(replicas));

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each shard gets as many replicas as it is to have, on peers that stay. Then those go that
  *       are lost, too many, or on a peer that is to be emptied.
  *   <li>Replicas of a shard are spread over the zones, as evenly as these allow.
- *   <li>Peers with much give to peers with little, by number and by bytes, where it is worth it.
+ *   <li>Peers with much give to peers with little, by number, bytes and traffic, where it is worth
+ *       it.
  * </ol>
  *
  * <p>A replica goes only while as many good ones stay as there are to be, or as there can be. Each
@@ -235,7 +236,7 @@ public final class Planner {
           double gain = draft.gain(shard, from.peer(), to.peer());
           if (gain > most && mayMove(shard, from, to)) {
             most = gain;
-            best = new Move(shard.id(), from.peer(), to.peer(), unevenness(from, to));
+            best = new Move(shard.id(), from.peer(), to.peer(), unevenness(shard, from, to));
           }
         }
       }
@@ -249,7 +250,10 @@ public final class Planner {
             || draft.inZone(shard, to.zone()) < draft.inZone(shard, from.zone()));
   }
 
-  private String unevenness(Site from, Site to) {
+  private String unevenness(Shard shard, Site from, Site to) {
+    if (draft.trafficGain(shard, from.peer(), to.peer()) > WORTH_IT) {
+      return "peer %s is searched more than peer %s".formatted(from.peer(), to.peer());
+    }
     return "peer %s has %d replicas, peer %s %d"
         .formatted(from.peer(), draft.count(from.peer()), to.peer(), draft.count(to.peer()));
   }

@@ -66,6 +66,7 @@ final class GeneratedLayout {
                 troubled && random.nextBoolean(),
                 replicas,
                 0,
+                0,
                 troubled && random.nextInt(10) == 0));
       }
     }
@@ -138,7 +139,14 @@ final class GeneratedLayout {
             .map(
                 it ->
                     it.shard().equals(id)
-                        ? new Placed(id, it.wanted(), it.exact(), replicas, it.bytes(), it.busy())
+                        ? new Placed(
+                            id,
+                            it.wanted(),
+                            it.exact(),
+                            replicas,
+                            it.bytes(),
+                            it.traffic(),
+                            it.busy())
                         : it)
             .toList());
   }

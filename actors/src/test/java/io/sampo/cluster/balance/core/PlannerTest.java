@@ -135,6 +135,7 @@ class PlannerTest {
                 true,
                 replicas(number < 4 ? ONE : TWO),
                 (number < 4 ? 40L : 1L) << 30,
+                0,
                 false);
     var layout = new Layout(sites(2), IntStream.range(0, 8).mapToObj(shard).toList());
     var large =
@@ -182,7 +183,7 @@ class PlannerTest {
     assertThat(plan(layout, false)).singleElement().isInstanceOf(Drop.class);
     var kept =
         layout.shards().stream()
-            .map(it -> new Placed(it.shard(), 1, false, it.replicas(), 0, false))
+            .map(it -> new Placed(it.shard(), 1, false, it.replicas(), 0, 0, false))
             .toList();
     assertThat(plan(new Layout(layout.sites(), kept), false)).isEmpty();
   }
@@ -199,6 +200,7 @@ class PlannerTest {
                         true,
                         replicas(ONE),
                         0,
+                        0,
                         false))
             .collect(Collectors.toCollection(ArrayList::new));
     assertThat(plan(new Layout(sites(3), shards), true)).hasSize(4);
@@ -208,7 +210,7 @@ class PlannerTest {
     away.set(2, new Site(THREE, "", false, false, false, false));
     var behind = new TreeMap<>(replicas(ONE));
     behind.put(THREE, Held.BEHIND);
-    shards.set(0, new Placed(SHARD, 2, true, behind, 0, false));
+    shards.set(0, new Placed(SHARD, 2, true, behind, 0, 0, false));
     assertThat(plan(new Layout(away, shards), true)).isEmpty();
   }
 
@@ -226,6 +228,7 @@ class PlannerTest {
                                 1,
                                 true,
                                 replicas(number % 2 == 0 ? ONE : TWO),
+                                0,
                                 0,
                                 false))
                     .toList()),
@@ -260,6 +263,6 @@ class PlannerTest {
     for (int i = 0; i < held.length; i++) {
       replicas.put(sites.get(i).peer(), held[i]);
     }
-    return new Layout(sites, List.of(new Placed(SHARD, wanted, true, replicas, 0, false)));
+    return new Layout(sites, List.of(new Placed(SHARD, wanted, true, replicas, 0, 0, false)));
   }
 }
