@@ -1,5 +1,6 @@
 package io.sampo.cluster.membership;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.catalog.CatalogCodec;
@@ -82,7 +83,7 @@ final class PeerForms {
       long points,
       long vectors,
       Map<String, Long> vectorsByName,
-      long searchedBytes) {}
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long searchedBytes) {}
 
   static byte[] write(Object form) {
     try {
