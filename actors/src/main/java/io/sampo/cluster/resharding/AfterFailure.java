@@ -20,6 +20,9 @@ sealed interface AfterFailure {
   Duration FIRST_PAUSE = Duration.ofMillis(250);
   Duration LAST_PAUSE = Duration.ofSeconds(10);
 
+  /** Meanwhile reads miss what a replica that was cut off has just brought for moved points. */
+  Duration FORWARDING_PAUSE = Duration.ofMillis(500);
+
   /** Writes wait meanwhile. */
   Duration SHORT_PAUSE = Duration.ofMillis(50);
 
@@ -33,7 +36,8 @@ sealed interface AfterFailure {
       case MIGRATING_POINTS -> failures < MOST_FAILURES ? new Again(pause(failures)) : new GiveUp();
       case HANDING_OVER -> failures < MOST_FAILURES ? new Back() : new GiveUp();
       case READ_HASH_RING_COMMITTED -> new Again(SHORT_PAUSE);
-      case WRITE_HASH_RING_COMMITTED, ABORTING -> new Again(pause(failures));
+      case WRITE_HASH_RING_COMMITTED -> new Again(FORWARDING_PAUSE);
+      case ABORTING -> new Again(pause(failures));
     };
   }
 

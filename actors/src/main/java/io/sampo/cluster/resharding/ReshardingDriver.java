@@ -7,6 +7,7 @@ import io.sampo.storage.shard.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,12 @@ public final class ReshardingDriver {
   private Division division;
   private int failures;
 
+  /**
+   * The last one of this stage. The end may wait for hours, and its attempts are not to fill the
+   * log.
+   */
+  private @Nullable String loggedFailure;
+
   /** Begins with the stage that the resharding of that collection is in. */
   public ReshardingDriver(CollectionEntry entry, ReshardingPort port, Owner owner) {
     this.port = port;
@@ -46,6 +53,7 @@ public final class ReshardingDriver {
     if (division.change().since() == before) {
       return;
     }
+    loggedFailure = null;
     var stage = division.change().stage();
     if (stage.readsAnew()) {
       failures = 0;
@@ -58,7 +66,9 @@ public final class ReshardingDriver {
   }
 
   private void work() {
-    LOG.info("resharding of {}: {}", entry.name(), division.change().stage().label());
+    if (loggedFailure == null) {
+      LOG.info("resharding of {}: {}", entry.name(), division.change().stage().label());
+    }
     watch(new ReshardingWork(entry, division, port).go());
   }
 
@@ -87,8 +97,15 @@ public final class ReshardingDriver {
   private void failed(Throwable why) {
     var change = division.change();
     var next = AfterFailure.of(change.stage(), ++failures);
-    LOG.warn(
-        "resharding of {}, {}: {}; {}", entry.name(), change.stage().label(), why.toString(), next);
+    if (!why.toString().equals(loggedFailure) || next instanceof AfterFailure.GiveUp) {
+      loggedFailure = why.toString();
+      LOG.warn(
+          "resharding of {}, {}: {}; {}",
+          entry.name(),
+          change.stage().label(),
+          why.toString(),
+          next);
+    }
     switch (next) {
       case AfterFailure.Again(var pause) -> workAfter(pause);
       case AfterFailure.Back() ->

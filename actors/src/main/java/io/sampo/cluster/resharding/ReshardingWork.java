@@ -178,10 +178,12 @@ final class ReshardingWork {
 
   /**
    * What replicas that were cut off took for themselves comes to the others when they are back, and
-   * from there to the shard that it belongs to. So all are waited for.
+   * from there to the shard that it belongs to. So all are waited for. What has come is passed on
+   * in each attempt, since reads miss it until then.
    */
   private CompletionStage<Void> finish() {
     return allKnow()
+        .thenCompose(_ -> byPeer(division.givers(), this::give))
         .thenCompose(_ -> each(division.givers(), this::gatherAll))
         .thenCompose(_ -> byPeer(division.givers(), this::give))
         .thenCompose(

@@ -158,6 +158,8 @@ class ReshardingWorkTest {
     assertThat(work())
         .containsExactly(
             "all know 6",
+            "1 gives from 0",
+            "2 gives from 1",
             "1 knows 6",
             "2 knows 6",
             "1 gets from 2 what it has of 0",
@@ -188,6 +190,11 @@ class ReshardingWorkTest {
     become(ACTIVE, DEAD);
     assertThatThrownBy(this::work)
         .hasMessageContaining("the replica of shard 0 on peer 1 is not complete");
+    assertThat(peers.asked)
+        .as("what the complete ones have is passed on")
+        .contains("2 gives from 0");
+    assertThat(AfterFailure.of(ReshardingStage.WRITE_HASH_RING_COMMITTED, 1000))
+        .isEqualTo(new AfterFailure.Again(Duration.ofMillis(500)));
     assertThat(SpreadCollections.entry(state).resharding()).isNotNull();
     become(DEAD, PARTIAL);
     become(PARTIAL, ACTIVE);
