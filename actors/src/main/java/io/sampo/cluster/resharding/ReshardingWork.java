@@ -9,6 +9,7 @@ import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -91,11 +92,9 @@ final class ReshardingWork {
           new CatalogCommand.AbortResharding(
               entry.uuid(), division.change().number(), "no peer has the new shard"));
     }
-    return CompletableFuture.allOf(
-            fresh.stream()
-                .filter(peer -> !entry.isFilled(shard, peer))
-                .map(peer -> open(shard, peer).toCompletableFuture())
-                .toArray(CompletableFuture[]::new))
+    return together(
+            fresh.stream().filter(peer -> !entry.isFilled(shard, peer)).toList(),
+            peer -> open(shard, peer))
         .thenCompose(_ -> port.index(entry, shard));
   }
 
@@ -127,13 +126,16 @@ final class ReshardingWork {
 
   /**
    * When all living peers know that writes wait, nothing comes to the givers any more; what some of
-   * their replicas may have alone goes to the one that gives.
+   * their replicas may have alone goes to the one that gives. Little is left and writes wait, so
+   * all shards do it at once.
    */
   private CompletionStage<Void> handOver() {
     var given =
         allKnow()
-            .thenCompose(_ -> each(division.givers(), this::gather))
-            .thenCompose(_ -> byPeer(division.givers(), this::give));
+            .thenCompose(
+                _ ->
+                    together(
+                        division.givers(), giver -> gather(giver).thenCompose(_ -> give(giver))));
     return port.within(LONGEST_HAND_OVER, given)
         .thenCompose(_ -> advance(ReshardingStage.READ_HASH_RING_COMMITTED));
   }
@@ -242,9 +244,16 @@ final class ReshardingWork {
   /** Peers work at the same time, each on one shard after the other: clients want the disks too. */
   private CompletionStage<Void> byPeer(
       List<ShardId> shards, Function<ShardId, CompletionStage<Void>> work) {
+    return together(
+        shards.stream().collect(Collectors.groupingBy(this::source)).values(),
+        own -> each(own, work));
+  }
+
+  private static <T> CompletionStage<Void> together(
+      Collection<T> all, Function<T, CompletionStage<Void>> work) {
     return CompletableFuture.allOf(
-        shards.stream().collect(Collectors.groupingBy(this::source)).values().stream()
-            .map(own -> each(own, work).toCompletableFuture())
+        all.stream()
+            .map(one -> work.apply(one).toCompletableFuture())
             .toArray(CompletableFuture[]::new));
   }
 

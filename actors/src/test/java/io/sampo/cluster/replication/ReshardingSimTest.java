@@ -38,6 +38,29 @@ class ReshardingSimTest {
     assertThat(all.reads()).isGreaterThan(50 * SEEDS);
   }
 
+  /** Writes may wait four seconds for the hand-over, however many shards take part. */
+  @Test
+  void manyShardsHandTheirPointsOverInTime() {
+    var random = new SplittableRandom(1);
+    var cluster = new SimulatedCluster(random, 3, 1_000, 1, Set.of(), null);
+    var operators = new Clients(cluster, random);
+    var consensus = cluster.consensus();
+    var peers = cluster.peers().stream().map(SimulatedPeer::id).toList();
+    ReplicationSimulation.begin(cluster, 3, 1);
+
+    for (int shards = 2; shards <= 40; shards++) {
+      operators.ask(
+          new CatalogCommand.StartResharding(
+              consensus.collection().uuid(), new UUID(0, shards), true, null, peers));
+      cluster.pass(2 * SECOND);
+      for (int second = 0; second < 60 && consensus.collection().resharding() != null; second++) {
+        cluster.pass(SECOND);
+      }
+      assertThat(consensus.collection().resharding()).isNull();
+      assertThat(consensus.collection().shards()).hasSize(shards);
+    }
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"REREAD", "WAKING"})
   void aPeerThatHasMissedAReshardingFindsAllPoints(Guard guard) {

@@ -150,8 +150,8 @@ class ReshardingWorkTest {
             "1 knows 4",
             "2 knows 4",
             "1 gets from 2 what it has of 0",
-            "2 knows 4",
             "1 gives from 0",
+            "2 knows 4",
             "2 gives from 1",
             "ReadHashRingCommitted");
     assertThat(work()).containsExactly("all know 5", "WriteHashRingCommitted");
