@@ -54,7 +54,7 @@ class ReplicationSimTest {
   /** Else they could be broken, and nobody would see it. */
   @ParameterizedTest
   @CsvSource({
-    "TOMBSTONES, 128, ReadsSeeAcked",
+    "TOMBSTONES, 113, ReadsSeeAcked",
     "CAUGHT_UP_CHECK, 24, ReadsSeeAcked",
     "STALL, 4, ReadsSeeAcked",
     "LACKING, 27, ReadsSeeAcked",

@@ -61,6 +61,11 @@ class ReshardingSimTest {
     }
   }
 
+  @Test
+  void aReplicaThatWakesUpDeadLeadsNoConditionalWrite() {
+    run(311793, Set.of());
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"REREAD", "WAKING"})
   void aPeerThatHasMissedAReshardingFindsAllPoints(Guard guard) {

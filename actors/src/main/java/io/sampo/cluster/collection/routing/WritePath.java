@@ -97,7 +97,7 @@ final class WritePath {
     var leader = order.get(at);
     if (leader.equals(dependencies.sets().self())) {
       var local = dependencies.here().apply(id).filter(ReplicaHandle::leads);
-      if (local.isPresent()) {
+      if (local.isPresent() && mayLead()) {
         return dependencies
             .lead()
             .write(id, local.get(), write.draft(), options, new Beginning())
@@ -129,6 +129,14 @@ final class WritePath {
     var sets = dependencies.sets();
     return !sets.of(id).states().containsKey(sets.self())
         && (options.ordering() == Ordering.WEAK || hasWaited(LONGEST_NEWS));
+  }
+
+  /**
+   * The replica hears a little later than its peer that it is Dead. Meanwhile it would check
+   * conditions against old points.
+   */
+  private boolean mayLead() {
+    return !hasRetired(dependencies.sets().self());
   }
 
   private boolean hasWaited(Duration time) {
