@@ -6,6 +6,7 @@ import io.sampo.peers.Answer;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.truth.DataSet;
+import io.sampo.truth.GrpcDoor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -143,6 +144,7 @@ final class TransferBench {
     for (int round = 0; round < ROUNDS; round++) {
       var source = holder(cluster, collection);
       var target = cluster.peer((source.number() + 1) % cluster.peers().size());
+      await(() -> isIndexed(source, collection)); // of what an earlier part has written
       var cpus = List.of(cpu(source), cpu(target));
       var before = cpus.stream().map(ServerCpu::total).toList();
       long start = System.nanoTime();
@@ -159,7 +161,7 @@ final class TransferBench {
     }
   }
 
-  /** Round and round under two readers and a writer. */
+  /** Round and round under two readers, who search by the graph, and a writer. */
   private static void move(LocalCluster cluster, SpreadCollection collection, DataSet data) {
     System.out.println("the first searches and writes of each peer");
     move(cluster, collection, data, ROUNDS);
@@ -169,7 +171,9 @@ final class TransferBench {
 
   private static void move(
       LocalCluster cluster, SpreadCollection collection, DataSet data, int rounds) {
-    try (var load = ClusterLoad.start(collection, data, cluster.peers().subList(0, 2))) {
+    try (var load =
+        ClusterLoad.start(
+            collection, data, cluster.peers().subList(0, 2), GrpcDoor::searchIndexed)) {
       for (int round = 0; round < rounds; round++) {
         var source = holder(cluster, collection);
         var target = cluster.peer((source.number() + 1) % cluster.peers().size());

@@ -215,7 +215,11 @@ public final class AppendFile implements AutoCloseable {
     if (open != null) {
       if (dirty) {
         dirty = false;
-        open.force();
+        if (wasSealed && lengthBytes > WriteBehind.STEP_BYTES) {
+          WriteBehind.force(open);
+        } else {
+          open.force();
+        }
       }
       if (wasSealed) {
         file = null;

@@ -24,7 +24,7 @@ final class SpaceReclaimer {
 
   private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
 
-  private static final Duration BETWEEN_STEPS = Duration.ofMillis(5);
+  private static final Duration BETWEEN_STEPS = Duration.ofMillis(10);
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
 
   /** Three minutes. Mappings end with a garbage collection, and an idle node has one a minute. */
@@ -94,7 +94,9 @@ final class SpaceReclaimer {
       file.close();
       places.release();
     } else if (isUnused) {
-      later.accept(BETWEEN_STEPS, () -> look(file, looks));
+      // The files share one pace, so that the disk is free between two steps.
+      int files = MOST_FILES - places.availablePermits();
+      later.accept(BETWEEN_STEPS.multipliedBy(files), () -> look(file, looks));
     } else {
       later.accept(BETWEEN_LOOKS, () -> look(file, looks - 1));
     }
