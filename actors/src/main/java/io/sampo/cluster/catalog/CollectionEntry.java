@@ -69,7 +69,10 @@ public record CollectionEntry(
     keys = keys == null ? List.of() : List.copyOf(keys);
     indexes = Map.copyOf(indexes);
     var copy = new TreeMap<Integer, Map<Long, ReplicaState>>();
-    shards.forEach((shard, replicas) -> copy.put(shard, Map.copyOf(replicas)));
+    // Sorted, since the order of Map.copyOf changes from one JVM to the next.
+    shards.forEach(
+        (shard, replicas) ->
+            copy.put(shard, Collections.unmodifiableSortedMap(new TreeMap<>(replicas))));
     shards = Collections.unmodifiableSortedMap(copy);
   }
 

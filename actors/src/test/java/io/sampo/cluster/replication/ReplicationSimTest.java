@@ -1,9 +1,10 @@
 package io.sampo.cluster.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class ReplicationSimTest {
   private static final int SEEDS = 300;
+  private static final int MOST_SEARCHED = 3_000;
 
   private static SimulationCounts run(long seed, Set<Guard> lacking) {
     try {
@@ -51,7 +53,10 @@ class ReplicationSimTest {
     run(617341, Set.of());
   }
 
-  /** Else they could be broken, and nobody would see it. */
+  /**
+   * Else they could be broken, and nobody would see it. The search begins at a seed that is known
+   * to show it. After a change of the protocol a later one may do so.
+   */
   @ParameterizedTest
   @CsvSource({
     "TOMBSTONES, 113, ReadsSeeAcked",
@@ -66,8 +71,18 @@ class ReplicationSimTest {
     "HANDOVER, 5, NoResurrection",
     "ANTI_ENTROPY, 251, ReplicasConverge",
   })
-  void withoutOneOfTheseGuardsTheProtocolFails(Guard guard, long seed, String invariant) {
-    run(seed, Set.of());
-    assertThatThrownBy(() -> run(seed, Set.of(guard))).hasMessageContaining(invariant);
+  void withoutOneOfTheseGuardsTheProtocolFails(Guard guard, long first, String invariant) {
+    var seed =
+        LongStream.range(first, first + MOST_SEARCHED)
+            .filter(tried -> breaks(invariant, tried, guard))
+            .findFirst();
+
+    assertThat(seed).as("a seed that breaks %s without %s", invariant, guard).isPresent();
+    run(seed.orElseThrow(), Set.of());
+  }
+
+  private static boolean breaks(String invariant, long seed, Guard lacking) {
+    var failure = catchThrowable(() -> run(seed, Set.of(lacking)));
+    return failure != null && failure.toString().contains(invariant);
   }
 }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The replicas of a shard as one peer sees them.
@@ -24,7 +25,9 @@ public record ReplicaSet(
     var copy = new TreeMap<PeerId, ReplicaState>(BY_ID);
     copy.putAll(states);
     states = Collections.unmodifiableSortedMap(copy);
-    disabled = Set.copyOf(disabled);
+    var sorted = new TreeSet<>(BY_ID);
+    sorted.addAll(disabled);
+    disabled = Collections.unmodifiableSortedSet(sorted);
   }
 
   /** Whether the peer is used, as far as this peer is concerned. */

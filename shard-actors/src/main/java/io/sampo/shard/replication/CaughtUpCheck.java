@@ -210,23 +210,6 @@ public final class CaughtUpCheck {
     return peers.canAgree() ? Hearing.MAJORITY : Hearing.TOO_FEW;
   }
 
-  /**
-   * Operations that it could not get still lack when their holders fall silent. That another peer
-   * takes it for incomplete proves nothing: that one may not have heard of a new replica yet.
-   */
-  private List<Said> remembered(ReplicaId id, List<Said> said) {
-    if (said.contains(Said.NOT_TAKEN) || said.contains(Said.TOO_FAR)) {
-      behind.add(id);
-      return said;
-    }
-    return behind.contains(id)
-            && said.contains(Said.GONE)
-            && !said.contains(Said.EVEN)
-            && !peers.isUpToDate()
-        ? List.of(Said.NOT_YOU)
-        : said;
-  }
-
   /** What was said before the replica was doubted anew is of no use. */
   private void conclude(ReplicaId id, int epoch, List<Said> said) {
     var local = replicas.find(id);
@@ -236,9 +219,12 @@ public final class CaughtUpCheck {
       behind.remove(id);
       return;
     }
+    if (CaughtUpRule.provesBehind(said)) {
+      behind.add(id);
+    }
     var verdict =
         CaughtUpRule.decide(
-            remembered(id, said),
+            behind.contains(id) ? CaughtUpRule.whileBehind(said, peers.isUpToDate()) : said,
             local.get().leadershipEpoch() != epoch,
             hearing(),
             peers.isUpToDate(),

@@ -3,6 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.shard.model.ReplicaState;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * Whether a replica that was away may answer with what it has, by what the complete replicas say
@@ -67,6 +68,23 @@ final class CaughtUpRule {
    */
   static boolean mayGiveUp(ReplicaState own) {
     return own != ReplicaState.DEAD && !own.isTransferLike();
+  }
+
+  /**
+   * Whether the replica lacks operations. That another peer takes it for incomplete proves nothing:
+   * that one may not have heard of a new replica yet.
+   */
+  static boolean provesBehind(List<Said> said) {
+    return said.contains(Said.NOT_TAKEN) || said.contains(Said.TOO_FAR);
+  }
+
+  /**
+   * What the answers mean to a replica that lacks operations: it still lacks them when their
+   * holders fall silent.
+   */
+  static List<Said> whileBehind(List<Said> said, boolean upToDate) {
+    boolean silent = said.contains(Said.GONE) && !said.contains(Said.EVEN) && !provesBehind(said);
+    return silent && !upToDate ? List.of(Said.NOT_YOU) : said;
   }
 
   /**

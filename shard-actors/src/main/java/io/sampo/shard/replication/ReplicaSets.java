@@ -9,6 +9,7 @@ import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -107,7 +108,7 @@ public final class ReplicaSets {
         new ReplicaSet(
             self,
             states,
-            Set.copyOf(disabled.getOrDefault(id, Map.of()).keySet()),
+            disabled.getOrDefault(id, Map.of()).keySet(),
             params.map(CollectionParams::writeConsistencyFactor).orElse(1));
     return new Known(index, set, params.map(ReadSpread::of).orElse(ReadSpread.USUAL));
   }
@@ -129,7 +130,7 @@ public final class ReplicaSets {
       }
       var now = new HashMap<>(disabled.getOrDefault(id, Map.of()));
       now.put(peer, state);
-      disabled.put(id, Map.copyOf(now));
+      disabled.put(id, Collections.unmodifiableMap(now));
       known.remove(id);
     }
     return true;
@@ -145,9 +146,9 @@ public final class ReplicaSets {
         .map(state -> set.isEnabled(peer) ? state : ReplicaState.DEAD);
   }
 
-  /** Replicas that are not used, by shard, with the state in which they failed. */
+  /** Replicas that are not used, by shard, with the state in which they failed; a live view. */
   public Map<ReplicaId, Map<PeerId, ReplicaState>> disabled() {
-    return Map.copyOf(disabled);
+    return Collections.unmodifiableMap(disabled);
   }
 
   /**
@@ -172,7 +173,7 @@ public final class ReplicaSets {
       if (left.isEmpty()) {
         disabled.remove(id);
       } else {
-        disabled.put(id, Map.copyOf(left));
+        disabled.put(id, Collections.unmodifiableMap(left));
       }
       known.remove(id);
     }
