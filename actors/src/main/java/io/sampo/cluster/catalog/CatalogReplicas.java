@@ -9,9 +9,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The catalog as replicas need to know it. */
 public record CatalogReplicas(Catalog catalog) implements AgreedReplicas {
@@ -37,6 +40,23 @@ public record CatalogReplicas(Catalog catalog) implements AgreedReplicas {
                         .map(TransferEntry::number)
                         .collect(Collectors.toUnmodifiableSet()),
                     entry.copiedAnew(id.shard())));
+  }
+
+  @Override
+  public Set<PeerId> recovering(UUID collection) {
+    return catalog.state().collection(collection).stream()
+        .flatMap(CatalogReplicas::recovering)
+        .map(PeerId::new)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static Stream<Long> recovering(CollectionEntry entry) {
+    return Stream.concat(
+        entry.shards().values().stream()
+            .flatMap(replicas -> replicas.entrySet().stream())
+            .filter(replica -> replica.getValue() == ReplicaState.DEAD)
+            .map(Map.Entry::getKey),
+        entry.transfers().stream().filter(TransferEntry::sync).map(TransferEntry::to));
   }
 
   private static Map<PeerId, ReplicaState> replicas(Map<Long, ReplicaState> byPeer) {

@@ -19,7 +19,7 @@ public record CopiedShards(Executor reads, InstantSource clock) implements Engin
     return SegmentedShard.open(
         folder,
         config,
-        EngineSettings.of(reads, 1, Runnable::run, _ -> {}, Runnable::run, 1, clock));
+        EngineSettings.of(reads, 1, Runnable::run, _ -> {}, Runnable::run, 1, clock, () -> false));
   }
 
   @Override

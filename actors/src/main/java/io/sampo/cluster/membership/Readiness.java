@@ -83,8 +83,9 @@ public final class Readiness {
         || (dependencies.joined() && known.size() < 2)) {
       return CompletableFuture.completedFuture(false);
     }
-    if (known.size() == 1) {
-      return CompletableFuture.completedFuture(replicasAreHealthy());
+    boolean healthy = replicasAreHealthy();
+    if (known.size() == 1 || !healthy) {
+      return CompletableFuture.completedFuture(healthy);
     }
     return othersCommit(known.values().stream().toList(), known.size() / 2)
         .thenApply(

@@ -173,16 +173,16 @@ public final class LocalNode {
     var engines =
         new LocalEngines(
             EngineSettings.of(
-                    idle.watching(executors.reads()),
-                    settings.readThreads(),
-                    executors.flushes(),
-                    executors.background(),
-                    settings.buildThreads() > settings.backgroundThreads()
-                        ? idle
-                        : executors.background(),
-                    settings.buildThreads(),
-                    settings.clock())
-                .heldWhile(moving::holdsRewrites),
+                idle.watching(executors.reads()),
+                settings.readThreads(),
+                executors.flushes(),
+                executors.background(),
+                settings.buildThreads() > settings.backgroundThreads()
+                    ? idle
+                    : executors.background(),
+                settings.buildThreads(),
+                settings.clock(),
+                moving::holdsRewrites),
             copies);
     var client = plane.client(self, executors.gathers());
     var agreed = new CatalogReplicas(catalog);

@@ -1,5 +1,6 @@
 package io.sampo.cluster.node;
 
+import io.sampo.storage.system.ThreadPriority;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -37,12 +38,14 @@ record NodeExecutors(
   private static final Duration LONGEST_END = Duration.ofSeconds(5);
 
   static NodeExecutors start(int readThreads, int backgroundThreads, int buildThreads) {
+    var flushes = pool("flushes", 1);
+    flushes.prestartCoreThread(); // else a rewrite may start it, and pass on its low priority
     return new NodeExecutors(
         pool("reads", readThreads),
         pool("applies", APPLY_THREADS),
-        pool("flushes", 1),
-        pool("background", backgroundThreads),
-        pool("background-idle", Math.max(1, buildThreads - 1)),
+        flushes,
+        yielding("background", backgroundThreads),
+        yielding("background-idle", Math.max(1, buildThreads - 1)),
         pool("chores", 1),
         pool("opens", 2),
         pool("joins", 1),
@@ -55,6 +58,20 @@ record NodeExecutors(
     ThreadFactory daemons = Thread.ofPlatform().daemon().name("sampo-" + name + "-", 0).factory();
     return new ThreadPoolExecutor(
         threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons);
+  }
+
+  /** A pool whose threads give way to requests. */
+  private static ThreadPoolExecutor yielding(String name, int threads) {
+    var pool = pool(name, threads);
+    var plain = pool.getThreadFactory();
+    pool.setThreadFactory(
+        work ->
+            plain.newThread(
+                () -> {
+                  ThreadPriority.lower();
+                  work.run();
+                }));
+    return pool;
   }
 
   int readsQueued() {

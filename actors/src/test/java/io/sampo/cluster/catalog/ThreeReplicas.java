@@ -21,18 +21,15 @@ public final class ThreeReplicas {
 
   /** Metadata in which the replicas of the peers have these states. */
   public static CatalogState state(long index, ReplicaState... states) {
-    var replicas = Map.of(1L, states[0], 2L, states[1], 3L, states[2]);
+    return state(index, Map.of(0, Map.of(1L, states[0], 2L, states[1], 3L, states[2])));
+  }
+
+  /** Metadata with these replicas, by shard and peer. */
+  public static CatalogState state(long index, Map<Integer, Map<Long, ReplicaState>> shards) {
     var config = KeyedCollections.collection("c", ShardingMethod.AUTO).config();
     var entry =
         new CollectionEntry(
-            "c",
-            COLLECTION,
-            config,
-            Map.of(),
-            new TreeMap<>(Map.of(0, replicas)),
-            List.of(),
-            List.of(),
-            0);
+            "c", COLLECTION, config, Map.of(), new TreeMap<>(shards), List.of(), List.of(), 0);
     return new CatalogState(
         index, new TreeMap<>(Map.of("c", entry)), new TreeMap<>(), new TreeMap<>(), Outcomes.NONE);
   }

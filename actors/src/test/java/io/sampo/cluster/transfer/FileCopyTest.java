@@ -79,7 +79,8 @@ class FileCopyTest {
           1,
           4096,
           512,
-          () -> Instant.EPOCH);
+          () -> Instant.EPOCH,
+          () -> false);
 
   @TempDir Path folder;
 

@@ -1,8 +1,11 @@
 package io.sampo.shard.replication;
 
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
@@ -13,6 +16,9 @@ public interface AgreedReplicas {
 
   /** Empty if there is no such shard. */
   Optional<AgreedShard> shard(ReplicaId id);
+
+  /** The peers that have a replica of any shard of that collection to bring back. */
+  Set<PeerId> recovering(UUID collection);
 
   /** Is called after every agreement, by the thread that makes it known. */
   void listen(Runnable changed);

@@ -29,7 +29,7 @@ public final class ReplicaSets {
   private final Map<ReplicaId, Known> known = new ConcurrentHashMap<>();
 
   /** A set, how it is read, and the number of the agreement it was made of. */
-  private record Known(long index, ReplicaSet set, ReadSpread spread) {}
+  private record Known(long index, ReplicaSet set, ReadSpread spread, Set<PeerId> recovering) {}
 
   public ReplicaSets(AgreedReplicas agreed, PeerId self) {
     this.agreed = agreed;
@@ -54,6 +54,11 @@ public final class ReplicaSets {
   /** How many of them a read asks. */
   public ReadSpread spread(ReplicaId id) {
     return known(id).spread();
+  }
+
+  /** The peers that have a replica of this or another shard of the collection to bring back. */
+  public Set<PeerId> recovering(ReplicaId id) {
+    return known(id).recovering();
   }
 
   /** The vectors that a point of that shard may have, by name; none if there is no such shard. */
@@ -110,7 +115,11 @@ public final class ReplicaSets {
             states,
             disabled.getOrDefault(id, Map.of()).keySet(),
             params.map(CollectionParams::writeConsistencyFactor).orElse(1));
-    return new Known(index, set, params.map(ReadSpread::of).orElse(ReadSpread.USUAL));
+    return new Known(
+        index,
+        set,
+        params.map(ReadSpread::of).orElse(ReadSpread.USUAL),
+        agreed.recovering(id.collection()));
   }
 
   /**

@@ -57,6 +57,11 @@ final class ThreeReplicas implements AgreedReplicas {
   }
 
   @Override
+  public Set<PeerId> recovering(UUID collection) {
+    return Set.of();
+  }
+
+  @Override
   public void listen(Runnable changed) {
     listeners.add(changed);
   }

@@ -48,48 +48,6 @@ public record EngineSettings(
     }
   }
 
-  /** Nothing holds rewrites. */
-  public EngineSettings(
-      Disk disk,
-      Executor search,
-      int searchParallelism,
-      Executor flush,
-      Executor background,
-      Executor helpers,
-      int buildThreads,
-      long vectorChunkBytes,
-      long sealBytes,
-      InstantSource clock) {
-    this(
-        disk,
-        search,
-        searchParallelism,
-        flush,
-        background,
-        helpers,
-        buildThreads,
-        vectorChunkBytes,
-        sealBytes,
-        clock,
-        () -> false);
-  }
-
-  /** The same, with rewrites that pause while that holds. */
-  public EngineSettings heldWhile(BooleanSupplier holds) {
-    return new EngineSettings(
-        disk,
-        search,
-        searchParallelism,
-        flush,
-        background,
-        helpers,
-        buildThreads,
-        vectorChunkBytes,
-        sealBytes,
-        clock,
-        holds);
-  }
-
   /** Default sizes on the local disk. */
   public static EngineSettings of(
       Executor search,
@@ -98,7 +56,8 @@ public record EngineSettings(
       Executor background,
       Executor helpers,
       int buildThreads,
-      InstantSource clock) {
+      InstantSource clock,
+      BooleanSupplier holdsRewrites) {
     return new EngineSettings(
         LocalDisk.INSTANCE,
         search,
@@ -109,6 +68,7 @@ public record EngineSettings(
         buildThreads,
         DEFAULT_VECTOR_CHUNK_BYTES,
         DEFAULT_SEAL_BYTES,
-        clock);
+        clock,
+        holdsRewrites);
   }
 }

@@ -90,7 +90,8 @@ class ConcurrencyTest {
             1,
             4096,
             40_000,
-            InstantSource.system());
+            InstantSource.system(),
+            () -> false);
     var done = new AtomicBoolean();
     try (var engine = SegmentedShard.open(folder, config, settings)) {
       engine.apply(1, stamp(1), everything(1));

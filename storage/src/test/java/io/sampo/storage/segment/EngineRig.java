@@ -71,7 +71,8 @@ final class EngineRig implements AutoCloseable {
                 duringRewrite.run();
               }
               return now;
-            });
+            },
+            () -> false);
     engine = SegmentedShard.open(folder, config, settings);
     operation = engine.flushedOperation();
   }

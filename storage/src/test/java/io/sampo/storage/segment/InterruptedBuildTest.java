@@ -148,7 +148,8 @@ class InterruptedBuildTest {
             4,
             4096,
             1 << 20,
-            InstantSource.fixed(EngineRig.NOW));
+            InstantSource.fixed(EngineRig.NOW),
+            () -> false);
     try (var shard =
         SegmentedShard.open(folder.resolve("threads-" + threads), config(threads), settings)) {
       shard.apply(1, EngineRig.stamp(1), points());

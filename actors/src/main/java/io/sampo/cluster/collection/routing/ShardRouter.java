@@ -149,13 +149,17 @@ public final class ShardRouter {
     return own != null && own.servesReads();
   }
 
-  /** Other peers take turns; reads of the same affinity find the same order. */
+  /**
+   * Other peers take turns, and those come last that are busy with a recovery. Reads of the same
+   * affinity find the same order.
+   */
   private List<PeerId> order(ReplicaSet set, @Nullable String affinity) {
     var peers = new ArrayList<>(set.states().keySet());
     if (affinity != null) {
       peers.sort(Comparator.comparingInt(peer -> (peer + "/" + affinity).hashCode()));
     } else if (!peers.isEmpty()) {
       Collections.rotate(peers, Math.floorMod(turn.getAndIncrement(), peers.size()));
+      peers.sort(Comparator.comparing(dependencies.sets().recovering(id)::contains));
     }
     return peers;
   }

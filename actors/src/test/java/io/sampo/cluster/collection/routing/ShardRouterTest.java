@@ -32,9 +32,11 @@ import io.sampo.storage.shard.ShardView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,7 @@ class ShardRouterTest {
   private final Catalog catalog = new Catalog(state(1, ACTIVE, ACTIVE, ACTIVE));
   private final ReplicaSets sets = new ReplicaSets(new CatalogReplicas(catalog), SELF);
   private final List<PeerId> handedTo = new ArrayList<>();
+  private final List<PeerId> viewed = new CopyOnWriteArrayList<>();
   private final ShardRouter router = router();
 
   private ShardRouter router() {
@@ -92,6 +95,7 @@ class ShardRouterTest {
 
     @Override
     public ShardView view(PeerId peer, ReplicaId replica) {
+      viewed.add(peer);
       return there;
     }
 
@@ -121,6 +125,21 @@ class ShardRouterTest {
   @Test
   void theReplicaHereIsReadFirst() {
     assertThat(router.view()).isSameAs(here);
+  }
+
+  @Test
+  void aPeerThatHasAnotherShardToBringBackIsAskedLast() {
+    var serving = Map.of(2L, ACTIVE, 3L, ACTIVE);
+    catalog.publish(state(2, Map.of(0, serving, 1, Map.of(2L, DEAD, 3L, ACTIVE))));
+    router.view();
+    router.view();
+    assertThat(viewed).extracting(PeerId::value).containsExactly(3L, 2L, 3L, 2L);
+
+    viewed.clear();
+    catalog.publish(state(3, Map.of(0, serving, 1, serving)));
+    router.view();
+    router.view();
+    assertThat(viewed).extracting(PeerId::value).containsExactly(2L, 3L, 3L, 2L);
   }
 
   @Test

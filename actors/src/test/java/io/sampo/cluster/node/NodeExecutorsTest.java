@@ -1,0 +1,49 @@
+package io.sampo.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.ExecutorService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+@EnabledOnOs(OS.LINUX)
+class NodeExecutorsTest {
+  /** Of the fields after the name in {@code /proc/PID/stat}. */
+  private static final int NICE_FIELD = 16;
+
+  private final NodeExecutors executors = NodeExecutors.start(1, 1, 2);
+
+  @AfterEach
+  void stop() {
+    executors.stop();
+  }
+
+  private static int nice() throws IOException {
+    var stat = Files.readString(Path.of("/proc/thread-self/stat"));
+    return Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[NICE_FIELD]);
+  }
+
+  private static int nice(ExecutorService pool) throws Exception {
+    return pool.submit(() -> nice()).get();
+  }
+
+  @Test
+  void rewritesGiveWayToRequests() throws Exception {
+    int usual = nice();
+
+    assertThat(nice(executors.background())).isGreaterThanOrEqualTo(10);
+    assertThat(nice(executors.spare())).isGreaterThanOrEqualTo(10);
+    assertThat(nice(executors.reads())).isEqualTo(usual);
+  }
+
+  @Test
+  void aFlushThatARewriteBeginsHasTheUsualPriority() throws Exception {
+    assertThat(executors.background().submit(() -> nice(executors.flushes())).get())
+        .isEqualTo(nice());
+  }
+}
