@@ -8,11 +8,14 @@ public final class Cosine {
   /** A vector as near to unit length as this stays bit by bit as it is. */
   private static final float NEAR_ONE = 1e-6f;
 
+  private static final int LANES = 8;
+  private static final int STEP = 4 * LANES;
+
   private Cosine() {}
 
   /** The vector with length one, or itself where nothing is to do. */
   public static float[] normalised(float[] values) {
-    var squared = Kernels.best().squaredNorm(values);
+    var squared = squaredNorm(values);
     if (squared < NEAR_ZERO || Math.abs(squared - 1) <= NEAR_ONE) {
       return values;
     }
@@ -22,5 +25,40 @@ public final class Cosine {
       normalised[i] = values[i] / length;
     }
     return normalised;
+  }
+
+  /**
+   * Σ v², added up in one order on every processor: that of the first release with AVX2. Each
+   * replica normalises for itself, and replicas compare their vectors bit by bit.
+   */
+  private static float squaredNorm(float[] values) {
+    int steps = values.length - values.length % STEP;
+    int whole = values.length - values.length % LANES;
+    var lanes = new float[LANES];
+    for (int lane = 0; lane < LANES; lane++) {
+      float a = 0;
+      float b = 0;
+      float c = 0;
+      float d = 0;
+      for (int at = lane; at < steps; at += STEP) {
+        a = plusSquare(a, values[at]);
+        b = plusSquare(b, values[at + LANES]);
+        c = plusSquare(c, values[at + 2 * LANES]);
+        d = plusSquare(d, values[at + 3 * LANES]);
+      }
+      for (int at = steps + lane; at < whole; at += LANES) {
+        a = plusSquare(a, values[at]);
+      }
+      if (whole + lane < values.length) {
+        b = plusSquare(b, values[whole + lane]);
+      }
+      lanes[lane] = (a + b) + (c + d);
+    }
+    return ((lanes[0] + lanes[4]) + (lanes[2] + lanes[6]))
+        + ((lanes[1] + lanes[5]) + (lanes[3] + lanes[7]));
+  }
+
+  private static float plusSquare(float sum, float value) {
+    return Math.fma(value, value, sum);
   }
 }

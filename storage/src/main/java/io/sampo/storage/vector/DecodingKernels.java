@@ -70,9 +70,4 @@ final class DecodingKernels implements Kernels {
     encoding.decode(distance, rows, offsetBytes, one);
     return score(distance, one, rows, otherBytes);
   }
-
-  @Override
-  public float squaredNorm(float[] values) {
-    return kernels.squaredNorm(values);
-  }
 }

@@ -56,9 +56,6 @@ public interface Kernels {
   float between(
       Distance distance, MemorySegment rows, long offsetBytes, long otherBytes, int dimension);
 
-  /** Σ v². */
-  float squaredNorm(float[] values);
-
   /** The fastest there is on this machine. */
   static Kernels best() {
     return Holder.BEST;

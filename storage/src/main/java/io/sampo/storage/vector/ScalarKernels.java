@@ -103,13 +103,4 @@ public final class ScalarKernels implements Kernels {
     }
     return (float) (even + odd);
   }
-
-  @Override
-  public float squaredNorm(float[] values) {
-    double sum = 0;
-    for (var value : values) {
-      sum += (double) value * value;
-    }
-    return (float) sum;
-  }
 }

@@ -264,22 +264,6 @@ public final class VectorApiKernels implements Kernels {
     return sum.reduceLanes(VectorOperators.ADD);
   }
 
-  @Override
-  public float squaredNorm(float[] values) {
-    // Not by the method for rows: memory on the heap in it would make all its later calls slower.
-    var sum = FloatVector.zero(SPECIES);
-    int whole = values.length - values.length % LANES;
-    for (int i = 0; i < whole; i += LANES) {
-      sum = query(values, i).fma(query(values, i), sum);
-    }
-    if (whole != values.length) {
-      var rest = queryRest(values, whole, SPECIES.indexInRange(whole, values.length));
-      sum = rest.fma(rest, sum);
-    }
-    return sum(
-        sum, FloatVector.zero(SPECIES), FloatVector.zero(SPECIES), FloatVector.zero(SPECIES));
-  }
-
   private static FloatVector query(float[] query, int index) {
     return FloatVector.fromArray(SPECIES, query, index);
   }

@@ -11,7 +11,6 @@ import java.lang.foreign.MemorySegment;
  */
 public record VectorRows(
     MemorySegment memory, int dimension, Distance distance, RowEncoding encoding) {
-  private static final Kernels KERNELS = Kernels.best();
 
   public VectorRows {
     if (!memory.isNative()) {
@@ -40,7 +39,7 @@ public record VectorRows(
 
   /** Nearly always those of float32, which the compiler then knows. */
   private Kernels kernels() {
-    return encoding instanceof Float32 ? KERNELS : encoding.kernels();
+    return encoding instanceof Float32 ? Kernels.best() : encoding.kernels();
   }
 
   /** How many there are. */

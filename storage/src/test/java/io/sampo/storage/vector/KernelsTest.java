@@ -7,6 +7,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.assertj.core.data.Offset;
@@ -134,5 +135,24 @@ class KernelsTest {
     assertThat(Scores.beats(Distance.EUCLID, 3f, 3f)).isFalse();
     assertThat(Scores.beats(Distance.COSINE, 0.5f, 0.5f)).isFalse();
     assertThat(Scores.beats(Distance.COSINE, 0.6f, 0.5f)).isTrue();
+  }
+
+  /**
+   * The hash is that of the released build with AVX2. Replicas on unlike processors must store the
+   * same bits.
+   */
+  @Test
+  void normalisingGivesTheSameBitsOnEveryProcessor() {
+    var numbers = new Random(1);
+    int hash = 0;
+    for (int dimension = 1; dimension <= 400; dimension++) {
+      var vector = new float[dimension];
+      for (int i = 0; i < dimension; i++) {
+        vector[i] = numbers.nextFloat() - 0.5f;
+      }
+      hash = 31 * hash + Arrays.hashCode(Cosine.normalised(vector));
+    }
+
+    assertThat(hash).isEqualTo(-1222460157);
   }
 }
