@@ -22,6 +22,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -76,13 +77,21 @@ final class Node {
   static Node start(NodeSettings settings, ClusterArguments arguments, StartSnapshots snapshots)
       throws StartFailure {
     var storageLock = StorageLock.take(settings.storage().storagePath());
-    Optional<Peering> peering =
-        settings.cluster().enabled() ? Optional.of(peering(settings, arguments)) : Optional.empty();
-    var node =
-        new Node(
-            storageLock,
-            ActorSystem.create(
-                Behaviors.empty(), "sampo-data", PekkoConfig.setup(PekkoConfig.data(settings))));
+    // Side by side: reading the metadata takes about as long as starting the actor system.
+    var system =
+        CompletableFuture.supplyAsync(
+            () -> dataPlane(settings), task -> new Thread(task, "sampo-start").start());
+    Optional<Peering> peering;
+    try {
+      peering =
+          settings.cluster().enabled()
+              ? Optional.of(peering(settings, arguments))
+              : Optional.empty();
+    } catch (StartFailure | RuntimeException e) {
+      var _ = system.thenAccept(ActorSystem::terminate);
+      throw e;
+    }
+    var node = new Node(storageLock, system.join());
     try {
       node.open(
           settings,
@@ -95,6 +104,11 @@ final class Node {
       node.stop();
       throw e;
     }
+  }
+
+  private static ActorSystem<Void> dataPlane(NodeSettings settings) {
+    return ActorSystem.create(
+        Behaviors.empty(), "sampo-data", PekkoConfig.setup(PekkoConfig.data(settings)));
   }
 
   private static Peering peering(NodeSettings settings, ClusterArguments arguments)

@@ -2,8 +2,10 @@ package io.sampo.node;
 
 import io.sampo.node.config.Configuration;
 import io.sampo.node.config.Loaded;
+import io.sampo.storage.memory.LargePages;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -81,6 +83,9 @@ public final class Rehearsal {
     Main.main(third.arguments().toArray(String[]::new));
     awaitVote(third.server());
     comeBack(first, second, node);
+    try (var arena = Arena.ofConfined()) { // as shards do that are larger than these
+      LargePages.allocate(LargePages.SIZE, arena);
+    }
     ask(first, "PUT", "/cluster/metadata/keys/rehearsal?wait=true", "1");
     ask(first, "DELETE", "/cluster/metadata/keys/rehearsal?wait=true", "");
     ask(first, "GET", "/collections", "");
@@ -211,7 +216,7 @@ public final class Rehearsal {
         "PUT",
         COLLECTION,
         """
-        {"vectors": {"size": 4, "distance": "Dot"}, "shard_number": 3, "replication_factor": 2}
+        {"vectors": {"size": 4, "distance": "Cosine"}, "shard_number": 3, "replication_factor": 2}
         """);
   }
 

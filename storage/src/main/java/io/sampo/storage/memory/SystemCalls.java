@@ -31,13 +31,13 @@ final class SystemCalls {
       FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG);
 
   private static final SystemFunction ADVISE =
-      SystemFunction.find("madvise", RANGE.appendArgumentLayouts(ValueLayout.JAVA_INT));
+      SystemFunction.named("madvise", RANGE.appendArgumentLayouts(ValueLayout.JAVA_INT));
 
-  private static final SystemFunction LOCK = SystemFunction.find("mlock", RANGE);
-  private static final SystemFunction UNLOCK = SystemFunction.find("munlock", RANGE);
-  private static final SystemFunction UNMAP = SystemFunction.find("munmap", RANGE);
+  private static final SystemFunction LOCK = SystemFunction.named("mlock", RANGE);
+  private static final SystemFunction UNLOCK = SystemFunction.named("munlock", RANGE);
+  private static final SystemFunction UNMAP = SystemFunction.named("munmap", RANGE);
   private static final SystemFunction MAP =
-      SystemFunction.find(
+      SystemFunction.named(
           "mmap",
           FunctionDescriptor.of(
               ValueLayout.ADDRESS,

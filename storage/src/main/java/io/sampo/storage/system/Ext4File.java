@@ -33,19 +33,19 @@ public final class Ext4File implements AutoCloseable {
   private static final int STATFS_WORDS = 15;
 
   private static final SystemFunction OPEN =
-      SystemFunction.find(
+      SystemFunction.named(
           "open",
           FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT),
           Linker.Option.firstVariadicArg(2));
   private static final SystemFunction FCNTL =
-      SystemFunction.find(
+      SystemFunction.named(
           "fcntl",
           FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT),
           Linker.Option.firstVariadicArg(2));
   private static final SystemFunction FSTATFS =
-      SystemFunction.find("fstatfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
+      SystemFunction.named("fstatfs", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS));
   private static final SystemFunction CLOSE =
-      SystemFunction.find("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+      SystemFunction.named("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
 
   private final int descriptor;
 

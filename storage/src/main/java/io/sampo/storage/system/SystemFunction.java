@@ -13,32 +13,46 @@ public final class SystemFunction {
 
   private static final Logger LOG = LoggerFactory.getLogger(SystemFunction.class);
 
-  private final @Nullable MethodHandle handle;
+  private final String name;
+  private final FunctionDescriptor type;
+  private final Linker.Option[] options;
+  private boolean sought;
+  private @Nullable MethodHandle found;
 
-  private SystemFunction(@Nullable MethodHandle handle) {
-    this.handle = handle;
+  private SystemFunction(String name, FunctionDescriptor type, Linker.Option[] options) {
+    this.name = name;
+    this.type = type;
+    this.options = options;
   }
 
-  /** Looks one up, which takes some milliseconds. */
-  @SuppressWarnings("restricted") // callers give the types of the manual pages
-  public static SystemFunction find(
+  /** It is looked up at its first call, which takes some milliseconds. */
+  public static SystemFunction named(
       String name, FunctionDescriptor type, Linker.Option... options) {
-    try {
-      var linker = Linker.nativeLinker();
-      return new SystemFunction(
-          linker
-              .defaultLookup()
-              .find(name)
-              .map(address -> linker.downcallHandle(address, type, options))
-              .orElse(null));
-    } catch (UnsupportedOperationException | IllegalCallerException e) {
-      LOG.info("{} cannot be called: {}", name, e.toString());
-      return new SystemFunction(null);
+    return new SystemFunction(name, type, options);
+  }
+
+  @SuppressWarnings("restricted") // callers give the types of the manual pages
+  private synchronized @Nullable MethodHandle handle() {
+    if (!sought) {
+      sought = true;
+      try {
+        var linker = Linker.nativeLinker();
+        found =
+            linker
+                .defaultLookup()
+                .find(name)
+                .map(address -> linker.downcallHandle(address, type, options))
+                .orElse(null);
+      } catch (UnsupportedOperationException | IllegalCallerException e) {
+        LOG.info("{} cannot be called: {}", name, e.toString());
+      }
     }
+    return found;
   }
 
   /** What it returned, {@code null} if there is no such function. */
   public @Nullable Object call(Object... arguments) {
+    var handle = handle();
     try {
       return handle == null ? null : handle.invokeWithArguments(arguments);
     } catch (Throwable e) {

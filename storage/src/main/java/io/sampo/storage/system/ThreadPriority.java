@@ -12,7 +12,7 @@ public final class ThreadPriority {
   private static final int CALLER = 0;
 
   private static final SystemFunction SETPRIORITY =
-      SystemFunction.find(
+      SystemFunction.named(
           "setpriority",
           FunctionDescriptor.of(
               ValueLayout.JAVA_INT,
