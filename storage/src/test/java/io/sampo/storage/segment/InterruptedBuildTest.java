@@ -19,9 +19,13 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -134,22 +138,48 @@ class InterruptedBuildTest {
     }
   }
 
+  private static EngineSettings settings(
+      Queue<Runnable> background, BooleanSupplier holdsRewrites) {
+    return new EngineSettings(
+        LocalDisk.INSTANCE,
+        Runnable::run,
+        1,
+        Runnable::run,
+        background::add,
+        background::add,
+        4,
+        4096,
+        1 << 20,
+        InstantSource.fixed(EngineRig.NOW),
+        holdsRewrites);
+  }
+
+  @Test
+  void aRewriteThatIsHeldLetsWritesPassAndGoesOnAfterwards() throws InterruptedException {
+    Queue<Runnable> background = new ConcurrentLinkedQueue<>();
+    var held = new AtomicBoolean(true);
+    try (var shard =
+        SegmentedShard.open(folder.resolve("held"), config(1), settings(background, held::get))) {
+      shard.apply(1, EngineRig.stamp(1), points());
+      var rewrite = Thread.ofPlatform().start(background.remove());
+      while (rewrite.isAlive() && rewrite.getState() != Thread.State.TIMED_WAITING) {
+        Thread.onSpinWait();
+      }
+
+      shard.apply(
+          2, EngineRig.stamp(2), new UpdateOperation.Upsert(List.of(point(POINTS, new float[32]))));
+      assertThat(shard.info().indexedVectors()).isZero();
+
+      held.set(false);
+      rewrite.join();
+      assertThat(shard.info().indexedVectors()).isEqualTo(POINTS + 1);
+    }
+  }
+
   /** How many threads a build asks for beside its own, each time that it shares out work. */
   private int helpers(long threads) {
     Queue<Runnable> background = new ArrayDeque<>();
-    var settings =
-        new EngineSettings(
-            LocalDisk.INSTANCE,
-            Runnable::run,
-            1,
-            Runnable::run,
-            background::add,
-            background::add,
-            4,
-            4096,
-            1 << 20,
-            InstantSource.fixed(EngineRig.NOW),
-            () -> false);
+    var settings = settings(background, () -> false);
     try (var shard =
         SegmentedShard.open(folder.resolve("threads-" + threads), config(threads), settings)) {
       shard.apply(1, EngineRig.stamp(1), points());
