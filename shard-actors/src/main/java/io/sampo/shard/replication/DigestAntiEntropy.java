@@ -50,8 +50,13 @@ public final class DigestAntiEntropy {
   private final Dependencies dependencies;
   private final Map<ReplicaId, DigestSchedule> schedules = new HashMap<>();
 
+  /** What was joined last. Where that did not help, another join would only fill the logs. */
+  private final Map<Pair, Discrepancy> joined = new HashMap<>();
+
   /** When another comparison may begin. */
   private long restsUntilNanos;
+
+  private record Pair(ReplicaId replica, PeerId other) {}
 
   /** Sums up the replicas of other peers. */
   @FunctionalInterface
@@ -111,6 +116,7 @@ public final class DigestAntiEntropy {
   private CompletionStage<Void> look() {
     var all = dependencies.replicas().all();
     schedules.keySet().retainAll(all.keySet());
+    joined.keySet().removeIf(pair -> !others(pair.replica()).contains(pair.other()));
     var complete =
         all.entrySet().stream()
             .filter(entry -> entry.getValue().state().isActive() && entry.getValue().isCaughtUp())
@@ -214,6 +220,7 @@ public final class DigestAntiEntropy {
           .thenCompose(
               first -> {
                 if (first.own().equals(first.other())) {
+                  joined.remove(new Pair(id, peer));
                   dependencies.listener().agrees(id, peer);
                   return CompletableFuture.completedFuture(true);
                 }
@@ -253,12 +260,14 @@ public final class DigestAntiEntropy {
         return DONE; // one of them is not complete any more
       }
       var found = Discrepancy.lasting(first.own(), first.other(), later.own(), later.other());
-      if (found.isNone()) {
+      var pair = new Pair(id, peer);
+      var fresh = found.since(joined.getOrDefault(pair, Discrepancy.NONE));
+      if (fresh.isNone()) {
         return DONE;
       }
       LOG.warn("replicas of {} here and on peer {} differ; their points are joined", id, peer);
       dependencies.listener().differs(id, peer);
-      return join(found);
+      return join(fresh).thenRun(() -> joined.put(pair, found));
     }
 
     /** What both have logged, when it is applied. */
