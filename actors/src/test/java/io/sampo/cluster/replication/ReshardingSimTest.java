@@ -66,6 +66,11 @@ class ReshardingSimTest {
     run(311793, Set.of());
   }
 
+  @Test
+  void aReplicaHearsOfItsStatesInTheirOrder() {
+    run(412485, Set.of());
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"REREAD", "WAKING"})
   void aPeerThatHasMissedAReshardingFindsAllPoints(Guard guard) {

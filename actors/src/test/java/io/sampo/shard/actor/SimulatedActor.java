@@ -26,6 +26,7 @@ final class SimulatedActor {
   private final LongSupplier diskNanos;
   private final UpdateDrain updates;
   private final ReplicaClock clock;
+  private final ArrayDeque<Runnable> mailbox = new ArrayDeque<>();
   private final ArrayDeque<Runnable> stash = new ArrayDeque<>();
   private Replica state;
   private boolean persisting;
@@ -74,8 +75,10 @@ final class SimulatedActor {
     mail(() -> on(command));
   }
 
+  /** Tasks of a process overtake each other; the messages of a mailbox do not. */
   private void mail(Runnable work) {
-    process.execute(() -> receive(work));
+    mailbox.add(work);
+    process.execute(() -> receive(mailbox.remove()));
   }
 
   private void receive(Runnable work) {
