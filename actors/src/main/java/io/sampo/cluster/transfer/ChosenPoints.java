@@ -44,7 +44,8 @@ public final class ChosenPoints {
    */
   public CompletionStage<Boolean> send(
       ReplicaId source, long transfer, Target target, Filter filter) {
-    return feed.give(source, transfer, Filter.ALL, points -> send(source, target, filter, points));
+    return feed.give(
+        source, transfer, Filter.ALL, 1, points -> send(source, target, filter, points));
   }
 
   /** Those that match, and those that are deleted: the target may have them from before. */

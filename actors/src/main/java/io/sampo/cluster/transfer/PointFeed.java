@@ -37,6 +37,12 @@ public final class PointFeed {
    */
   private static final int PAGE = 250;
 
+  /**
+   * A page that is divided among shards is larger, up to this factor: each part is a write of its
+   * own.
+   */
+  private static final int MOST_PARTS = 4;
+
   /** So that the disks of others are busy while this peer reads. */
   private static final int PAGES_UNDER_WAY = 4;
 
@@ -97,14 +103,16 @@ public final class PointFeed {
    *
    * @param feed a number that is the same in all steps
    * @param among which points; looks at ids alone
+   * @param takers among how many shards the sink divides them
    * @return whether all that was written before the call is taken over
    */
-  public CompletionStage<Boolean> give(ReplicaId source, long feed, Filter among, Sink sink) {
+  public CompletionStage<Boolean> give(
+      ReplicaId source, long feed, Filter among, int takers, Sink sink) {
     progress
         .entrySet()
         .removeIf(
             one -> replicas.find(one.getKey()).filter(one.getValue().source()::equals).isEmpty());
-    return turns.take(source, () -> new Step(source, open(source), among, sink).run(feed));
+    return turns.take(source, () -> new Step(source, open(source), among, takers, sink).run(feed));
   }
 
   /** What that replica holds; refused unless it is complete. */
@@ -133,11 +141,13 @@ public final class PointFeed {
     private final ReplicaId id;
     private final ReplicaHandle source;
     private final Filter among;
+    private final int parts;
     private final Sink sink;
     private final ArrayDeque<Page> underWay = new ArrayDeque<>();
     private final long untilNanos = nanoTime.getAsLong() + LONGEST_STEP.toNanos();
 
-    Step(ReplicaId id, ReplicaHandle source, Filter among, Sink sink) {
+    Step(ReplicaId id, ReplicaHandle source, Filter among, int takers, Sink sink) {
+      this.parts = Math.min(takers, MOST_PARTS);
       this.id = id;
       this.source = source;
       this.among = among;
@@ -170,7 +180,7 @@ public final class PointFeed {
       if (isLate()) {
         return taken(begun, 0).thenApply(_ -> false);
       }
-      return read(id, new ShardRead.States(after, PAGE, among))
+      return read(id, new ShardRead.States(after, parts * PAGE, among))
           .thenCompose(
               page -> {
                 if (page.isEmpty()) {
@@ -178,7 +188,8 @@ public final class PointFeed {
                 }
                 var last = page.getLast().id();
                 underWay.add(new Page(last, sink.take(page)));
-                return taken(begun, PAGES_UNDER_WAY - 1).thenCompose(_ -> copy(begun, last));
+                return taken(begun, Math.ceilDiv(PAGES_UNDER_WAY - 1, parts))
+                    .thenCompose(_ -> copy(begun, last));
               });
     }
 

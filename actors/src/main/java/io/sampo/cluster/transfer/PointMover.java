@@ -72,6 +72,7 @@ public final class PointMover {
         giver,
         resharding,
         division.leaving(giver.shard()),
+        division.takers().size(),
         states -> give(giver, division, states));
   }
 
