@@ -12,7 +12,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * hosts one of it.
  */
 public final class BalancerActor {
-  private static final Duration PERIOD = Duration.ofSeconds(1);
+  /**
+   * A replica that is missing waits this long before each step. A look at an unchanged cluster
+   * costs little.
+   */
+  private static final Duration PERIOD = Duration.ofMillis(250);
 
   /** What it tells itself. */
   public enum Command {
