@@ -62,11 +62,6 @@ class ReshardingSimTest {
   }
 
   @Test
-  void aReplicaThatWakesUpDeadLeadsNoConditionalWrite() {
-    run(311793, Set.of());
-  }
-
-  @Test
   void aReplicaHearsOfItsStatesInTheirOrder() {
     run(412485, Set.of());
   }

@@ -195,6 +195,18 @@ class ShardRouterTest {
     assertThatThrownBy(router::view).isInstanceOf(RefusedException.class);
   }
 
+  /** The highest peer is asked for a strong order, whatever the state of its replica. */
+  @Test
+  void aReplicaThatHasNotHeardYetThatItIsDeadLeadsNoWrite() {
+    own.leads = true;
+    catalog.publish(state(2, Map.of(0, Map.of(0L, ACTIVE, 1L, DEAD))));
+
+    var written = router.write(NOTHING, new WriteOptions(true, WriteOptions.Ordering.STRONG, null));
+
+    assertThat(written).succeedsWithin(PATIENCE);
+    assertThat(handedTo).containsExactly(new PeerId(0));
+  }
+
   @Test
   void aWriteThatMayNotBeHandedOnWaitsUntilItIsAgreedWhoLeads() {
     catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
