@@ -33,4 +33,9 @@ public record Call<Q>(
   Call<Q> chargedTo(UsageAccount account) {
     return new Call<>(message, rights, timeout, agent, affinity, startedNanos, clock, account);
   }
+
+  /** The same call, with a part of its message. */
+  public <P> Call<P> about(P part) {
+    return new Call<>(part, rights, timeout, agent, affinity, startedNanos, clock, usage);
+  }
 }

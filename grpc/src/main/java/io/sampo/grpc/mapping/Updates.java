@@ -10,35 +10,41 @@ import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateRequest.UpdateMode;
+import io.sampo.storage.model.VectorValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Changes of points, single ones and those of a batch. */
 public final class Updates {
   private Updates() {}
 
-  public static UpdateRequest.Upsert upsert(Points.UpsertPoints upsert) {
+  public static UpdateRequest.Upsert upsert(UpsertMessage message) {
+    var upsert = message.rest();
+    var points = new ArrayList<Point>(message.points().size());
+    for (var entry : message.points()) {
+      points.add(point(entry.message(), entry.vector()));
+    }
     return new UpdateRequest.Upsert(
-        points(upsert.getPointsList()),
+        points,
         mode(upsert.getUpdateMode()),
         Filters.filter(upsert.hasUpdateFilter(), upsert.getUpdateFilter()),
         shardKey(upsert.hasShardKeySelector(), upsert.getShardKeySelector()));
   }
 
   private static List<Point> points(List<Points.PointStruct> points) {
-    var result = new ArrayList<Point>(points.size());
-    for (var point : points) {
-      if (!point.hasId()) {
-        throw new BadCall("Empty ID is not allowed");
-      }
-      result.add(
-          new Point(
-              Ids.id(point.getId()),
-              Vectors.byName(point.getVectors()),
-              Values.payload(point.getPayloadMap())));
+    return points.stream().map(point -> point(point, null)).toList();
+  }
+
+  private static Point point(Points.PointStruct point, @Nullable VectorValue unnamed) {
+    if (!point.hasId()) {
+      throw new BadCall("Empty ID is not allowed");
     }
-    return result;
+    return new Point(
+        Ids.id(point.getId()),
+        unnamed == null ? Vectors.byName(point.getVectors()) : Map.of("", unnamed),
+        Values.payload(point.getPayloadMap()));
   }
 
   private static UpdateMode mode(Points.UpdateMode mode) {

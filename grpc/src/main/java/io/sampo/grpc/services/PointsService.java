@@ -17,11 +17,13 @@ import io.sampo.grpc.mapping.Paths;
 import io.sampo.grpc.mapping.Reads;
 import io.sampo.grpc.mapping.Rules;
 import io.sampo.grpc.mapping.Updates;
+import io.sampo.grpc.mapping.UpsertMessage;
 import io.sampo.grpc.mapping.VectorConfigs;
 import io.sampo.grpc.mapping.VectorForm;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Methods of {@code qdrant.Points} that change points, or read them as they are. */
@@ -37,7 +39,12 @@ public final class PointsService {
   public static List<Method> methods(CollectionsApi collections, PointsApi points) {
     var service = new PointsService(collections, points);
     return List.of(
-        Method.unary(Access.CHANGE_POINTS, PointsGrpc.getUpsertMethod(), service::upsert),
+        new Method.Unary<>(
+            PointsGrpc.getUpsertMethod().getFullMethodName(),
+            Access.CHANGE_POINTS,
+            UpsertMessage::read,
+            upsert -> Optional.of(upsert.rest().getCollectionName()),
+            service::upsert),
         Method.unary(Access.CHANGE_POINTS, PointsGrpc.getDeleteMethod(), service::delete),
         Method.unary(
             Access.CHANGE_POINTS, PointsGrpc.getUpdateVectorsMethod(), service::updateVectors),
@@ -74,11 +81,11 @@ public final class PointsService {
         Method.unary(Access.READ, PointsGrpc.getCountMethod(), service::count));
   }
 
-  private CompletionStage<PointsOperationResponse> upsert(Call<Points.UpsertPoints> call) {
-    var m = call.message();
+  private CompletionStage<PointsOperationResponse> upsert(Call<UpsertMessage> call) {
+    var m = call.message().rest();
     Rules.filtered(
         m.getCollectionName(), "update_filter", m.hasUpdateFilter(), m.getUpdateFilter());
-    return update(call, m.getCollectionName(), Updates.upsert(m));
+    return update(call.about(m), m.getCollectionName(), Updates.upsert(call.message()));
   }
 
   private CompletionStage<PointsOperationResponse> delete(Call<Points.DeletePoints> call) {
