@@ -99,6 +99,7 @@ final class Node {
               ? Optional.of(Wiring.cluster(settings, peering.get()))
               : Optional.empty(),
           snapshots);
+      CompilerThreads.giveWay();
       return node;
     } catch (StartFailure | RuntimeException e) {
       node.stop();

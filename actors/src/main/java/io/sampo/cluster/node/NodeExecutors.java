@@ -42,16 +42,16 @@ record NodeExecutors(
     flushes.prestartCoreThread(); // else a rewrite may start it, and pass on its low priority
     return new NodeExecutors(
         pool("reads", readThreads),
-        pool("applies", APPLY_THREADS),
+        pool("applies", APPLY_THREADS, ThreadPriority.BULK),
         flushes,
-        yielding("background", backgroundThreads),
-        yielding("background-idle", Math.max(1, buildThreads - 1)),
-        pool("chores", 1),
+        pool("background", backgroundThreads, ThreadPriority.BACKGROUND),
+        pool("background-idle", Math.max(1, buildThreads - 1), ThreadPriority.BACKGROUND),
+        pool("chores", 1, ThreadPriority.BULK),
         pool("opens", 2),
         pool("joins", 1),
         Executors.newVirtualThreadPerTaskExecutor(),
-        pool("copies", COPY_THREADS),
-        pool("moves", Math.max(1, readThreads / 2)));
+        pool("copies", COPY_THREADS, ThreadPriority.BULK),
+        pool("moves", Math.max(1, readThreads / 2), ThreadPriority.BULK));
   }
 
   private static ThreadPoolExecutor pool(String name, int threads) {
@@ -61,14 +61,14 @@ record NodeExecutors(
   }
 
   /** A pool whose threads give way to requests. */
-  private static ThreadPoolExecutor yielding(String name, int threads) {
+  private static ThreadPoolExecutor pool(String name, int threads, ThreadPriority priority) {
     var pool = pool(name, threads);
     var plain = pool.getThreadFactory();
     pool.setThreadFactory(
         work ->
             plain.newThread(
                 () -> {
-                  ThreadPriority.lower();
+                  priority.adopt();
                   work.run();
                 }));
     return pool;

@@ -1,0 +1,44 @@
+package io.sampo.node;
+
+import io.sampo.storage.system.ThreadPriority;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The JVM's compilers, which take up to half of a small machine whenever the kind of work changes.
+ */
+final class CompilerThreads {
+  private static final Logger LOG = LoggerFactory.getLogger(CompilerThreads.class);
+  private static final Path THREADS = Path.of("/proc/self/task");
+
+  private CompilerThreads() {}
+
+  /** Has those that run now give way to requests. Only larger machines get more of them later. */
+  static void giveWay() {
+    try (var threads = Files.newDirectoryStream(THREADS)) {
+      for (var thread : threads) {
+        giveWay(thread);
+      }
+    } catch (IOException | DirectoryIteratorException e) {
+      LOG.debug("the compilers keep their priority: {}", e.toString());
+    }
+  }
+
+  private static void giveWay(Path thread) {
+    try {
+      var name = Files.readString(thread.resolve("comm"));
+      long id = Long.parseLong(String.valueOf(thread.getFileName()));
+      if (name.startsWith("C2 Compiler")) {
+        ThreadPriority.COMPILER.assign(id);
+      } else if (name.startsWith("C1 Compiler")) {
+        ThreadPriority.BULK.assign(id);
+      }
+    } catch (IOException e) {
+      LOG.debug("{} has ended: {}", thread, e.toString());
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.sampo.storage.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+@EnabledOnOs(
+    value = OS.LINUX,
+    architectures = {"amd64", "aarch64"})
+class ThreadPriorityTest {
+  private static int nice() throws IOException {
+    var status = Files.readString(Path.of("/proc/thread-self/stat"));
+    return Integer.parseInt(status.substring(status.lastIndexOf(')')).split(" ", -1)[17]);
+  }
+
+  @Test
+  void onlyTheCallerGivesWayAndNoFurtherASecondTime() throws Exception {
+    int usual = nice();
+    try (var thread = Executors.newSingleThreadExecutor()) {
+      for (int time = 0; time < 2; time++) {
+        thread.execute(ThreadPriority.BACKGROUND::adopt);
+        assertThat(thread.submit(ThreadPriorityTest::nice).get())
+            .isEqualTo(Math.min(19, usual + 10));
+      }
+    }
+    assertThat(nice()).isEqualTo(usual);
+  }
+}

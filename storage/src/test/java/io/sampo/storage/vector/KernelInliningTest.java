@@ -1,0 +1,35 @@
+package io.sampo.storage.vector;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A vector that is passed to a method which is not inlined is allocated each time. */
+class KernelInliningTest {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "vector.VectorApiKernels",
+        "quantization.VectorApiSignKernels",
+        "quantization.VectorApiCompactKernels"
+      })
+  void theLauncherNamesAllHelpersThatPassVectors(String name) throws Exception {
+    var kernels = Class.forName("io.sampo.storage." + name);
+    var helpers =
+        Stream.of(kernels.getDeclaredMethods())
+            .filter(
+                method -> method.toString().matches(".*jdk\\.incubator\\.vector\\.\\w+Vector\\b.*"))
+            .map(Method::getName)
+            .distinct()
+            .sorted()
+            .collect(Collectors.joining(","));
+    assertThat(Files.readString(Path.of("../bin/jvm")))
+        .contains("inline,*%s::'{%s}".formatted(kernels.getSimpleName(), helpers));
+  }
+}
