@@ -46,10 +46,8 @@ final class SelfDrivingBench {
       TransferBench.await(() -> cluster.peers().stream().allMatch(bench::isGreen));
       bench.underLoad("warming", () -> Waits.sleep(BEFORE));
       for (int round = 1; round <= ROUNDS; round++) {
-        TransferBench.await(() -> cluster.peers().stream().allMatch(bench::isGreen));
-        bench.underLoad("before", () -> Waits.sleep(BEFORE));
-        bench.underLoad("up", () -> bench.reshard("up", SHARDS, 2 * SHARDS));
-        bench.underLoad("down", () -> bench.reshard("down", 2 * SHARDS, SHARDS));
+        bench.compare("up", SHARDS, 2 * SHARDS);
+        bench.compare("down", 2 * SHARDS, SHARDS);
       }
     }
   }
@@ -59,14 +57,26 @@ final class SelfDrivingBench {
         && given.result().path("status").asText().equals("green");
   }
 
-  private void underLoad(String what, Runnable work) {
+  /** Reads during a resharding beside those right before it. */
+  private void compare(String direction, int from, int to) {
+    TransferBench.await(() -> cluster.peers().stream().allMatch(this::isGreen));
+    var before = underLoad("before", () -> Waits.sleep(BEFORE));
+    var during = underLoad(direction, () -> reshard(direction, from, to));
+    System.out.printf(
+        "read p99 is %.2f times that of before (limit 2)%n",
+        (double) during.mostReads() / before.mostReads());
+  }
+
+  private ClusterLoad.Result underLoad(String what, Runnable work) {
     try (var load =
         ClusterLoad.start(
             collection, data, cluster.peers().subList(0, 2), GrpcDoor::searchIndexed)) {
       work.run();
-      System.out.println(what + ": " + load.end());
+      var result = load.end();
+      System.out.println(what + ": " + result);
+      collection.checkCount(data.size());
+      return result;
     }
-    collection.checkCount(data.size());
   }
 
   /** One shard more or less at a time. */
