@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 /**
  * The training run of a start cache: starts a server in an empty folder, or three peers of a
  * cluster, all in this one process; makes the requests of which their first minute consists, over
- * both protocols; has one peer miss writes and come back; and ends by a normal exit, at which the
- * JVM writes down what it has learnt. Run by the build alone.
+ * both protocols; has one peer miss writes and come back; adds a shard; and ends by a normal exit,
+ * at which the JVM writes down what it has learnt. Run by the build alone.
  */
 public final class Rehearsal {
   private static final int ROUNDS = 5;
@@ -83,6 +83,9 @@ public final class Rehearsal {
     Main.main(third.arguments().toArray(String[]::new));
     awaitVote(third.server());
     comeBack(first, second, node);
+    search(first);
+    reshard(first);
+    ask(first, "DELETE", COLLECTION, "");
     try (var arena = Arena.ofConfined()) { // as shards do that are larger than these
       LargePages.allocate(LargePages.SIZE, arena);
     }
@@ -164,7 +167,11 @@ public final class Rehearsal {
     await(first, REPLICAS, Rehearsal::isIncomplete);
     node(second);
     await(first, REPLICAS, answer -> !isIncomplete(answer));
-    ask(first, "DELETE", COLLECTION, "");
+  }
+
+  private void reshard(Server server) throws Exception {
+    ask(server, "POST", REPLICAS, "{\"start_resharding\": {\"direction\": \"up\"}}");
+    await(server, REPLICAS, answer -> !answer.contains("resharding_operations"));
   }
 
   private static boolean isIncomplete(String replicas) {
@@ -192,14 +199,7 @@ public final class Rehearsal {
     create(server);
     for (var round = 0; round < ROUNDS; round++) {
       write(server, round);
-      ask(
-          server,
-          "POST",
-          COLLECTION + "/points/query",
-          """
-          {"query": [1, 0, 0, 1], "limit": 3, "with_payload": true, "with_vector": true,
-            "filter": {"must": [{"key": "word", "match": {"value": "a"}}]}}
-          """);
+      search(server);
     }
     ask(server, "POST", COLLECTION + "/points/scroll", "{\"limit\": 2}");
     ask(server, "POST", COLLECTION + "/points/count", "{}");
@@ -208,6 +208,17 @@ public final class Rehearsal {
     ask(server, "GET", "/collections/nowhere", "");
     GrpcRehearsal.call(server.grpcPort(), ROUNDS, LIMIT);
     ask(server, "DELETE", COLLECTION, "");
+  }
+
+  private void search(Server server) throws Exception {
+    ask(
+        server,
+        "POST",
+        COLLECTION + "/points/query",
+        """
+          {"query": [1, 0, 0, 1], "limit": 3, "with_payload": true, "with_vector": true,
+            "filter": {"must": [{"key": "word", "match": {"value": "a"}}]}}
+          """);
   }
 
   private void create(Server server) throws Exception {

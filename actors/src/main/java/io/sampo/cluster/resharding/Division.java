@@ -4,6 +4,7 @@ import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.catalog.ReshardingEntry;
 import io.sampo.cluster.catalog.ReshardingRules;
 import io.sampo.cluster.placement.HashRing;
+import io.sampo.storage.filter.RingHash;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
@@ -90,7 +91,7 @@ public final class Division {
   /** The points that a shard gives away. */
   public Filter leaving(ShardId giver) {
     return change.up()
-        ? Filter.must(old.owns(giver), anew.owns(new ShardId(change.shard())))
+        ? Filter.must(RingHash.both(old.owns(giver), anew.owns(new ShardId(change.shard()))))
         : Filter.must(old.owns(giver));
   }
 

@@ -43,6 +43,9 @@ public final class PointFeed {
    */
   private static final int MOST_PARTS = 4;
 
+  /** Less than a page, since shards get uneven shares. */
+  private static final int PART = 180;
+
   /** So that the disks of others are busy while this peer reads. */
   private static final int PAGES_UNDER_WAY = 4;
 
@@ -180,7 +183,7 @@ public final class PointFeed {
       if (isLate()) {
         return taken(begun, 0).thenApply(_ -> false);
       }
-      return read(id, new ShardRead.States(after, parts * PAGE, among))
+      return read(id, new ShardRead.States(after, parts == 1 ? PAGE : parts * PART, among))
           .thenCompose(
               page -> {
                 if (page.isEmpty()) {

@@ -104,7 +104,7 @@ public final class PointMover {
    */
   public CompletionStage<Boolean> clean(ReplicaId shard) {
     long untilNanos = nanoTime.getAsLong() + LONGEST_STEP.toNanos();
-    return feed.settled(shard).thenCompose(_ -> forget(shard, null, untilNanos));
+    return feed.settled(shard).thenCompose(_ -> new Cleanup(shard, untilNanos).forget(null));
   }
 
   /** Before that, points of others are what a shard is to show later. */
@@ -125,35 +125,47 @@ public final class PointMover {
         .orElseGet(() -> Filter.mustNot(new HashRing(all).owns(shard)));
   }
 
-  private CompletionStage<Boolean> forget(
-      ReplicaId shard, @Nullable PointId after, long untilNanos) {
-    var entry = entry(shard);
-    return feed.read(shard, new ShardRead.States(after, PAGE, foreign(entry, shard.shard())))
-        .thenCompose(
-            page -> {
-              if (!entry.isDividedLike(entry(shard))) {
-                return CompletableFuture.completedFuture(false); // they may be its own by now
-              }
-              if (page.isEmpty()) {
-                return CompletableFuture.completedFuture(true);
-              }
-              var last = page.getLast().id();
-              var marks =
-                  page.stream()
-                      .filter(state -> state.stamps().alive())
-                      .map(MovedStates::forgotten)
-                      .toList();
-              if (marks.isEmpty()) {
-                return forget(
-                    shard, last, untilNanos); // a step that ended here would bring no progress
-              }
-              return line.merge(shard, 0, marks)
-                  .thenCompose(
-                      _ ->
-                          nanoTime.getAsLong() - untilNanos < 0
-                              ? forget(shard, last, untilNanos)
-                              : CompletableFuture.completedFuture(false));
-            });
+  /** One step of forgetting, which ends early if points are divided anew. */
+  private final class Cleanup {
+    private final ReplicaId shard;
+    private final long untilNanos;
+    private final CollectionEntry begun;
+    private final Filter foreign;
+
+    Cleanup(ReplicaId shard, long untilNanos) {
+      this.shard = shard;
+      this.untilNanos = untilNanos;
+      begun = entry(shard);
+      foreign = foreign(begun, shard.shard());
+    }
+
+    CompletionStage<Boolean> forget(@Nullable PointId after) {
+      return feed.read(shard, new ShardRead.States(after, PAGE, foreign)).thenCompose(this::mark);
+    }
+
+    private CompletionStage<Boolean> mark(List<PointState> page) {
+      if (!begun.isDividedLike(entry(shard))) {
+        return CompletableFuture.completedFuture(false); // they may be its own by now
+      }
+      if (page.isEmpty()) {
+        return CompletableFuture.completedFuture(true);
+      }
+      var last = page.getLast().id();
+      var marks =
+          page.stream()
+              .filter(state -> state.stamps().alive())
+              .map(MovedStates::forgotten)
+              .toList();
+      if (marks.isEmpty()) {
+        return forget(last); // a step that ended here would bring no progress
+      }
+      return line.merge(shard, 0, marks)
+          .thenCompose(
+              _ ->
+                  nanoTime.getAsLong() - untilNanos < 0
+                      ? forget(last)
+                      : CompletableFuture.completedFuture(false));
+    }
   }
 
   private CollectionEntry entry(ReplicaId shard) {

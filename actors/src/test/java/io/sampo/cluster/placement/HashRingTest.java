@@ -2,6 +2,7 @@ package io.sampo.cluster.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.filter.RingHash;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
@@ -49,5 +50,22 @@ class HashRingTest {
     java.util.Arrays.fill(counts, 0);
     owners(shards, 10_000).forEach(owner -> counts[owner]++);
     return List.of(counts);
+  }
+
+  @Test
+  void commonRangesHoldThePointsThatMoveBetweenTwoShards() {
+    for (int shards = 1; shards < 6; shards++) {
+      var before = ring(shards);
+      var after = ring(shards + 1);
+      var giver = new ShardId(0);
+      for (var taker : List.of(giver, new ShardId(shards))) {
+        var moving = RingHash.both(before.owns(giver), after.owns(taker));
+        for (long number = 0; number < 5_000; number++) {
+          var id = PointId.num(number);
+          assertThat(RingHash.isIn(RingHash.of(id), moving))
+              .isEqualTo(before.owner(id).equals(giver) && after.owner(id).equals(taker));
+        }
+      }
+    }
   }
 }

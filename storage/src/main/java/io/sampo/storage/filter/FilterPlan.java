@@ -123,11 +123,17 @@ public final class FilterPlan {
                 row -> SliceHash.isIn(row.id(), total, index),
                 HASH_COST,
                 new Cardinality(0, Long.divideUnsigned(bound, total), bound));
-        case Condition.HashIn ranges ->
-            Part.tested(
-                row -> RingHash.isIn(RingHash.of(row.id()), ranges), HASH_COST, sampled(ranges));
+        case Condition.HashIn ranges -> hashIn(ranges);
         case Condition.Sub(var filter) -> filter(filter);
       };
+    }
+
+    private Part hashIn(Condition.HashIn ranges) {
+      var known = rows.rowsIn(ranges);
+      return known != null
+          ? Part.exactly(known)
+          : Part.tested(
+              row -> RingHash.isIn(RingHash.of(row.id()), ranges), HASH_COST, sampled(ranges));
     }
 
     /** Mostly nearly all rows or nearly none, and a search by a graph widens by the share. */

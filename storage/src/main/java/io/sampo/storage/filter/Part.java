@@ -208,9 +208,12 @@ record Part(
   }
 
   private static RoaringBitmap intersection(List<RoaringBitmap> bitmaps) {
-    return bitmaps.size() == 1
-        ? bitmaps.getFirst()
-        : FastAggregation.workShyAnd(new long[1 << 10], bitmaps.toArray(RoaringBitmap[]::new));
+    return switch (bitmaps.size()) {
+      case 1 -> bitmaps.getFirst();
+      case 2 -> RoaringBitmap.and(bitmaps.getFirst(), bitmaps.getLast());
+      default ->
+          FastAggregation.workShyAnd(new long[1 << 10], bitmaps.toArray(RoaringBitmap[]::new));
+    };
   }
 
   private static Test[] tests(List<Part> parts) {

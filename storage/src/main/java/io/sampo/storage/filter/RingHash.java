@@ -4,6 +4,8 @@ import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.PointId;
 import java.util.Arrays;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 
 /**
  * The hash by which points are divided among shards: SipHash-2-4 over an id's kind and bytes, its
@@ -28,5 +30,17 @@ public final class RingHash {
     int found = Arrays.binarySearch(ranges.bounds(), place);
     int below = found >= 0 ? found : -found - 1;
     return (below & 1) == 1 != ranges.fromLowest();
+  }
+
+  /** The ranges that lie in both. */
+  public static Condition.HashIn both(Condition.HashIn one, Condition.HashIn other) {
+    LongPredicate isInside = place -> isIn(place, one) && isIn(place, other);
+    var bounds =
+        LongStream.concat(Arrays.stream(one.bounds()), Arrays.stream(other.bounds()))
+            .filter(bound -> isInside.test(bound) != isInside.test(bound + 1))
+            .distinct()
+            .sorted()
+            .toArray();
+    return new Condition.HashIn(one.fromLowest() && other.fromLowest(), bounds);
   }
 }

@@ -1,6 +1,7 @@
 package io.sampo.storage.filter;
 
 import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.PointId;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,14 @@ public interface SegmentRows {
    * may be left out. {@code null} = the segment cannot tell, and then every row's id is looked at.
    */
   default @Nullable RoaringBitmap rowsOf(Set<PointId> ids) {
+    return null;
+  }
+
+  /**
+   * The rows in these ranges of the ring, not to be changed; {@code null} = the segment cannot
+   * tell.
+   */
+  default @Nullable RoaringBitmap rowsIn(Condition.HashIn ranges) {
     return null;
   }
 }

@@ -24,6 +24,9 @@ final class CodeScan implements Searcher {
 
   private static final int CHECK_EVERY = 1024 * SignCodes.BLOCK;
 
+  /** Kept from one search to the next: they would be most of all garbage. */
+  private static final ThreadLocal<float[]> BOUNDS = ThreadLocal.withInitial(() -> new float[0]);
+
   private final NearestQuery query;
   private final SegmentView view;
   private final int segment;
@@ -87,8 +90,8 @@ final class CodeScan implements Searcher {
     signs.set(query.dense());
     var promising = new Promising(Math.max(MOST_PROMISING, query.search().limit()));
     int first = from - from % SignCodes.BLOCK;
-    var bounds = new float[(to - first + SignCodes.BLOCK - 1) / SignCodes.BLOCK * SignCodes.BLOCK];
-    var highest = new float[bounds.length / SignCodes.BLOCK];
+    var highest = new float[Math.ceilDiv(to - first, SignCodes.BLOCK)];
+    var bounds = bounds(highest.length * SignCodes.BLOCK);
     Arrays.fill(highest, Float.NEGATIVE_INFINITY);
     estimate(from, to, matching, signs, bounds, highest, promising);
     // The best ones first: the rest then has to be better than these to be looked at.
@@ -109,6 +112,19 @@ final class CodeScan implements Searcher {
         }
       }
     }
+  }
+
+  /**
+   * Room for those of so many rows. Blocks that are not estimated keep what earlier searches left.
+   */
+  private static float[] bounds(int rows) {
+    if (rows > PART + SignCodes.BLOCK) {
+      return new float[rows];
+    }
+    if (BOUNDS.get().length < rows) {
+      BOUNDS.set(new float[rows]);
+    }
+    return BOUNDS.get();
   }
 
   private void estimate(

@@ -37,6 +37,14 @@ final class PointStates {
   /** The vectors of a row with slots. */
   static Map<String, VectorValue> vectors(
       Segment segment, int row, VectorSchema schema, Tally tally) {
+    if (schema.fields().size()
+        == 1) { // the small map that upserts have, for which the write path is compiled
+      var field = schema.fields().getFirst();
+      var slot = segment.layout().slot(field);
+      return slot >= 0 && segment.rows().hasVector(row, slot)
+          ? Map.of(field.name(), segment.vector(slot, row, tally))
+          : Map.of();
+    }
     var values = new LinkedHashMap<String, VectorValue>();
     for (var field : schema.fields()) {
       var slot = segment.layout().slot(field);

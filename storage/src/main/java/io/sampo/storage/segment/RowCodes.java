@@ -18,6 +18,9 @@ final class RowCodes {
   /** Vectors whose mean the codes lie around. */
   private static final int SAMPLE = 512;
 
+  private static final int NANOS_PER_DIMENSION = 4;
+  private static final int LEAST_STEP = 64;
+
   private final int dimension;
   private final Distance distance;
   private final IntFunction<float[]> vectors;
@@ -37,21 +40,34 @@ final class RowCodes {
   /** Codes of at least the vectors below {@code bound}, of which there is at least one. */
   SignTable upTo(int bound) {
     var codes = known;
-    return codes != null && codes.count() >= bound ? codes.table() : extend(bound);
+    return codes != null && codes.count() >= bound
+        ? codes.table()
+        : extend(bound, Integer.MAX_VALUE).table();
   }
 
-  private synchronized SignTable extend(int bound) {
+  /** Makes codes for about that long, and tells whether all below {@code bound} are there. */
+  boolean catchUp(int bound, long nanos) {
+    var codes = known;
+    int most =
+        Math.clamp(nanos / ((long) NANOS_PER_DIMENSION * dimension), LEAST_STEP, Integer.MAX_VALUE);
+    return (codes != null && codes.count() >= bound) || extend(bound, most).count() >= bound;
+  }
+
+  private synchronized Known extend(int bound, int most) {
     var old = known;
     if (old != null && old.count() >= bound) {
-      return old.table();
+      return old;
     }
     var table = old == null ? first(bound) : room(old, bound);
     var writer = new SignTable.Writer(table, distance);
-    for (int row = old == null ? 0 : old.count(); row < bound; row++) {
+    int from = old == null ? 0 : old.count();
+    int to = from + Math.min(most, bound - from);
+    for (int row = from; row < to; row++) {
       writer.put(row, vectors.apply(row));
     }
-    known = new Known(table, bound);
-    return table;
+    var extended = new Known(table, to);
+    known = extended;
+    return extended;
   }
 
   private SignTable first(int bound) {
@@ -80,7 +96,7 @@ final class RowCodes {
     if (SignTable.bytes(bound, table.rotation().size()) <= table.memory().byteSize()) {
       return table;
     }
-    var larger = allocate(Math.max(bound, 2 * old.count()), table.rotation());
+    var larger = allocate(Math.max(bound + bound / 2, 2 * old.count()), table.rotation());
     MemorySegment.copy(table.memory(), 0, larger, 0, table.memory().byteSize());
     return new SignTable(larger, table.rotation(), table.middle());
   }

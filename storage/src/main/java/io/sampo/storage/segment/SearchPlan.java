@@ -232,6 +232,14 @@ final class SearchPlan {
     if (rows.costNanos() == least) {
       return rows;
     }
+    // A search among some rows does not wait for the codes of all: it pays a share, as do the next
+    // ones.
+    if (graph == null
+        && few != null
+        && !filter.matchesAll()
+        && !dense.codes().catchUp(view.bound(), rows.costNanos())) {
+      return rows;
+    }
     var table = graph == null ? dense.codes().upTo(view.bound()) : graph.table();
     return new CodeScan(
         query,

@@ -39,6 +39,7 @@ final class Segment {
   private final DeletedRows deleted;
   private final IdTable ids;
   private final RowOrder order;
+  private final RangeRows ranges;
   private volatile FieldIndexes indexes;
   private volatile @Nullable IndexFile indexFile;
   private volatile boolean namesForced;
@@ -69,6 +70,7 @@ final class Segment {
     rowCount = rows.rows();
     ids = new IdTable(rows, rowCount);
     order = new RowOrder(rows, sorted);
+    ranges = new RangeRows(rows::id);
   }
 
   /** An empty segment that takes rows. */
@@ -176,6 +178,10 @@ final class Segment {
 
   RowOrder order() {
     return order;
+  }
+
+  RangeRows ranges() {
+    return ranges;
   }
 
   FieldIndexes indexes() {

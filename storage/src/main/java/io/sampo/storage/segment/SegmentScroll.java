@@ -19,6 +19,9 @@ final class SegmentScroll {
    */
   private static final double SELECTIVE = 0.1;
 
+  /** Smaller pages count as such ones: a walk may have to sort the segment first. */
+  private static final int USUAL_PAGE = 256;
+
   private final Deadline deadline;
   private final Tally tally;
   private final PriorityQueue<Cursor> next =
@@ -52,12 +55,21 @@ final class SegmentScroll {
     var plan = FilterPlan.of(filter, view);
     var matching = new MatchingRows(view, plan, tally);
     var candidates = matching.candidates();
-    if (candidates != null && candidates.getLongCardinality() <= SELECTIVE * view.bound()) {
+    if (candidates != null && areFew(candidates.getLongCardinality(), view.bound(), limit)) {
       return new Cursor(view, lowest(view, matching, from, limit));
     }
     var order = view.segment().order().upTo(view.bound());
     var place = from == null ? 0 : view.segment().order().place(order, from);
     return new Cursor(view, matching, order, place);
+  }
+
+  /**
+   * Each page would look at all of them again; a walk passes {@code rows / candidates} rows for
+   * each.
+   */
+  private static boolean areFew(long candidates, int rows, int limit) {
+    return candidates <= SELECTIVE * rows
+        && candidates * candidates <= (long) Math.max(limit, USUAL_PAGE) * rows;
   }
 
   private List<Integer> lowest(

@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.filter.SegmentRows;
 import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.PointId;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -81,5 +82,10 @@ record SegmentView(
       }
     }
     return rows;
+  }
+
+  @Override
+  public @Nullable RoaringBitmap rowsIn(Condition.HashIn ranges) {
+    return segment.ranges().in(ranges, bound);
   }
 }
