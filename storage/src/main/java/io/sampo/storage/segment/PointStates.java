@@ -37,8 +37,8 @@ final class PointStates {
   /** The vectors of a row with slots. */
   static Map<String, VectorValue> vectors(
       Segment segment, int row, VectorSchema schema, Tally tally) {
-    if (schema.fields().size()
-        == 1) { // the small map that upserts have, for which the write path is compiled
+    // Upserts have this kind of map, so the write path is compiled for it.
+    if (schema.fields().size() == 1) {
       var field = schema.fields().getFirst();
       var slot = segment.layout().slot(field);
       return slot >= 0 && segment.rows().hasVector(row, slot)

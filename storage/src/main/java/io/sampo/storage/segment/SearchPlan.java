@@ -23,7 +23,7 @@ final class SearchPlan {
   private static final float MOST_LIKELY = 2.5f;
 
   /** Rows below which codes are not worth making. */
-  private static final int FEW = 2_000;
+  private static final int FEW = 500;
 
   /** The largest share of rows that match with which others are skipped, where nobody says one. */
   private static final double MOST_SKIPPED = 0.4;
@@ -232,8 +232,7 @@ final class SearchPlan {
     if (rows.costNanos() == least) {
       return rows;
     }
-    // A search among some rows does not wait for the codes of all: it pays a share, as do the next
-    // ones.
+    // A search among some rows does not wait for the codes of all: each such search makes a part.
     if (graph == null
         && few != null
         && !filter.matchesAll()
