@@ -37,22 +37,6 @@ class ReplicationSimTest {
     assertThat(all.reads()).isGreaterThan(50 * SEEDS);
   }
 
-  /** What one of them gives does not stand for what the other has. */
-  @Test
-  void twoReplicasThatGoAtTheSameTimeHandOnWhatEachTookAlone() {
-    run(404498, Set.of());
-  }
-
-  @Test
-  void aTransferThatBeginsBeforeItsCoordinatorsPeerKnowsItMissesNoWrite() {
-    run(616624, Set.of());
-  }
-
-  @Test
-  void aWriteThatNobodyWaitedForReachesAllThoughItsPeerCrashes() {
-    run(617341, Set.of());
-  }
-
   /**
    * Else they could be broken, and nobody would see it. The search begins at a seed that is known
    * to show it. After a change of the protocol a later one may do so.

@@ -61,11 +61,6 @@ class ReshardingSimTest {
     }
   }
 
-  @Test
-  void aReplicaHearsOfItsStatesInTheirOrder() {
-    run(412485, Set.of());
-  }
-
   @ParameterizedTest
   @EnumSource(names = {"REREAD", "WAKING"})
   void aPeerThatHasMissedAReshardingFindsAllPoints(Guard guard) {

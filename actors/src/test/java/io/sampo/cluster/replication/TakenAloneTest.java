@@ -33,7 +33,7 @@ class TakenAloneTest {
 
   @Test
   void alsoWhereItStartsAgainAndIsFilledFromAnother() {
-    assertNeeded(Guard.GIVE_BACK, cut -> cut.alone.crash());
+    assertNeeded(Guard.GIVE_BACK, Cut::crash);
   }
 
   @Test
@@ -42,51 +42,71 @@ class TakenAloneTest {
         Guard.DEPARTURE,
         cut -> {
           cut.drop();
-          cut.alone.crash();
+          cut.crash();
         });
+  }
+
+  /** The points of one of them do not stand for those of the other. */
+  @Test
+  void alsoWhereTwoSuchReplicasAreDroppedByTheSameMetadata() {
+    assertNeeded(
+        Guard.DEPARTURE,
+        2,
+        cut -> {
+          cut.drop();
+          cut.crash();
+        });
+  }
+
+  private static void assertNeeded(Guard guard, Consumer<Cut> more) {
+    assertNeeded(guard, 1, more);
   }
 
   /**
    * Nothing is lost, and something would be without that guard.
    *
+   * @param alone how many peers hear nobody
    * @param more happens before the peers hear each other again
    */
-  private static void assertNeeded(Guard guard, Consumer<Cut> more) {
-    assertThat(new Cut(Set.of()).lost(more)).isEmpty();
-    assertThat(new Cut(Set.of(guard)).lost(more)).isNotEmpty();
+  private static void assertNeeded(Guard guard, int alone, Consumer<Cut> more) {
+    assertThat(new Cut(alone, Set.of()).lost(more)).isEmpty();
+    assertThat(new Cut(alone, Set.of(guard)).lost(more)).isNotEmpty();
   }
 
-  /** One of two replicas is on a peer that hears nobody. */
+  /** All replicas but one are on peers that hear nobody. The other peers are a majority. */
   private static final class Cut {
     private final SimulatedCluster cluster;
-    private final SimulatedPeer alone;
+    private final List<SimulatedPeer> alone;
     private final SimulatedPeer other;
     private final Set<PointId> acknowledged = new HashSet<>();
 
-    Cut(Set<Guard> lacking) {
-      cluster = new SimulatedCluster(new SplittableRandom(1), 3, KEPT_IN_LOG, 1, lacking, null);
-      alone = cluster.peers().getFirst();
-      other = cluster.peers().get(1);
+    Cut(int count, Set<Guard> lacking) {
+      cluster =
+          new SimulatedCluster(
+              new SplittableRandom(1), 2 * count + 1, KEPT_IN_LOG, 1, lacking, null);
+      alone = cluster.peers().subList(0, count);
+      other = cluster.peers().get(count);
     }
 
     /** What clients were told is done, and some replica does not have at the end. */
     Set<PointId> lost(Consumer<Cut> more) {
-      ReplicationSimulation.begin(cluster, 2, 1);
-      for (var peer : cluster.peers().subList(1, 3)) {
-        cluster.network().cut(alone.id(), peer.id());
-        cluster.network().cut(peer.id(), alone.id());
-      }
+      ReplicationSimulation.begin(cluster, alone.size() + 1, 1);
+      alone.forEach(this::isolate);
       for (int i = 0; i < WRITES; i++) {
-        write(alone, i);
-        write(other, WRITES + i);
+        for (int peer = 0; peer <= alone.size(); peer++) {
+          write(cluster.peers().get(peer), peer * WRITES + i);
+        }
       }
       cluster.pass(5 * SECOND);
-      assertThat(acknowledged)
-          .filteredOn(id -> ((PointId.Num) id).value() < WRITES)
-          .hasSizeGreaterThan(KEPT_IN_LOG);
+      for (int peer = 0; peer < alone.size(); peer++) {
+        int writer = peer;
+        assertThat(acknowledged)
+            .filteredOn(id -> ((PointId.Num) id).value() / WRITES == writer)
+            .hasSizeGreaterThan(KEPT_IN_LOG);
+      }
       more.accept(this);
       cluster.network().heal();
-      alone.start();
+      alone.forEach(SimulatedPeer::start);
       cluster.pass(60 * SECOND);
       var states = cluster.consensus().states(cluster.consensus().latest(), SHARD.shard());
       assertThat(states.values()).containsOnly(ReplicaState.ACTIVE);
@@ -96,6 +116,15 @@ class TakenAloneTest {
         acknowledged.stream().filter(id -> !points.alive().containsKey(id)).forEach(lost::add);
       }
       return lost;
+    }
+
+    private void isolate(SimulatedPeer lonely) {
+      for (var peer : cluster.peers()) {
+        if (peer != lonely) {
+          cluster.network().cut(lonely.id(), peer.id());
+          cluster.network().cut(peer.id(), lonely.id());
+        }
+      }
     }
 
     private void write(SimulatedPeer at, int point) {
@@ -112,11 +141,17 @@ class TakenAloneTest {
       cluster.pass(SECOND / 50);
     }
 
-    /** The others agree that there is no replica on that peer any more. */
+    /** The others agree that there are no replicas on those peers any more. */
     void drop() {
-      var drop = new CatalogCommand.DropReplica(SHARD.collection(), SHARD.shard(), alone.id());
-      other.process().run(() -> other.life().gateway.execute(drop, Duration.ofSeconds(5)));
+      for (var peer : alone) {
+        var drop = new CatalogCommand.DropReplica(SHARD.collection(), SHARD.shard(), peer.id());
+        other.process().run(() -> other.life().gateway.execute(drop, Duration.ofSeconds(5)));
+      }
       cluster.pass(2 * SECOND);
+    }
+
+    void crash() {
+      alone.forEach(SimulatedPeer::crash);
     }
   }
 }

@@ -1,0 +1,52 @@
+package io.sampo.cluster.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.catalog.Catalog;
+import io.sampo.cluster.catalog.CatalogState;
+import io.sampo.cluster.catalog.Outcomes;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.model.Transfer;
+import io.sampo.transfer.model.TransferMethod;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class PeerTransfersTest {
+  private static final long BEGUN_AT = 7;
+
+  /** Else the other peers are asked to know earlier metadata, and keep writes from the target. */
+  @Test
+  void aTransferIsNotKnownBeforeTheCoordinatorsOwnPeerKnowsIt() {
+    var catalog = new Catalog(CatalogState.EMPTY);
+    var source = new PeerId(1);
+    var transfers =
+        new PeerTransfers(
+            (_, _, _, _, _) -> new CompletableFuture<>(),
+            catalog,
+            () -> {
+              throw new AssertionError("nothing is to be agreed on");
+            },
+            PeerView.alone(source),
+            SystemScheduler.INSTANCE);
+    var replica = new ReplicaId(new UUID(0, 1), new ShardId(0));
+
+    var known =
+        transfers
+            .known(
+                new Transfer(
+                    BEGUN_AT, replica, source, new PeerId(2), true, TransferMethod.WAL_DELTA))
+            .toCompletableFuture();
+
+    assertThat(known).isNotDone();
+    catalog.publish(
+        new CatalogState(
+            BEGUN_AT, new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), Outcomes.NONE));
+    known.join();
+  }
+}
