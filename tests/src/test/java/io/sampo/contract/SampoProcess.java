@@ -52,8 +52,12 @@ public final class SampoProcess implements AutoCloseable {
     this.environment = Map.copyOf(environment);
   }
 
-  /** The launcher of this source tree, where there is one. */
+  /** The launcher that the property {@code sampo.launcher} names, else that of this source tree. */
   public static Optional<Path> launcher() {
+    var named = System.getProperty("sampo.launcher");
+    if (named != null) {
+      return Optional.of(Path.of(named));
+    }
     for (Path at = Path.of("").toAbsolutePath(); at != null; at = at.getParent()) {
       var candidate = at.resolve("bin/sampo");
       if (Files.isExecutable(candidate)) {
