@@ -94,7 +94,7 @@ final class ReplicaAnswers {
                   replica.settled(),
                   (now, _) ->
                       new ShardAnswer.Held(
-                          VersionVectorBytes.write(now.knowledge()), now.latestHlt())));
+                          VersionVectorBytes.write(now.versionVector()), now.latestHlt())));
     }
     if (ask instanceof ShardQuestion.States(var after, var most)) {
       return Optional.of(

@@ -159,7 +159,7 @@ final class Book {
         .peer(peer)
         .disk()
         .logged(ReplicationSimulation.SHARD)
-        .filter(replica -> write.stamps.stream().anyMatch(replica.knowledge()::has))
+        .filter(replica -> write.stamps.stream().anyMatch(replica.versionVector()::has))
         .isPresent();
   }
 

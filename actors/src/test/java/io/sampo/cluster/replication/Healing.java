@@ -84,15 +84,15 @@ record Healing(SimulatedCluster cluster) {
     if (contents.values().stream().map(ModelledPoints::alive).distinct().count() > 1) {
       return "ReplicasConverge: " + contents;
     }
-    return knowledge(shard).distinct().count() == 1
+    return versionVectors(shard).distinct().count() == 1
         ? ""
-        : "ReplicasConverge: they have had " + knowledge(shard).toList();
+        : "ReplicasConverge: they have had " + versionVectors(shard).toList();
   }
 
   /** Later writes of the same points hide what a replica lacks. */
-  private Stream<VersionVector> knowledge(ReplicaId shard) {
+  private Stream<VersionVector> versionVectors(ReplicaId shard) {
     return cluster.peers().stream()
         .flatMap(peer -> peer.disk().logged(shard).stream())
-        .map(Replica::knowledge);
+        .map(Replica::versionVector);
   }
 }

@@ -364,8 +364,8 @@ final class SimulatedLife {
   private final class Differences implements DigestAntiEntropy.Listener {
     @Override
     public void differs(ReplicaId replica, PeerId other) {
-      var theirs = cluster.peer(other).disk().logged(replica).map(Replica::knowledge);
-      if (peer.disk().logged(replica).map(Replica::knowledge).equals(theirs)
+      var theirs = cluster.peer(other).disk().logged(replica).map(Replica::versionVector);
+      if (peer.disk().logged(replica).map(Replica::versionVector).equals(theirs)
           && !peer.disk().points(replica).equals(cluster.peer(other).disk().points(replica))) {
         cluster.bug(
             new AssertionError(

@@ -131,8 +131,9 @@ final class SimulatedActor {
       }
     } else if (command instanceof ShardReplica.Command.Tell(var answer)) {
       answer.complete(state);
-    } else if (command instanceof ShardReplica.Command.Adopt(var knowledge, var hlt, var done)) {
-      if (ReplicaMachine.decide(state, new ReplicaCommand.Adopt(knowledge, hlt))
+    } else if (command
+        instanceof ShardReplica.Command.Adopt(var versionVector, var hlt, var done)) {
+      if (ReplicaMachine.decide(state, new ReplicaCommand.Adopt(versionVector, hlt))
           instanceof Decision.Accepted(var event)) {
         persist(
             List.of(event),

@@ -119,7 +119,7 @@ record DamagedReplica(ReplicaState state, String why) implements ReplicaHandle {
   }
 
   @Override
-  public CompletionStage<Void> adopt(VersionVector knowledge, long latestHlt) {
+  public CompletionStage<Void> adopt(VersionVector versionVector, long latestHlt) {
     return refusedLater("Update Points");
   }
 

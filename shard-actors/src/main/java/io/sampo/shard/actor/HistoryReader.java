@@ -15,7 +15,7 @@ record HistoryReader(OperationHistory history) {
    * What {@code replica} has and {@code known} has not; at least one operation, if there is any.
    */
   Missing missing(String persistenceId, Replica replica, VersionVector known, long mostBytes) {
-    if (known.covers(replica.knowledge())) {
+    if (known.covers(replica.versionVector())) {
       return new Missing.Operations(List.of(), false);
     }
     long from = replica.coverage().from(known, history.firstKept(persistenceId));

@@ -317,8 +317,8 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   @Override
-  public CompletionStage<Void> adopt(VersionVector knowledge, long latestHlt) {
-    return ask(done -> new ShardReplica.Command.Adopt(knowledge, latestHlt, done));
+  public CompletionStage<Void> adopt(VersionVector versionVector, long latestHlt) {
+    return ask(done -> new ShardReplica.Command.Adopt(versionVector, latestHlt, done));
   }
 
   private <T> CompletionStage<T> ask(Function<CompletableFuture<T>, ShardReplica.Command> command) {

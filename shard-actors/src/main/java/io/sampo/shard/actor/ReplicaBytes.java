@@ -28,11 +28,11 @@ final class ReplicaBytes {
     var coverage = replica.coverage();
     int size =
         HEAD_BYTES
-            + VersionVectorBytes.size(replica.knowledge())
+            + VersionVectorBytes.size(replica.versionVector())
             + VersionVectorBytes.size(coverage.merged())
             + Integer.BYTES;
     for (var mark : coverage.marks()) {
-      size += Long.BYTES + VersionVectorBytes.size(mark.knowledge());
+      size += Long.BYTES + VersionVectorBytes.size(mark.versionVector());
     }
     var buffer =
         ByteBuffer.allocate(size)
@@ -41,12 +41,12 @@ final class ReplicaBytes {
             .put(replica.state().code())
             .putLong(replica.lastOperation())
             .putLong(replica.latestHlt());
-    VersionVectorBytes.put(buffer, replica.knowledge());
+    VersionVectorBytes.put(buffer, replica.versionVector());
     VersionVectorBytes.put(buffer, coverage.merged());
     buffer.putInt(coverage.marks().size());
     for (var mark : coverage.marks()) {
       buffer.putLong(mark.operation());
-      VersionVectorBytes.put(buffer, mark.knowledge());
+      VersionVectorBytes.put(buffer, mark.versionVector());
     }
     return buffer.array();
   }
@@ -70,18 +70,19 @@ final class ReplicaBytes {
     long lastOperation = buffer.getLong();
     long latestHlt = buffer.getLong();
     if (version == WITHOUT_GAPS) {
-      var knowledge = withoutGaps(buffer);
+      var versionVector = withoutGaps(buffer);
       var coverage =
-          new Coverage(List.of(new Coverage.Mark(lastOperation, knowledge)), VersionVector.NONE);
-      return new Replica(state, knowledge, latestHlt, lastOperation, coverage);
+          new Coverage(
+              List.of(new Coverage.Mark(lastOperation, versionVector)), VersionVector.NONE);
+      return new Replica(state, versionVector, latestHlt, lastOperation, coverage);
     }
-    var knowledge = VersionVectorBytes.read(buffer);
+    var versionVector = VersionVectorBytes.read(buffer);
     var merged = VersionVectorBytes.read(buffer);
     var marks = new ArrayList<Coverage.Mark>();
     for (int left = buffer.getInt(); left > 0; left--) {
       marks.add(new Coverage.Mark(buffer.getLong(), VersionVectorBytes.read(buffer)));
     }
-    return new Replica(state, knowledge, latestHlt, lastOperation, new Coverage(marks, merged));
+    return new Replica(state, versionVector, latestHlt, lastOperation, new Coverage(marks, merged));
   }
 
   private static VersionVector withoutGaps(ByteBuffer buffer) {

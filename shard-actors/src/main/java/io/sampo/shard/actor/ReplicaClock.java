@@ -46,7 +46,7 @@ final class ReplicaClock {
   void begin(Replica state) {
     long now = time.millis() - CLOCKS_BEGIN_MILLIS;
     int byTime = Math.clamp(now / CLOCK_STEP_MILLIS, 1, Integer.MAX_VALUE / 2);
-    int used = state.knowledge().lastClock(self);
+    int used = state.versionVector().lastClock(self);
     clock = new Clock(self, next.applyAsInt(Math.max(used + 1, byTime)));
   }
 

@@ -65,9 +65,9 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
       case StateChanged(var operation, var from, var to) ->
           buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation).put(from.code()).put(to.code());
       case BegunAnew(var operation) -> buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation);
-      case Adopted(var operation, var knowledge, var latestHlt) -> {
+      case Adopted(var operation, var versionVector, var latestHlt) -> {
         buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation).putLong(latestHlt);
-        VersionVectorBytes.put(buffer, knowledge);
+        VersionVectorBytes.put(buffer, versionVector);
       }
     }
   }

@@ -120,8 +120,8 @@ public interface ReplicaHandle {
   /** Freezes all that was logged before, see {@link io.sampo.storage.shard.ShardEngine#freeze}. */
   CompletionStage<FrozenFiles> freeze(Path folder);
 
-  /** Logs that its points are those of a replica with that knowledge, see {@link Missing}. */
-  CompletionStage<Void> adopt(VersionVector knowledge, long latestHlt);
+  /** Logs that its points are those of a replica with that version vector, see {@link Missing}. */
+  CompletionStage<Void> adopt(VersionVector versionVector, long latestHlt);
 
   /** No other replica has more than this one, or none can be asked. */
   void markCaughtUp();

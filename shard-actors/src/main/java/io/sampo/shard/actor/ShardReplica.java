@@ -61,7 +61,7 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
     record Tell(CompletableFuture<Replica> answer) implements Command {}
 
     /** Log that states of another replica were merged; {@code done} completes once it is. */
-    record Adopt(VersionVector knowledge, long latestHlt, CompletableFuture<Void> done)
+    record Adopt(VersionVector versionVector, long latestHlt, CompletableFuture<Void> done)
         implements Command {}
 
     /** Freeze the engine's files as they are when all that came before is applied. */
@@ -332,7 +332,7 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
   }
 
   private Effect<ReplicaEvent, Replica> onAdopt(Replica state, Command.Adopt adopt) {
-    var command = new ReplicaCommand.Adopt(adopt.knowledge(), adopt.latestHlt());
+    var command = new ReplicaCommand.Adopt(adopt.versionVector(), adopt.latestHlt());
     if (!(ReplicaMachine.decide(state, command) instanceof Decision.Accepted(var event))) {
       throw new IllegalStateException("what was merged must be adopted");
     }

@@ -15,9 +15,9 @@ public final class VersionVectorBytes {
   private VersionVectorBytes() {}
 
   /** The form in an array of its own. */
-  public static byte[] write(VersionVector knowledge) {
-    var buffer = ByteBuffer.allocate(size(knowledge)).order(ByteOrder.LITTLE_ENDIAN);
-    put(buffer, knowledge);
+  public static byte[] write(VersionVector versionVector) {
+    var buffer = ByteBuffer.allocate(size(versionVector)).order(ByteOrder.LITTLE_ENDIAN);
+    put(buffer, versionVector);
     return buffer.array();
   }
 
@@ -27,17 +27,17 @@ public final class VersionVectorBytes {
   }
 
   /** Bytes of {@link #put}. */
-  static int size(VersionVector knowledge) {
+  static int size(VersionVector versionVector) {
     int size = Integer.BYTES;
-    for (var ticks : knowledge.clocks().values()) {
+    for (var ticks : versionVector.clocks().values()) {
       size += 8 + 4 + 8 + 4 + 16 * ticks.beyond().size();
     }
     return size;
   }
 
-  static void put(ByteBuffer buffer, VersionVector knowledge) {
-    buffer.putInt(knowledge.clocks().size());
-    knowledge
+  static void put(ByteBuffer buffer, VersionVector versionVector) {
+    buffer.putInt(versionVector.clocks().size());
+    versionVector
         .clocks()
         .forEach(
             (clock, ticks) -> {

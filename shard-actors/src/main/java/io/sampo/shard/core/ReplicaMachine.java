@@ -49,8 +49,8 @@ public final class ReplicaMachine {
           new Ignored("it is " + state.label() + " already");
       case Become(var state) ->
           new Accepted(new StateChanged(replica.lastOperation() + 1, replica.state(), state));
-      case Adopt(var knowledge, var latestHlt) ->
-          new Accepted(new Adopted(replica.lastOperation() + 1, knowledge, latestHlt));
+      case Adopt(var versionVector, var latestHlt) ->
+          new Accepted(new Adopted(replica.lastOperation() + 1, versionVector, latestHlt));
     };
   }
 
@@ -58,7 +58,7 @@ public final class ReplicaMachine {
     if (!take.forced() && replica.state().accepts() != ReplicaState.Acceptance.ALWAYS) {
       return new Rejected(new Refusal.Precondition("the replica is " + replica.state().label()));
     }
-    if (replica.knowledge().has(take.stamp())) {
+    if (replica.versionVector().has(take.stamp())) {
       return new Ignored("it has the operation");
     }
     return new Accepted(
@@ -74,7 +74,7 @@ public final class ReplicaMachine {
     return new Stamp(
         clock.peer(),
         clock.number(),
-        replica.knowledge().of(clock).last() + 1,
+        replica.versionVector().of(clock).last() + 1,
         Math.max(nowMillis << COUNTER_BITS, replica.latestHlt() + 1));
   }
 
@@ -112,12 +112,12 @@ public final class ReplicaMachine {
       case OperationTaken(var operation, var stamp, UpdateOperation.MergePoints(var points)) ->
           replica.after(
               operation,
-              replica.knowledge().with(stamp),
+              replica.versionVector().with(stamp),
               latestHlt(stamp, points),
               replica.coverage());
       case OperationTaken(var operation, var stamp, _) ->
           replica.after(
-              operation, replica.knowledge().with(stamp), stamp.hlt(), replica.coverage());
+              operation, replica.versionVector().with(stamp), stamp.hlt(), replica.coverage());
       case StateChanged(var operation, var from, var to) -> {
         if (from != replica.state()) {
           throw new IllegalStateException(
@@ -127,12 +127,12 @@ public final class ReplicaMachine {
       }
       case BegunAnew(var operation) ->
           throw new IllegalStateException("operation " + operation + " must be the first");
-      case Adopted(var operation, var knowledge, var latestHlt) ->
+      case Adopted(var operation, var versionVector, var latestHlt) ->
           replica.after(
               operation,
-              replica.knowledge().with(knowledge),
+              replica.versionVector().with(versionVector),
               latestHlt,
-              replica.coverage().merged(knowledge));
+              replica.coverage().merged(versionVector));
     };
   }
 }

@@ -22,7 +22,7 @@ public record Coverage(List<Mark> marks, VersionVector merged) {
       new Coverage(List.of(new Mark(0, VersionVector.NONE)), VersionVector.NONE);
 
   /** What was known after that event. */
-  public record Mark(long operation, VersionVector knowledge) {}
+  public record Mark(long operation, VersionVector versionVector) {}
 
   public Coverage {
     marks = List.copyOf(marks);
@@ -32,7 +32,7 @@ public record Coverage(List<Mark> marks, VersionVector merged) {
   }
 
   /** After an event: with a mark there, if one is due. */
-  public Coverage after(long operation, VersionVector knowledge) {
+  public Coverage after(long operation, VersionVector versionVector) {
     if (operation % STEP != 0) {
       return this;
     }
@@ -45,7 +45,7 @@ public record Coverage(List<Mark> marks, VersionVector merged) {
         kept.add(marks.get(at));
       }
     }
-    kept.add(new Mark(operation, knowledge));
+    kept.add(new Mark(operation, versionVector));
     return new Coverage(kept, merged);
   }
 
@@ -71,7 +71,7 @@ public record Coverage(List<Mark> marks, VersionVector merged) {
     }
     long from = -1;
     for (var mark : marks) {
-      if (!known.covers(mark.knowledge())) {
+      if (!known.covers(mark.versionVector())) {
         break;
       }
       if (mark.operation() >= firstKept - 1) {

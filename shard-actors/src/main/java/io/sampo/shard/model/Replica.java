@@ -4,14 +4,14 @@ package io.sampo.shard.model;
  * The state of one replica's machine.
  *
  * @param state what it is good for
- * @param knowledge which stamped operations it has
+ * @param versionVector which stamped operations it has
  * @param latestHlt the largest hybrid-logical timestamp it has seen; new ones must be larger
  * @param lastOperation number of its last event; the next one has the number after it
  * @param coverage from where on others can be given what they lack
  */
 public record Replica(
     ReplicaState state,
-    VersionVector knowledge,
+    VersionVector versionVector,
     long latestHlt,
     long lastOperation,
     Coverage coverage) {
@@ -26,18 +26,18 @@ public record Replica(
   public Replica adopting(Replica other) {
     return new Replica(
         state,
-        other.knowledge,
+        other.versionVector,
         Math.max(latestHlt, other.latestHlt),
         lastOperation,
-        Coverage.NONE.emptied(lastOperation).merged(other.knowledge));
+        Coverage.NONE.emptied(lastOperation).merged(other.versionVector));
   }
 
   /** In another state after one more event. */
   public Replica after(long operation, ReplicaState next) {
-    return new Replica(next, knowledge, latestHlt, operation, coverage);
+    return new Replica(next, versionVector, latestHlt, operation, coverage);
   }
 
-  /** With more knowledge after one more event, and with a mark if one is due. */
+  /** With a later version vector after one more event, and with a mark if one is due. */
   public Replica after(long operation, VersionVector now, long hlt, Coverage covered) {
     return new Replica(
         state, now, Math.max(latestHlt, hlt), operation, covered.after(operation, now));

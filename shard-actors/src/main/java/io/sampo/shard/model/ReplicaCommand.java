@@ -16,5 +16,5 @@ public sealed interface ReplicaCommand {
   record Become(ReplicaState state) implements ReplicaCommand {}
 
   /** Its points are those of another replica that had all this; older ones are gone. */
-  record Adopt(VersionVector knowledge, long latestHlt) implements ReplicaCommand {}
+  record Adopt(VersionVector versionVector, long latestHlt) implements ReplicaCommand {}
 }

@@ -24,5 +24,6 @@ public sealed interface ReplicaEvent {
   record BegunAnew(long operation) implements ReplicaEvent {}
 
   /** States of another replica were merged, with all that it knew. */
-  record Adopted(long operation, VersionVector knowledge, long latestHlt) implements ReplicaEvent {}
+  record Adopted(long operation, VersionVector versionVector, long latestHlt)
+      implements ReplicaEvent {}
 }

@@ -44,7 +44,7 @@ public final class AntiEntropy {
    *
    * @param settled whether all others have it
    */
-  private record Seen(VersionVector knowledge, boolean settled) {}
+  private record Seen(VersionVector versionVector, boolean settled) {}
 
   /**
    * Looks when it is started.
@@ -109,9 +109,9 @@ public final class AntiEntropy {
   }
 
   private void compare(ReplicaId id, Replica now, List<PeerId> others) {
-    var before = seen.put(id, new Seen(now.knowledge(), true));
-    if (before == null || !before.knowledge().equals(now.knowledge())) {
-      seen.put(id, new Seen(now.knowledge(), false));
+    var before = seen.put(id, new Seen(now.versionVector(), true));
+    if (before == null || !before.versionVector().equals(now.versionVector())) {
+      seen.put(id, new Seen(now.versionVector(), false));
     }
     if (before == null || before.settled()) {
       return;
@@ -121,7 +121,7 @@ public final class AntiEntropy {
           .holding(peer, id, LONGEST_QUESTION)
           .thenAccept(
               holding -> {
-                if (!holding.knowledge().covers(before.knowledge())) {
+                if (!holding.versionVector().covers(before.versionVector())) {
                   repair(id, peer);
                 }
               })

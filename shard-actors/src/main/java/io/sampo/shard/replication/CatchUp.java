@@ -74,7 +74,7 @@ public final class CatchUp {
         .get()
         .replica()
         .thenCompose(
-            now -> client.missing(source, id, now.knowledge(), PORTION_BYTES, LONGEST_PORTION))
+            now -> client.missing(source, id, now.versionVector(), PORTION_BYTES, LONGEST_PORTION))
         .thenCompose(offer -> take(source, id, local.get(), offer, taken));
   }
 

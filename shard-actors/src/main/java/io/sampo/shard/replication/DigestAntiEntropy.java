@@ -166,7 +166,7 @@ public final class DigestAntiEntropy {
         .replica()
         .thenComposeAsync(
             now ->
-                schedule(id).look(now.knowledge(), nanos())
+                schedule(id).look(now.versionVector(), nanos())
                     ? compare(id, replica, others)
                         .thenAccept(equal -> schedule(id).compared(equal, nanos()))
                     : DONE,
@@ -277,7 +277,7 @@ public final class DigestAntiEntropy {
           .holding(peer, id, LONGEST_PAGE)
           .thenCombine(
               replica.settled().thenCompose(_ -> replica.replica()),
-              (theirs, own) -> new Logged(own.knowledge(), theirs.knowledge()));
+              (theirs, own) -> new Logged(own.versionVector(), theirs.versionVector()));
     }
 
     /**

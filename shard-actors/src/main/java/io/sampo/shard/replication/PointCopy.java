@@ -245,7 +245,7 @@ public final class PointCopy {
 
     private CompletionStage<Boolean> end(Progress now) {
       return local
-          .adopt(now.holding().knowledge(), now.holding().latestHlt())
+          .adopt(now.holding().versionVector(), now.holding().latestHlt())
           .thenApply(
               _ -> {
                 progress.remove(new Way(source, id));

@@ -43,7 +43,7 @@ public interface ReplicaClient {
       PeerId peer, ReplicaId replica, VersionVector known, long mostBytes, Duration limit);
 
   /** What a replica has: all of it is in the pages that are asked for afterwards. */
-  record Holding(VersionVector knowledge, long latestHlt) {}
+  record Holding(VersionVector versionVector, long latestHlt) {}
 
   /** Asks a replica what it has. */
   CompletionStage<Holding> holding(PeerId peer, ReplicaId replica, Duration limit);

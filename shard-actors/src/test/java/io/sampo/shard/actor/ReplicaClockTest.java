@@ -27,7 +27,7 @@ class ReplicaClockTest {
   @Test
   void aLifeComesAfterAllThatAreKnownAlsoWhenTheTimeWasSetBack() {
     now = Instant.EPOCH;
-    var known = Replica.NEW.knowledge().with(new Stamp(ReplicaFixture.SELF, 41, 1, 1));
+    var known = Replica.NEW.versionVector().with(new Stamp(ReplicaFixture.SELF, 41, 1, 1));
     var state = Replica.NEW.after(1, known, 1, Replica.NEW.coverage());
     var clock = clock(least -> least);
     clock.begin(state);

@@ -53,7 +53,7 @@ class ReplicaFormatsTest {
             .array();
     var known = new VersionVector(Map.of(new VersionVector.Clock(new PeerId(5), 0), Ticks.upTo(8)));
     var replica = ReplicaBytes.read(bytes);
-    assertThat(replica.knowledge()).isEqualTo(known);
+    assertThat(replica.versionVector()).isEqualTo(known);
     assertThat(replica.lastOperation()).isEqualTo(9);
     assertThat(replica.latestHlt()).isEqualTo(99);
     assertThat(replica.coverage().from(known, 1)).isEqualTo(9);

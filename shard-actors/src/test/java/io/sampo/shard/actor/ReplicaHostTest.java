@@ -209,9 +209,9 @@ class ReplicaHostTest {
 
     assertThat(engines.getLast().numbers()).contains(1000L, 2L).doesNotContain(1L);
     var now = await(handle().replica().toCompletableFuture());
-    assertThat(now.knowledge().covers(OTHER.knowledge())).isTrue();
-    assertThat(now.knowledge().of(new VersionVector.Clock(new PeerId(1), 1)).has(1)).isFalse();
-    assertThat(now.coverage().merged()).isEqualTo(OTHER.knowledge());
+    assertThat(now.versionVector().covers(OTHER.versionVector())).isTrue();
+    assertThat(now.versionVector().of(new VersionVector.Clock(new PeerId(1), 1)).has(1)).isFalse();
+    assertThat(now.coverage().merged()).isEqualTo(OTHER.versionVector());
     assertThat(now.state()).isEqualTo(ReplicaState.ACTIVE);
   }
 
@@ -239,7 +239,7 @@ class ReplicaHostTest {
         .hasRootCauseInstanceOf(RefusedException.class);
     assertThat(handle().lastOperation()).isEqualTo(first);
 
-    var known = await(handle().replica().toCompletableFuture()).knowledge();
+    var known = await(handle().replica().toCompletableFuture()).versionVector();
     await(handle().adopt(known, 1).toCompletableFuture());
     assertThat(handle().lastOperation()).isEqualTo(first + 1);
 
@@ -561,8 +561,8 @@ class ReplicaHostTest {
     assertThat(await(again.copies().toCompletableFuture())).isEmpty();
     assertThat(sent).hasSize(1);
     var replica = await(handle().replica().toCompletableFuture());
-    assertThat(replica.knowledge().has(stamp)).isTrue();
-    assertThat(replica.knowledge().has(new Stamp(new PeerId(2), 5, 1, 9))).isTrue();
+    assertThat(replica.versionVector().has(stamp)).isTrue();
+    assertThat(replica.versionVector().has(new Stamp(new PeerId(2), 5, 1, 9))).isTrue();
   }
 
   @Test

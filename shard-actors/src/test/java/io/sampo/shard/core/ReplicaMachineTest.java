@@ -70,16 +70,16 @@ class ReplicaMachineTest {
     assertThat(ReplicaMachine.decide(once, new Take(stamp(7), NOTHING, true)))
         .isInstanceOf(Decision.Ignored.class);
     var both = take(once, stamp(6));
-    assertThat(both.knowledge().has(stamp(6))).isTrue();
-    assertThat(both.knowledge().has(stamp(5))).isFalse();
+    assertThat(both.versionVector().has(stamp(6))).isTrue();
+    assertThat(both.versionVector().has(stamp(5))).isFalse();
   }
 
   @Test
-  void localOperationsAreNobodysKnowledge() {
+  void localOperationsAreInNoVersionVector() {
     var replica = in(ReplicaState.DEAD);
     var stamp = ReplicaMachine.localStamp(replica, CLOCK, 1000);
     var taken = take(replica, stamp);
-    assertThat(taken.knowledge()).isEqualTo(VersionVector.NONE);
+    assertThat(taken.versionVector()).isEqualTo(VersionVector.NONE);
     assertThat(ReplicaMachine.decide(taken, new Take(stamp, NOTHING, true)))
         .isInstanceOf(Decision.Accepted.class);
   }
@@ -98,7 +98,7 @@ class ReplicaMachineTest {
   void anEmptyReplicaMayGoOnWithTheNumbersOfOneThatWasRemoved() {
     var anew = ReplicaMachine.evolve(Replica.NEW, new ReplicaEvent.BegunAnew(41));
     assertThat(anew.lastOperation()).isEqualTo(41);
-    assertThat(anew.knowledge()).isEqualTo(Replica.NEW.knowledge());
+    assertThat(anew.versionVector()).isEqualTo(Replica.NEW.versionVector());
     assertThatThrownBy(() -> ReplicaMachine.evolve(anew, new ReplicaEvent.BegunAnew(42)))
         .isInstanceOf(IllegalStateException.class);
   }
@@ -109,7 +109,7 @@ class ReplicaMachineTest {
     var before = in(ReplicaState.PARTIAL);
     var adopt = ReplicaMachine.decide(before, new ReplicaCommand.Adopt(other, 77));
     var replica = ReplicaMachine.evolve(before, ((Decision.Accepted) adopt).event());
-    assertThat(replica.knowledge()).isEqualTo(other);
+    assertThat(replica.versionVector()).isEqualTo(other);
     assertThat(replica.latestHlt()).isEqualTo(77);
     assertThat(replica.coverage().from(VersionVector.NONE, 1)).isEqualTo(-1);
     assertThat(replica.coverage().from(other, 1)).isZero();
@@ -152,7 +152,9 @@ class ReplicaMachineTest {
           replica = ReplicaMachine.evolve(replica, event);
           assertThat(event.operation()).as("seed %d", seed).isEqualTo(before.lastOperation() + 1);
         }
-        assertThat(replica.knowledge().covers(before.knowledge())).as("seed %d", seed).isTrue();
+        assertThat(replica.versionVector().covers(before.versionVector()))
+            .as("seed %d", seed)
+            .isTrue();
       }
     }
   }

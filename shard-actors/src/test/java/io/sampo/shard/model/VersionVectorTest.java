@@ -57,10 +57,10 @@ class VersionVectorTest {
   @Test
   void theLogIsReadFromTheYoungestMarkThatNeedsNothingBefore() {
     var coverage = Coverage.NONE;
-    var knowledge = VersionVector.NONE;
+    var versionVector = VersionVector.NONE;
     for (long operation = 1; operation <= 100_000; operation++) {
-      knowledge = knowledge.with(stamp(1, operation));
-      coverage = coverage.after(operation, knowledge);
+      versionVector = versionVector.with(stamp(1, operation));
+      coverage = coverage.after(operation, versionVector);
     }
     assertThat(coverage.marks()).hasSizeLessThan(150);
     for (long known : List.of(0L, 700L, 50_000L, 99_000L, 100_000L)) {
@@ -73,11 +73,11 @@ class VersionVectorTest {
   }
 
   private static VersionVector knownUpTo(long tick) {
-    var knowledge = VersionVector.NONE;
+    var versionVector = VersionVector.NONE;
     for (long at = 1; at <= tick; at++) {
-      knowledge = knowledge.with(stamp(1, at));
+      versionVector = versionVector.with(stamp(1, at));
     }
-    return knowledge;
+    return versionVector;
   }
 
   private static Set<Long> randomSet(Random random) {
@@ -109,11 +109,11 @@ class VersionVectorTest {
   }
 
   private static VersionVector random(Random random) {
-    var knowledge = VersionVector.NONE;
+    var versionVector = VersionVector.NONE;
     for (int i = random.nextInt(20); i > 0; i--) {
-      knowledge = knowledge.with(stamp(1 + random.nextInt(3), 1 + random.nextInt(6)));
+      versionVector = versionVector.with(stamp(1 + random.nextInt(3), 1 + random.nextInt(6)));
     }
-    return knowledge;
+    return versionVector;
   }
 
   private static Stamp stamp(int peer, long tick) {
