@@ -72,9 +72,8 @@ public interface Kernels {
       if (!VectorModule.load()) {
         return new ScalarKernels();
       }
-      var best = new VectorApiKernels();
       LOG.info("vectors are compared by {} numbers at a time", VectorApiKernels.LANES);
-      return best;
+      return new WarmingKernels(new VectorApiKernels(), VectorApiKernels.LANES, System::nanoTime);
     }
   }
 }

@@ -100,7 +100,7 @@ class KernelsTest {
 
   @Test
   void theFastKernelsAreUsed() {
-    assertThat(Kernels.best()).isInstanceOf(VectorApiKernels.class);
+    assertThat(Kernels.best()).isInstanceOf(WarmingKernels.class);
   }
 
   @Test
