@@ -17,6 +17,7 @@ import java.util.function.Predicate;
  */
 public final class Catalog {
   private final List<Consumer<CatalogState>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<CatalogState>> collectionListeners = new CopyOnWriteArrayList<>();
   private final ConcurrentSkipListMap<Long, CompletableFuture<Void>> waiting =
       new ConcurrentSkipListMap<>();
   private final Scheduler scheduler;
@@ -41,14 +42,22 @@ public final class Catalog {
     listeners.add(listener);
   }
 
+  /** The same for those states alone in which a collection has come, changed or gone. */
+  public void listenToCollections(Consumer<CatalogState> listener) {
+    collectionListeners.add(listener);
+  }
+
   /** Makes the state visible. One that has nothing new is ignored. */
   public void publish(CatalogState next) {
-    if (next.index() < state.index()) {
+    var before = state;
+    if (next.index() < before.index()) {
       return;
     }
-    boolean news = next.index() > state.index();
     state = next;
-    if (news) {
+    if (next.index() > before.index()) {
+      if (!next.collections().equals(before.collections())) {
+        collectionListeners.forEach(listener -> listener.accept(next));
+      }
       listeners.forEach(listener -> listener.accept(next));
       waiting
           .headMap(next.index(), true)

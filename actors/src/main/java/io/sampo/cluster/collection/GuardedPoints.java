@@ -60,7 +60,7 @@ final class GuardedPoints implements PointsApi {
     this.dependencies = dependencies;
     dependencies
         .catalog()
-        .listen(
+        .listenToCollections(
             state -> {
               var there =
                   state.collections().values().stream()

@@ -54,7 +54,7 @@ public final class TransferWatch {
     this.files = files;
     this.self = self;
     this.nanoTime = nanoTime;
-    catalog.listen(this::follow);
+    catalog.listenToCollections(this::follow);
     follow(catalog.state());
   }
 

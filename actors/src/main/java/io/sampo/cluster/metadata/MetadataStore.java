@@ -2,12 +2,16 @@ package io.sampo.cluster.metadata;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.catalog.Outcomes;
 import io.sampo.storage.keyvalue.Changes;
 import io.sampo.storage.keyvalue.KeyValueStore;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -30,6 +34,9 @@ public final class MetadataStore {
 
   private final KeyValueStore store;
 
+  /** The outcomes that were saved last, as JSON: the next entry keeps all of them but one. */
+  private IdentityHashMap<Outcomes.Known, RawValue> savedOutcomes = new IdentityHashMap<>();
+
   /**
    * What is small and changes often.
    *
@@ -42,6 +49,17 @@ public final class MetadataStore {
       Peers peers,
       Formation formation,
       JournalHead journal) {}
+
+  /** Is written in the place of a {@link Head}, and has the same JSON form. */
+  private record WrittenHead(
+      long applied,
+      long index,
+      WrittenOutcomes outcomes,
+      Peers peers,
+      Formation formation,
+      JournalHead journal) {}
+
+  private record WrittenOutcomes(List<RawValue> latest) {}
 
   /** The state as it was stored, and the index of the last entry in it. */
   public record Stored(long applied, ClusterState state) {}
@@ -68,6 +86,12 @@ public final class MetadataStore {
         head.applied(), new ClusterState(catalog, head.peers(), head.formation(), head.journal()));
   }
 
+  /** The peers of what was saved last, for which no collection is read. */
+  public Peers peers() {
+    var bytes = store.get(HEAD);
+    return bytes == null ? ClusterState.EMPTY.peers() : LogCodec.read(bytes, Head.class).peers();
+  }
+
   /** Replaces what was saved; survives the end of the process on return. */
   public void save(ClusterState before, ClusterState after, long applied) {
     var changes = new Changes();
@@ -82,15 +106,30 @@ public final class MetadataStore {
     differences(changes, ALIAS, old.aliases(), now.aliases(), MetadataStore::text);
     differences(changes, KEY, old.keys(), now.keys(), MetadataStore::text);
     var head =
-        new Head(
+        new WrittenHead(
             applied,
             now.index(),
-            now.outcomes(),
+            written(now.outcomes()),
             after.peers(),
             after.formation(),
             after.journal());
-    changes.put(HEAD, LogCodec.bytes(head, Head.class));
+    changes.put(HEAD, LogCodec.bytes(head, WrittenHead.class));
     store.write(changes, false);
+  }
+
+  private WrittenOutcomes written(Outcomes outcomes) {
+    var before = savedOutcomes;
+    savedOutcomes = new IdentityHashMap<>(outcomes.latest().size());
+    var latest = new ArrayList<RawValue>();
+    for (var known : outcomes.latest()) {
+      var json = before.get(known);
+      if (json == null) {
+        json = new RawValue(new String(LogCodec.bytes(known, Outcomes.Known.class), UTF_8));
+      }
+      savedOutcomes.put(known, json);
+      latest.add(json);
+    }
+    return new WrittenOutcomes(latest);
   }
 
   /** Removes everything. */

@@ -1,6 +1,5 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.collection.routing.RemoteReplicas;
 import io.sampo.cluster.collection.write.LocalUpdates;
 import io.sampo.cluster.consensus.ConsensusException;
@@ -59,7 +58,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -185,7 +183,8 @@ final class ClusterPlane implements MetadataPlane {
             this::others,
             settings.clock(),
             settings.nanoTime());
-    metadata.catalog().listen(new NewCollections());
+    // Whoever creates a collection waits until all peers say that they know it.
+    metadata.catalog().listenToCollections(_ -> heartbeatSender.soon());
     this.membership =
         Membership.start(
             new Membership.Dependencies(
@@ -428,20 +427,6 @@ final class ClusterPlane implements MetadataPlane {
     return CompletableFuture.runAsync(control::close)
         .thenCompose(_ -> group.stop())
         .thenRun(network::close);
-  }
-
-  /** Whoever creates a collection waits until all peers say that they know it. */
-  private final class NewCollections implements Consumer<CatalogState> {
-    private CatalogState last = metadata.catalog().state();
-
-    /** On the thread that applies the log. */
-    @Override
-    public void accept(CatalogState next) {
-      if (!next.collections().equals(last.collections())) {
-        heartbeatSender.soon();
-      }
-      last = next;
-    }
   }
 
   /** The coordinator, through the proxy of the control plane of the moment. */

@@ -352,14 +352,14 @@ public final class LocalNode {
                       executors.chores())
                   .follow();
               openings.know(catalog.state());
-              catalog.listen(openings::know);
+              catalog.listenToCollections(openings::know);
               registry.onOpened(openings::opened);
               replication.start();
-              catalog.listen(_ -> desired.tell(new CompletableFuture<>()));
-              catalog.listen(_ -> copies.refresh());
-              catalog.listen(_ -> reporter.look());
+              catalog.listenToCollections(_ -> desired.tell(new CompletableFuture<>()));
+              catalog.listenToCollections(_ -> copies.refresh());
+              catalog.listenToCollections(_ -> reporter.look());
               registry.onOpened(_ -> reporter.look());
-              catalog.listen(_ -> keeper.lookSoon());
+              catalog.listenToCollections(_ -> keeper.lookSoon());
               desired.tell(loaded);
               copies.refresh();
               reporter.look();

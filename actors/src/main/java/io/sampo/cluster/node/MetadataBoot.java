@@ -75,10 +75,7 @@ final class MetadataBoot {
     }
     try (var store = LevelStore.open(folder)) {
       return RaftBoot.held(store)
-          .map(
-              member ->
-                  new LocalNode.Held(
-                      new MetadataStore(store).load().state().peers().uriOf(member.self())));
+          .map(member -> new LocalNode.Held(new MetadataStore(store).peers().uriOf(member.self())));
     }
   }
 

@@ -82,6 +82,41 @@ class MetadataStateTest {
   }
 
   @Test
+  void outcomesAreLoadedAsTheyWereWhileOldOnesGiveWay() {
+    fill();
+
+    for (int i = 0; i < 100; i++) {
+      var refusal = new Refusal.NotFound("\"ä\\😀".repeat(30 * i));
+      append(new CatalogChange(id(1000 + i), List.of(), new Outcome(false, refusal)));
+
+      assertThat(new MetadataStore(store).load().state()).isEqualTo(metadata.state());
+    }
+    assertThat(metadata.state().catalog().outcomes().of(id(1000))).isEmpty();
+  }
+
+  @Test
+  void peersAreReadAlone() {
+    assertThat(new MetadataStore(store).peers().known()).isEmpty();
+
+    fill();
+
+    assertThat(new MetadataStore(store).peers()).isEqualTo(metadata.state().peers());
+  }
+
+  @Test
+  void whoFollowsCollectionsHearsNothingOfKeysAndAliases() {
+    var heard = new ArrayList<List<String>>();
+    metadata
+        .catalog()
+        .listenToCollections(now -> heard.add(List.copyOf(now.collections().keySet())));
+
+    fill();
+    append(decided(new CatalogCommand.DeleteCollection("c")));
+
+    assertThat(heard).containsExactly(List.of("c"), List.of("c", "ä/😀"), List.of("ä/😀"));
+  }
+
+  @Test
   void aRestartGoesOnAndPublishesWhatItHas() {
     fill();
 

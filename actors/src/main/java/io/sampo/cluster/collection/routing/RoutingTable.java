@@ -24,7 +24,7 @@ public final class RoutingTable {
   public RoutingTable(Catalog catalog, ShardRouter.Dependencies dependencies) {
     this.catalog = catalog;
     this.dependencies = dependencies;
-    catalog.listen(this::forgetGone);
+    catalog.listenToCollections(this::forgetGone);
   }
 
   /** The routes of the collection of that name or alias; refused where there is none. */
