@@ -46,7 +46,7 @@ public final class PointFeed {
   /** Less than a page, since shards get uneven shares. */
   private static final int PART = 180;
 
-  /** So that the disks of others are busy while this peer reads, however the pages are divided. */
+  /** So that the disks of others are busy while this peer reads. */
   private static final int PAGES_UNDER_WAY = 4;
 
   /** Operations of the log that are looked at together. */
@@ -191,7 +191,8 @@ public final class PointFeed {
                 }
                 var last = page.getLast().id();
                 underWay.add(new Page(last, sink.take(page)));
-                return taken(begun, PAGES_UNDER_WAY - 1).thenCompose(_ -> copy(begun, last));
+                return taken(begun, Math.ceilDiv(PAGES_UNDER_WAY - 1, parts))
+                    .thenCompose(_ -> copy(begun, last));
               });
     }
 
