@@ -75,7 +75,7 @@ final class WarmingKernels implements Kernels {
   }
 
   /** A busy machine only puts the change off: one quick probe is enough. */
-  @SuppressWarnings("EnumOrdinal")
+  @SuppressWarnings("EnumOrdinal") // the index that isFast reads
   private void judge(Distance distance, float[] query, int rows, long startNanos) {
     long most = rows * (MOST_NANOS_OF_ROW + MOST_NANOS_OF_NUMBER * query.length);
     if (nanoTime.getAsLong() - startNanos < most) {
