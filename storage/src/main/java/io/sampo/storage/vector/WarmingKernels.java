@@ -5,15 +5,15 @@ import java.lang.foreign.MemorySegment;
 import java.util.function.LongSupplier;
 
 /**
- * Spares scans the Vector API until the JVM has optimised it: before that it is a hundred times
- * slower than plain Java. Meanwhile it gets a few rows of each scan, which warm it up and tell its
- * speed, and {@link LaneSums} the others. Scores are the same bits either way.
+ * Spares scans the Vector API until the JVM has optimised it: before that it is many times slower
+ * than plain Java. Meanwhile it gets a few rows of each scan, which warm it up and tell its speed,
+ * and {@link LaneSums} the others. Scores are the same bits either way.
  */
 final class WarmingKernels implements Kernels {
   /** One row of so many goes to kernels that are still slow. */
-  private static final int PROBED = 32;
+  private static final int ROWS_PER_PROBE = 32;
 
-  // Optimised kernels take a tenth of this, the others ten times as much.
+  // Optimised kernels stay well below these limits, the others far above.
   private static final long MOST_NANOS_OF_ROW = 200;
   private static final long MOST_NANOS_OF_NUMBER = 4;
 
@@ -42,10 +42,10 @@ final class WarmingKernels implements Kernels {
       simd.scan(distance, query, rows, offsetBytes, count, scores);
       return;
     }
-    int probed = Math.ceilDiv(count, PROBED);
+    int probed = Math.ceilDiv(count, ROWS_PER_PROBE);
     long start = nanoTime.getAsLong();
     simd.scan(distance, query, rows, offsetBytes, probed, scores);
-    judge(distance, query, probed, start);
+    noteSpeed(distance, query, probed, start);
     var plain = new LaneSums(distance, query, lanes);
     for (int i = probed; i < count; i++) {
       scores[i] = plain.score(rows, offsetBytes + (long) i * query.length * Float.BYTES);
@@ -59,10 +59,10 @@ final class WarmingKernels implements Kernels {
       simd.gather(distance, query, rows, at, count, scores);
       return;
     }
-    int probed = Math.ceilDiv(count, PROBED);
+    int probed = Math.ceilDiv(count, ROWS_PER_PROBE);
     long start = nanoTime.getAsLong();
     simd.gather(distance, query, rows, at, probed, scores);
-    judge(distance, query, probed, start);
+    noteSpeed(distance, query, probed, start);
     var plain = new LaneSums(distance, query, lanes);
     for (int i = probed; i < count; i++) {
       scores[i] = plain.score(rows, (long) at[i] * query.length * Float.BYTES);
@@ -76,7 +76,7 @@ final class WarmingKernels implements Kernels {
 
   /** A busy machine only puts the change off: one quick probe is enough. */
   @SuppressWarnings("EnumOrdinal") // the index that isFast reads
-  private void judge(Distance distance, float[] query, int rows, long startNanos) {
+  private void noteSpeed(Distance distance, float[] query, int rows, long startNanos) {
     long most = rows * (MOST_NANOS_OF_ROW + MOST_NANOS_OF_NUMBER * query.length);
     if (nanoTime.getAsLong() - startNanos < most) {
       isFast[distance.ordinal()] = true;
