@@ -29,6 +29,7 @@ final class ApplyWorker {
   private static final Logger LOG = LoggerFactory.getLogger(ApplyWorker.class);
 
   private final ShardEngine engine;
+  private final Path folder;
   private final ShardErrors errors;
   private final Executor executor;
   private final Consumer<StorageFailure> onFailure;
@@ -50,9 +51,21 @@ final class ApplyWorker {
 
   ApplyWorker(ShardEngine engine, Setup setup) {
     this.engine = engine;
-    this.errors = new ShardErrors(setup.folder());
+    this.folder = setup.folder();
+    this.errors = new ShardErrors(folder);
     this.executor = setup.executor();
     this.onFailure = setup.onFailure();
+  }
+
+  /** The shard's folder, by which the log names the replica. */
+  Path folder() {
+    return folder;
+  }
+
+  /** Tells the log of an operation that met a bug. */
+  void passOver(OperationTaken taken, RuntimeException bug) {
+    LOG.error(
+        "{}: operation {} cannot be applied and is passed over", folder, taken.operation(), bug);
   }
 
   /** Applies the operation after all before it, then completes the update. */
@@ -90,7 +103,11 @@ final class ApplyWorker {
           .ifPresentOrElse(
               why -> {
                 if (!update.await() && !(why instanceof Refusal.NotFound)) {
-                  LOG.warn("operation {} is refused, unheard: {}", taken.operation(), why.text());
+                  LOG.warn(
+                      "{}: operation {} is refused, and its client did not wait for that: {}",
+                      folder,
+                      taken.operation(),
+                      why.text());
                 }
                 update.applied().completeExceptionally(new RefusedException(why));
               },
@@ -100,7 +117,7 @@ final class ApplyWorker {
       update.applied().completeExceptionally(new RefusedException(refusal(e.failure())));
       onFailure.accept(e.failure());
     } catch (RuntimeException bug) {
-      LOG.error("operation {} cannot be applied and is passed over", taken.operation(), bug);
+      passOver(taken, bug);
       update.applied().completeExceptionally(bug);
     }
   }
@@ -154,7 +171,7 @@ final class ApplyWorker {
               return true;
             });
       } catch (RuntimeException bug) {
-        LOG.error("work behind the operations failed", bug);
+        LOG.error("{}: work behind the operations failed", folder, bug);
       } finally {
         synchronized (this) {
           tasks.removeFirst();

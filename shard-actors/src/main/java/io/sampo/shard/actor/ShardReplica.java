@@ -188,9 +188,7 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
     } catch (StorageException e) {
       throw e;
     } catch (RuntimeException bug) {
-      context
-          .getLog()
-          .error("operation {} cannot be applied and is passed over", taken.operation(), bug);
+      worker.passOver(taken, bug);
     }
   }
 
@@ -226,7 +224,9 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
   }
 
   private Effect<ReplicaEvent, Replica> onBeginAnew(BeginAnew command) {
-    context.getLog().info("begins anew, empty, at operation {}", command.operation());
+    context
+        .getLog()
+        .info("{} begins anew, empty, at operation {}", worker.folder(), command.operation());
     return Effect()
         .persist(new BegunAnew(command.operation()))
         .thenRun(
@@ -309,7 +309,10 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
                     context
                         .getLog()
                         .info(
-                            "{} -> {} on agreement", changed.from().label(), changed.to().label());
+                            "{}: {} -> {} on agreement",
+                            worker.folder(),
+                            changed.from().label(),
+                            changed.to().label());
                     replica.logged(changed.operation());
                     replica.become(changed.to());
                     become.done().complete(changed.to());
@@ -355,7 +358,9 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
   private Effect<ReplicaEvent, Replica> onFlushEnded(FlushEnded ended) {
     flushes.ended(ended.outcome());
     if (ended.outcome() instanceof FlushCycle.Outcome.Failed(var why)) {
-      context.getLog().warn("flush failed, the log is kept: {}", why.getMessage());
+      context
+          .getLog()
+          .warn("{}: flush failed, the log is kept: {}", worker.folder(), why.getMessage());
     }
     return Effect().none();
   }

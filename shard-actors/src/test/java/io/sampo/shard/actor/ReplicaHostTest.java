@@ -49,6 +49,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.JournalProtocol;
@@ -177,6 +178,12 @@ class ReplicaHostTest {
     assertThat(engines.getLast().numbers())
         .isEqualTo(LongStream.rangeClosed(1, 500).boxed().toList());
     assertThat(await(all.getLast())).isEqualTo(await(all.getFirst()) + 499);
+  }
+
+  @Test
+  void theLogNamesTheReplicaWhoseStateChanges() {
+    LoggingTestKit.info("shard: Initializing -> Active")
+        .expect(kit.system(), () -> await(wantIn(ReplicaState.ACTIVE)));
   }
 
   private CompletableFuture<Void> adopt() {
