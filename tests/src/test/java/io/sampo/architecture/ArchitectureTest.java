@@ -23,6 +23,7 @@ import java.io.FileOutputStream;
 import java.io.FileReader;
 import java.io.FileWriter;
 import java.io.RandomAccessFile;
+import java.lang.foreign.MemorySegment;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -198,6 +199,20 @@ class ArchitectureTest {
         .that(resideInAnyPackage(PURE))
         .should()
         .callMethod(System.class, "nanoTime")
+        .check(all);
+  }
+
+  /** One of them that reaches a kernel makes all kernels of the process slower, for good. */
+  @Test
+  void noMemorySegmentLiesOnTheHeap() {
+    noClasses()
+        .should(
+            callMethodWhere(
+                describe(
+                    "makes a segment of an array or a buffer",
+                    call ->
+                        call.getTargetOwner().isEquivalentTo(MemorySegment.class)
+                            && call.getName().matches("ofArray|ofBuffer"))))
         .check(all);
   }
 

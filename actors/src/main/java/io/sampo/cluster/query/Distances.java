@@ -24,23 +24,24 @@ public final class Distances {
       return new DistanceMatrix(List.of(), List.of());
     }
     var sorted = points.stream().sorted(Comparator.comparing(ScoredPoint::id)).toList();
-    var vectors =
-        new VectorSet(distance, sorted.stream().map(point -> vector(point, using)).toList());
+    var values = sorted.stream().map(point -> vector(point, using)).toList();
     var cells = new ArrayList<Cell>();
     var similarities = new float[sorted.size()];
-    for (int row = 0; row < sorted.size(); row++) {
-      deadline.check();
-      vectors.compare(row, similarities);
-      int from = row;
-      IntStream.range(0, sorted.size())
-          .filter(column -> column != from)
-          .boxed()
-          .sorted(Comparator.comparingDouble((Integer column) -> -similarities[column]))
-          .limit(limit)
-          .forEach(
-              column ->
-                  cells.add(
-                      new Cell(from, column, Scores.displayed(distance, similarities[column]))));
+    try (var vectors = new VectorSet(distance, values)) {
+      for (int row = 0; row < sorted.size(); row++) {
+        deadline.check();
+        vectors.compare(row, similarities);
+        int from = row;
+        IntStream.range(0, sorted.size())
+            .filter(column -> column != from)
+            .boxed()
+            .sorted(Comparator.comparingDouble((Integer column) -> -similarities[column]))
+            .limit(limit)
+            .forEach(
+                column ->
+                    cells.add(
+                        new Cell(from, column, Scores.displayed(distance, similarities[column]))));
+      }
     }
     return new DistanceMatrix(sorted.stream().map(ScoredPoint::id).toList(), cells);
   }

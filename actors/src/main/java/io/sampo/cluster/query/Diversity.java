@@ -21,7 +21,12 @@ public record Diversity(String using, Distance distance, float share) {
 
   /** At most so many of the candidates, which have their vectors; scores stay as they are. */
   public List<ScoredPoint> choose(List<ScoredPoint> candidates, int limit) {
-    var vectors = new VectorSet(distance, candidates.stream().map(this::vector).toList());
+    try (var vectors = new VectorSet(distance, candidates.stream().map(this::vector).toList())) {
+      return choose(candidates, vectors, limit);
+    }
+  }
+
+  private List<ScoredPoint> choose(List<ScoredPoint> candidates, VectorSet vectors, int limit) {
     var similarities = new float[candidates.size()];
     var nearestChosen = new float[candidates.size()];
     Arrays.fill(nearestChosen, Float.NEGATIVE_INFINITY);

@@ -1,8 +1,11 @@
 package io.sampo.cluster.query;
 
+import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
+
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.Kernels;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /** Compares vectors of points with each other, as they are answered; larger is more similar. */
@@ -24,13 +27,21 @@ record Similarity(Distance distance) {
   }
 
   private float rows(float[] one, float[] other) {
-    return Kernels.best().score(distance, one, MemorySegment.ofArray(other), 0);
+    try (var arena = Arena.ofConfined()) {
+      return Kernels.best().score(distance, one, arena.allocateFrom(JAVA_FLOAT, other), 0);
+    }
   }
 
   /** Of each row the similarity to the other's nearest one, together. */
   private float nearestRows(float[] flat, int dimension, VectorValue.Multi other) {
-    var scores = new float[other.rows()];
-    var rows = MemorySegment.ofArray(other.flat());
+    try (var arena = Arena.ofConfined()) {
+      return nearestRows(
+          flat, dimension, arena.allocateFrom(JAVA_FLOAT, other.flat()), other.rows());
+    }
+  }
+
+  private float nearestRows(float[] flat, int dimension, MemorySegment rows, int count) {
+    var scores = new float[count];
     var row = new float[dimension];
     float sum = 0;
     for (int at = 0; at < flat.length; at += dimension) {

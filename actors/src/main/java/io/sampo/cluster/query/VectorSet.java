@@ -1,14 +1,21 @@
 package io.sampo.cluster.query;
 
+import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
+
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.Kernels;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Vectors of points that are compared with each other; dense ones lie together. */
-final class VectorSet {
+/**
+ * Vectors of points that are compared with each other; dense ones lie together, beside the heap.
+ * One thread.
+ */
+final class VectorSet implements AutoCloseable {
+  private final Arena arena = Arena.ofConfined();
   private final Distance distance;
   private final List<VectorValue> vectors;
   private final @Nullable MemorySegment rows;
@@ -16,24 +23,22 @@ final class VectorSet {
   VectorSet(Distance distance, List<VectorValue> vectors) {
     this.distance = distance;
     this.vectors = vectors;
-    rows = rows(vectors);
+    rows = rows(vectors, arena);
   }
 
-  /** {@code null} where they are not all dense, or too many for one array. */
-  private static @Nullable MemorySegment rows(List<VectorValue> vectors) {
+  /** {@code null} where they are not all dense. */
+  private static @Nullable MemorySegment rows(List<VectorValue> vectors, Arena arena) {
     if (vectors.isEmpty() || !vectors.stream().allMatch(VectorValue.Dense.class::isInstance)) {
       return null;
     }
     int dimension = ((VectorValue.Dense) vectors.getFirst()).values().length;
-    if ((long) dimension * vectors.size() > Integer.MAX_VALUE / 2) {
-      return null;
-    }
-    var flat = new float[dimension * vectors.size()];
+    var rows = arena.allocate(JAVA_FLOAT, (long) dimension * vectors.size());
     for (int i = 0; i < vectors.size(); i++) {
-      System.arraycopy(
-          ((VectorValue.Dense) vectors.get(i)).values(), 0, flat, i * dimension, dimension);
+      var values = ((VectorValue.Dense) vectors.get(i)).values();
+      MemorySegment.copy(
+          values, 0, rows, JAVA_FLOAT, (long) i * dimension * Float.BYTES, dimension);
     }
-    return MemorySegment.ofArray(flat);
+    return rows;
   }
 
   /** The inner similarities of all to one of them. */
@@ -46,5 +51,10 @@ final class VectorSet {
     for (int i = 0; i < vectors.size(); i++) {
       similarities[i] = similarity.between(vectors.get(i), vectors.get(with));
     }
+  }
+
+  @Override
+  public void close() {
+    arena.close();
   }
 }

@@ -3,7 +3,9 @@ package io.sampo.storage.vector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.schema.Distance;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Random;
@@ -29,7 +31,7 @@ class WarmingKernelsTest {
   @ValueSource(ints = {1, 3, 7, 8, 9, 16, 17, 31, 32, 33, 40, 63, 64, 65, 100, 127, 384, 1001})
   void scoresAreTheSameBitsBeforeAndAfterTheChange(int dimension) {
     var query = numbers(dimension);
-    var rows = MemorySegment.ofArray(numbers((ROWS + 1) * dimension));
+    var rows = rows((ROWS + 1) * dimension);
     var at = random.ints(ROWS, 0, ROWS).toArray();
     var expected = new float[ROWS];
     var scores = new float[ROWS];
@@ -70,7 +72,7 @@ class WarmingKernelsTest {
   }
 
   private int simdRows(Distance distance) {
-    var rows = MemorySegment.ofArray(numbers(ROWS * 8));
+    var rows = rows(ROWS * 8);
     warming.scan(distance, numbers(8), rows, 0, ROWS, new float[ROWS]);
     return rowsOfLastCall;
   }
@@ -90,6 +92,10 @@ class WarmingKernelsTest {
               rowsOfLastCall = (int) arguments[4];
               return method.invoke(SIMD, arguments);
             });
+  }
+
+  private MemorySegment rows(int numbers) {
+    return Arena.ofAuto().allocateFrom(ValueLayout.JAVA_FLOAT, numbers(numbers));
   }
 
   private float[] numbers(int count) {
