@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/** Kernels in plain Java: where the Vector API is missing, and for comparison. */
+/** Kernels in plain Java: where the Vector API is missing, or not optimised yet. */
 public final class ScalarSignKernels implements SignKernels {
   private static final ValueLayout.OfFloat FLOAT =
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -12,13 +12,17 @@ public final class ScalarSignKernels implements SignKernels {
   @Override
   public int estimate(
       SignQuery query, MemorySegment block, long offset, float middle, float floor) {
+    // An array is read many times as fast as a segment until the JVM has optimised this.
+    var tables = query.tables;
+    var signs =
+        block.asSlice(offset + SignCodes.BITS, tables.length).toArray(ValueLayout.JAVA_BYTE);
     int above = 0;
     for (int place = 0; place < SignCodes.BLOCK; place++) {
       int sum = 0;
-      var at = offset + SignCodes.BITS + SignCodes.lane(place);
+      int lane = SignCodes.lane(place);
       var shift = place < 16 ? 0 : 4;
-      for (int table = 0; table < query.tables.length; table += 16, at += 16) {
-        sum += query.tables[table + ((block.get(ValueLayout.JAVA_BYTE, at) >> shift) & 15)];
+      for (int table = 0; table < tables.length; table += 16) {
+        sum += tables[table + ((signs[table + lane] >> shift) & 15)];
       }
       float signed = sum * query.step + query.offset;
       var estimate =

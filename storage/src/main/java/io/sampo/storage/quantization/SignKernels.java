@@ -42,10 +42,17 @@ public interface SignKernels {
     return Holder.BEST;
   }
 
+  /** The fastest for many blocks at this moment: to be asked for anew for each scan. */
+  static SignKernels forScan() {
+    return Holder.WARMING.isOver() ? Holder.BEST : Holder.WARMING;
+  }
+
   /** Made at first use. */
   final class Holder {
     private static final SignKernels BEST =
         VectorModule.load() ? new VectorApiSignKernels() : new ScalarSignKernels();
+    private static final WarmingSignKernels WARMING =
+        new WarmingSignKernels(BEST, System::nanoTime);
 
     private Holder() {}
   }

@@ -38,7 +38,7 @@ final class CodeScan implements Searcher {
   private final float errors;
   private final boolean isComplete;
   private final Kernels kernels;
-  private final SignKernels codes = SignKernels.best();
+  private final SignKernels codes = SignKernels.forScan();
 
   /**
    * @param blocks of 32 rows that may match

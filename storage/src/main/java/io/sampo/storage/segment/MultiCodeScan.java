@@ -126,7 +126,7 @@ final class MultiCodeScan implements Searcher {
 
   /** How similar vectors can be to those of the query. One thread. */
   private final class Bounds {
-    private final SignKernels kernels = SignKernels.best();
+    private final SignKernels kernels = SignKernels.forScan();
     private final SignTable table;
     private final SignQuery[] parts;
     private final float[] middles;

@@ -3,10 +3,12 @@ package io.sampo.storage.segment;
 import io.sampo.storage.quantization.Rotation;
 import io.sampo.storage.quantization.SignTable;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,12 @@ final class RowCodes {
 
   private static final int NANOS_PER_DIMENSION = 4;
   private static final int LEAST_STEP = 64;
+
+  /**
+   * A search gives one of so many parts of the time that it is allowed: 60 ms of the usual minute.
+   * In a JVM that has just started, a code takes many times as long as later.
+   */
+  private static final int PARTS_OF_TIME = 1000;
 
   private final int dimension;
   private final Distance distance;
@@ -42,18 +50,27 @@ final class RowCodes {
     var codes = known;
     return codes != null && codes.count() >= bound
         ? codes.table()
-        : extend(bound, Integer.MAX_VALUE).table();
+        : extend(bound, Integer.MAX_VALUE, () -> false).table();
   }
 
-  /** Makes codes for about that long, and tells whether all below {@code bound} are there. */
-  boolean catchUp(int bound, long nanos) {
+  /**
+   * Makes some codes for a search, and tells whether all below {@code bound} are there.
+   *
+   * @param worthNanos what they may cost in optimised code
+   * @param deadline the search's; only a small part of its time goes into codes
+   */
+  boolean catchUp(int bound, long worthNanos, Deadline deadline) {
     var codes = known;
-    int most =
-        Math.clamp(nanos / ((long) NANOS_PER_DIMENSION * dimension), LEAST_STEP, Integer.MAX_VALUE);
-    return (codes != null && codes.count() >= bound) || extend(bound, most).count() >= bound;
+    if (codes != null && codes.count() >= bound) {
+      return true;
+    }
+    long worth = worthNanos / ((long) NANOS_PER_DIMENSION * dimension);
+    long untilNanos = System.nanoTime() + deadline.allowed().toNanos() / PARTS_OF_TIME;
+    BooleanSupplier isLate = () -> System.nanoTime() - untilNanos >= 0;
+    return extend(bound, Math.clamp(worth, LEAST_STEP, Integer.MAX_VALUE), isLate).count() >= bound;
   }
 
-  private synchronized Known extend(int bound, int most) {
+  private synchronized Known extend(int bound, int most, BooleanSupplier isLate) {
     var old = known;
     if (old != null && old.count() >= bound) {
       return old;
@@ -62,10 +79,12 @@ final class RowCodes {
     var writer = new SignTable.Writer(table, distance);
     int from = old == null ? 0 : old.count();
     int to = from + Math.min(most, bound - from);
-    for (int row = from; row < to; row++) {
+    int row = from;
+    do {
       writer.put(row, vectors.apply(row));
-    }
-    var extended = new Known(table, to);
+      row++;
+    } while (row < to && ((row - from) % LEAST_STEP != 0 || !isLate.getAsBoolean()));
+    var extended = new Known(table, row);
     known = extended;
     return extended;
   }

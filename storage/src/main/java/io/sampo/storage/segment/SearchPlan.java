@@ -232,11 +232,9 @@ final class SearchPlan {
     if (rows.costNanos() == least) {
       return rows;
     }
-    // A search among some rows does not wait for the codes of all: each such search makes a part.
-    if (graph == null
-        && few != null
-        && !filter.matchesAll()
-        && !dense.codes().catchUp(view.bound(), rows.costNanos())) {
+    // No search waits long for codes: each makes a part, and one among few rows a small part.
+    long worthNanos = few != null && !filter.matchesAll() ? rows.costNanos() : Long.MAX_VALUE;
+    if (graph == null && !dense.codes().catchUp(view.bound(), worthNanos, query.deadline())) {
       return rows;
     }
     var table = graph == null ? dense.codes().upTo(view.bound()) : graph.table();

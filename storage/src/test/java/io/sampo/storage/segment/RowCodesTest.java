@@ -2,12 +2,29 @@ package io.sampo.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.SearchParams;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.VectorSearch;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RowCodesTest {
   private static final int ROWS = 1000;
+  private static final int POINTS = 3000;
+  private static final int DIMENSIONS = 256;
 
   private static RowCodes codes() {
     return new RowCodes(4, Distance.DOT, row -> new float[] {row % 3, row % 5, row % 7, row % 11});
@@ -16,8 +33,54 @@ class RowCodesTest {
   @Test
   void codesMadeInStepsAreThoseMadeAtOnce() {
     var stepped = codes();
-    assertThat(stepped.catchUp(ROWS, 0)).isFalse();
-    assertThat(IntStream.range(0, ROWS).anyMatch(_ -> stepped.catchUp(ROWS, 0))).isTrue();
+    assertThat(stepped.catchUp(ROWS, 0, EngineRig.LATE)).isFalse();
+    assertThat(IntStream.range(0, ROWS).anyMatch(_ -> stepped.catchUp(ROWS, 0, EngineRig.LATE)))
+        .isTrue();
     assertThat(stepped.upTo(ROWS).memory().mismatch(codes().upTo(ROWS).memory())).isEqualTo(-1);
+  }
+
+  @Test
+  void aSearchWithoutTimeForAllCodesScansTheRowsAndLeavesMoreToTheNext(@TempDir Path folder) {
+    try (var rig = filled(folder)) {
+      var hurried = new Deadline("test", Duration.ZERO, EngineRig.LATE.atNanos());
+      assertThat(planned(rig, hurried)).isInstanceOf(RowScan.class);
+      assertThat(IntStream.range(0, 100).mapToObj(_ -> planned(rig, hurried)))
+          .last()
+          .isInstanceOf(CodeScan.class);
+    }
+  }
+
+  @Test
+  void aSearchWithTimeMakesAllCodes(@TempDir Path folder) {
+    try (var rig = filled(folder)) {
+      assertThat(planned(rig, EngineRig.LATE)).isInstanceOf(CodeScan.class);
+    }
+  }
+
+  private static EngineRig filled(Path folder) {
+    var rig =
+        new EngineRig(
+            folder, EngineRig.plain(DIMENSIONS, Distance.DOT), LocalDisk.INSTANCE, 1 << 24);
+    var random = new Random(1);
+    var points =
+        IntStream.range(0, POINTS)
+            .mapToObj(id -> new Point(PointId.num(id), Map.of("", vector(random)), Payload.EMPTY))
+            .toList();
+    rig.apply(new UpdateOperation.Upsert(points));
+    return rig;
+  }
+
+  private static VectorValue vector(Random random) {
+    var vector = new float[DIMENSIONS];
+    IntStream.range(0, DIMENSIONS).forEach(i -> vector[i] = (float) random.nextGaussian());
+    return new VectorValue.Dense(vector);
+  }
+
+  private static Searcher planned(EngineRig rig, Deadline deadline) {
+    var view = rig.engine().view();
+    var search =
+        new VectorSearch("", vector(new Random(2)), Filter.ALL, SearchParams.DEFAULT, null, 10);
+    var query = NearestQuery.of(view.schema().require(""), search, deadline);
+    return SearchPlan.of(view.seen(), query).getFirst();
   }
 }

@@ -1,0 +1,69 @@
+package io.sampo.storage.quantization;
+
+import static io.sampo.storage.quantization.WarmingSignKernels.BLOCKS_PER_PROBE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** That both kinds of kernels come to the same bits is in {@link SignCodesTest}. */
+class WarmingSignKernelsTest {
+  private static final int BLOCKS = 2 * BLOCKS_PER_PROBE;
+  private static final Duration SLOW = Duration.ofMillis(1);
+  private static final Duration FAST = Duration.ofNanos(100);
+
+  private final SignQuery query = new SignQuery(new Rotation(64));
+  private final MemorySegment block = Arena.ofAuto().allocate(SignTable.blockBytes(64));
+  private final Map<String, Duration> takes =
+      new HashMap<>(Map.of("estimate", SLOW, "bound", SLOW));
+  private final Map<String, Integer> calls = new HashMap<>();
+  private final WarmingSignKernels warming = new WarmingSignKernels(counted(), this::now);
+  private long nanos;
+
+  @Test
+  void eachKernelGetsAFewBlocksUntilItIsSeenToBeFast() {
+    assertThat(scan()).isEqualTo(Map.of("estimate", 2, "bound", 2));
+
+    takes.put("estimate", FAST);
+    assertThat(scan()).isEqualTo(Map.of("estimate", BLOCKS, "bound", 2));
+    assertThat(warming.isOver()).isFalse();
+
+    takes.put("bound", FAST);
+    assertThat(scan()).isEqualTo(Map.of("estimate", BLOCKS, "bound", BLOCKS));
+    assertThat(warming.isOver()).isTrue();
+
+    takes.put("estimate", SLOW);
+    assertThat(scan()).as("after a pause of the thread").containsEntry("estimate", BLOCKS);
+  }
+
+  /** How many blocks each SIMD kernel got. */
+  private Map<String, Integer> scan() {
+    calls.clear();
+    for (int i = 0; i < BLOCKS; i++) {
+      warming.estimate(query, block, 0, 0, 0);
+      warming.bound(query, block, SignCodes.bytes(64), 1, new float[SignCodes.BLOCK], 0);
+    }
+    return calls;
+  }
+
+  private long now() {
+    return nanos;
+  }
+
+  private SignKernels counted() {
+    return (SignKernels)
+        Proxy.newProxyInstance(
+            SignKernels.class.getClassLoader(),
+            new Class<?>[] {SignKernels.class},
+            (_, method, arguments) -> {
+              nanos += takes.getOrDefault(method.getName(), FAST).toNanos();
+              calls.merge(method.getName(), 1, Integer::sum);
+              return method.invoke(new ScalarSignKernels(), arguments);
+            });
+  }
+}
