@@ -4,6 +4,10 @@
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.1.0</version></parent>
   <artifactId>sampo-storage</artifactId>
   <description>One node's data: model, vectors, payloads, segments, journal.</description>
+  <properties>
+    <!-- Each of these tests keeps one processor busy. Those of other modules fill two by themselves. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-cbor</artifactId></dependency>

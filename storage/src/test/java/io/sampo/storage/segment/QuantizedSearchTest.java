@@ -88,7 +88,6 @@ class QuantizedSearchTest {
       points.add(new Point(PointId.num(id), Map.of("", vector()), Payload.EMPTY));
     }
     rig.apply(new UpdateOperation.Upsert(points));
-    rig.runBackground();
   }
 
   @AfterEach
@@ -212,6 +211,7 @@ class QuantizedSearchTest {
 
   @Test
   void changedSettingsAreCarriedOut() {
+    rig.runBackground();
     quantize(new QuantizationConfig.Binary(null, null, null, null));
     long few = bytesPerSearch(params(false, false, null));
     quantize(new QuantizationConfig.Scalar(null, null, null));
