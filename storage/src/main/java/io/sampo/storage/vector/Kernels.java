@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * per row as the query has. Stateless; any thread.
  *
  * <p>Rows never lie on the heap. Once the Vector API has seen such a segment, the JVM compiles all
- * its reads for both kinds, and every kernel of the process takes about twice as long.
+ * its reads for both kinds, and a graph takes about twice as long to build.
  *
  * <p>A score is the inner similarity, larger is better: the dot product, −Σ(a−b)² for Euclid,
  * −Σ|a−b| for Manhattan. {@link Scores} turns it into what clients see.
