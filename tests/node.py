@@ -1,17 +1,21 @@
 """A node of this build, for the programs in Python among the tests."""
 
 import os
+import random
 import socket
 import subprocess
 import sys
 import tempfile
 import time
 import urllib.request
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from itertools import cycle, islice
 from pathlib import Path
 
 HOME = Path(__file__).resolve().parents[1]
 MEMORY = Path("/dev/shm")
+PORTS = range(10_000, 32_768)
+PORTS_IN_TURN = cycle(random.SystemRandom().sample(PORTS, len(PORTS)))
 
 
 def scratch():
@@ -20,9 +24,12 @@ def scratch():
 
 
 def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+    """One that nobody listens on, and that the system never chooses for a connection."""
+    for port in islice(PORTS_IN_TURN, len(PORTS)):
+        with socket.socket() as probe, suppress(OSError):
+            probe.bind(("127.0.0.1", port))
+            return port
+    sys.exit("no port is free")
 
 
 @contextmanager

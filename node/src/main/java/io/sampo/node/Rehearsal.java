@@ -1,13 +1,11 @@
 package io.sampo.node;
 
+import io.sampo.cluster.wire.FreePorts;
 import io.sampo.node.config.Configuration;
 import io.sampo.node.config.Loaded;
 import io.sampo.storage.memory.LargePages;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -73,7 +71,7 @@ public final class Rehearsal {
   }
 
   private void cluster() throws Exception {
-    var uri = "http://127.0.0.1:" + freePort();
+    var uri = "http://127.0.0.1:" + FreePorts.next();
     var first = start("first", peer(URI.create(uri).getPort()), List.of("--uri", uri));
     var second = joining("second", uri);
     var node = node(second);
@@ -99,7 +97,7 @@ public final class Rehearsal {
   }
 
   private Start joining(String name, String bootstrap) throws IOException {
-    int port = freePort();
+    int port = FreePorts.next();
     return prepare(
         name, peer(port), List.of("--uri", "http://127.0.0.1:" + port, "--bootstrap", bootstrap));
   }
@@ -118,7 +116,7 @@ public final class Rehearsal {
   }
 
   private Start prepare(String name, String more, List<String> flags) throws IOException {
-    var server = new Server(freePort(), freePort());
+    var server = new Server(FreePorts.next(), FreePorts.next());
     var home = Files.createDirectory(folder.resolve(name));
     var settings = home.resolve("rehearsal.yaml");
     Files.writeString(
@@ -260,13 +258,5 @@ public final class Rehearsal {
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build();
     return client.send(request, BodyHandlers.ofString());
-  }
-
-  private static int freePort() {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.sampo.cluster.balance.BalanceSettings;
+import io.sampo.cluster.wire.FreePorts;
 import io.sampo.node.config.ClusterSettings;
 import io.sampo.node.config.PeerUri;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -31,11 +31,8 @@ class OwnAddressTest {
   }
 
   @Test
-  void aPeerThatCannotBeReachedInTimeEndsTheStart() throws IOException {
-    int free;
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      free = socket.getLocalPort();
-    }
+  void aPeerThatCannotBeReachedInTimeEndsTheStart() {
+    int free = FreePorts.next();
 
     var failure =
         catchThrowableOfType(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.sampo.cluster.wire.FreePorts;
 import io.sampo.node.config.Configuration;
 import io.sampo.node.config.Loaded;
 import io.sampo.node.config.NodeSettings;
@@ -45,7 +46,7 @@ class OwnPortsTest {
 
   @Test
   void allOfThemAreFreeAgainAfterwards() throws IOException {
-    var settings = settings("service.http_port", free());
+    var settings = settings("service.http_port", FreePorts.next());
 
     assertThatCode(
             () -> {
@@ -62,17 +63,11 @@ class OwnPortsTest {
     variables.put("QDRANT__SERVICE__HTTP_PORT", "0");
     variables.put("QDRANT__SERVICE__GRPC_PORT", "0");
     variables.put("QDRANT__CLUSTER__ENABLED", "true");
-    variables.put("QDRANT__CLUSTER__P2P__PORT", Integer.toString(free()));
+    variables.put("QDRANT__CLUSTER__P2P__PORT", Integer.toString(FreePorts.next()));
     variables.put(
         "QDRANT__" + key.toUpperCase(Locale.ROOT).replace(".", "__"), Integer.toString(port));
     var loaded = Configuration.load(folder, variables, Optional.empty());
     assertThat(loaded).isInstanceOf(Loaded.Usable.class);
     return ((Loaded.Usable) loaded).settings();
-  }
-
-  private static int free() throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -2,11 +2,10 @@ package io.sampo.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.wire.FreePorts;
 import io.sampo.node.config.Configuration;
 import io.sampo.node.config.Loaded;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -18,8 +17,8 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
 
   static StartedNode start(Path folder, Map<String, String> variables)
       throws IOException, StartFailure {
-    int rest = freePort();
-    int grpc = freePort();
+    int rest = FreePorts.next();
+    int grpc = FreePorts.next();
     var environment = new HashMap<>(variables);
     environment.put("QDRANT__SERVICE__HOST", "127.0.0.1");
     environment.put("QDRANT__SERVICE__HTTP_PORT", Integer.toString(rest));
@@ -37,12 +36,6 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
             false);
     var node = Node.start(((Loaded.Usable) loaded).settings(), ClusterArguments.of(nothing, false));
     return new StartedNode(node, rest, grpc);
-  }
-
-  private static int freePort() throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.sampo.bench;
 
+import io.sampo.cluster.wire.FreePorts;
 import io.sampo.contract.SampoProcess;
 import io.sampo.contract.WireHttp;
 import java.io.File;
@@ -92,7 +93,7 @@ final class StartBench {
   /** Seconds from the process to the answer. */
   private double measure(String name, Start start) throws IOException {
     var own = Files.createDirectory(folder.resolve(name));
-    var port = SampoProcess.freePort();
+    var port = FreePorts.next();
     var from = System.nanoTime();
     var process = start.start(port, own);
     try {
@@ -109,7 +110,7 @@ final class StartBench {
     var from = System.nanoTime();
     try {
       for (var i = 0; i < AT_ONCE; i++) {
-        ports.add(SampoProcess.freePort());
+        ports.add(FreePorts.next());
         processes.add(
             sampo(ports.getLast(), Files.createDirectory(folder.resolve("at-once-" + i))));
       }
@@ -175,7 +176,7 @@ final class StartBench {
 
   private void rehearse(Path cache) throws IOException {
     var own = Files.createDirectory(folder.resolve("rehearsal"));
-    var port = SampoProcess.freePort();
+    var port = FreePorts.next();
     var process = hello(List.of("-XX:AOTCacheOutput=" + cache), port, own);
     awaitReady(process, port);
     end(process);

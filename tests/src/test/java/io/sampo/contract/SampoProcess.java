@@ -1,10 +1,8 @@
 package io.sampo.contract;
 
+import io.sampo.cluster.wire.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,9 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,14 +23,6 @@ public final class SampoProcess implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
   private static final int POLL_MILLIS = 20;
-  private static final int FIRST_PORT = 10_000;
-
-  /** Linux's default, and below that of others. */
-  private static final int FIRST_EPHEMERAL_PORT = 32_768;
-
-  /** In turn, so that none is given twice before all were; other runs begin elsewhere. */
-  private static final AtomicInteger TURN =
-      new AtomicInteger(ThreadLocalRandom.current().nextInt(FIRST_EPHEMERAL_PORT - FIRST_PORT));
 
   private final Path folder;
   private final int httpPort;
@@ -47,8 +35,8 @@ public final class SampoProcess implements AutoCloseable {
 
   private SampoProcess(Path folder, Map<String, String> environment) {
     this.folder = folder;
-    this.httpPort = freePort();
-    this.grpcPort = freePort();
+    this.httpPort = FreePorts.next();
+    this.grpcPort = FreePorts.next();
     this.environment = Map.copyOf(environment);
   }
 
@@ -278,24 +266,6 @@ public final class SampoProcess implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
-    }
-  }
-
-  /**
-   * A port that nobody listens on now, that no other server of these tests has been given, and that
-   * the system gives to no connection while the server is down between two starts.
-   */
-  public static int freePort() {
-    while (true) {
-      int port =
-          FIRST_PORT + Math.floorMod(TURN.getAndIncrement(), FIRST_EPHEMERAL_PORT - FIRST_PORT);
-      try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
-      } catch (BindException _) {
-        // Taken: another one.
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
     }
   }
 

@@ -2,7 +2,7 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.contract.SampoProcess;
+import io.sampo.cluster.wire.FreePorts;
 import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
@@ -212,7 +212,7 @@ class MembershipClusterTest {
   @Tag("long")
   void aPeerThatFindsNobodyToJoinEnds() {
     var cluster = clusters.direct(1);
-    isRefused(cluster.addJoining("http://127.0.0.1:" + SampoProcess.freePort()));
+    isRefused(cluster.addJoining("http://127.0.0.1:" + FreePorts.next()));
   }
 
   private static void isRefused(Peer peer) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.ConfigFactory;
-import io.sampo.contract.SampoProcess;
+import io.sampo.cluster.wire.FreePorts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +46,7 @@ class CutNetworkArteryTest {
     assumeTrue(CutNetwork.isPossible(), "this machine has one loopback address only");
     network = CutNetwork.create();
     for (int peer = 0; peer < PEERS; peer++) {
-      int port = SampoProcess.freePort();
+      int port = FreePorts.next();
       ports.add(port);
       network.serve(peer, port);
       var system =

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.sampo.contract.SampoProcess;
+import io.sampo.cluster.wire.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -30,10 +30,10 @@ class CutNetworkTest {
   void open() throws IOException {
     assumeTrue(CutNetwork.isPossible(), "this machine has one loopback address only");
     network = CutNetwork.create();
-    server = new ServerSocket(SampoProcess.freePort(), 8, InetAddress.ofLiteral("127.0.0.1"));
+    server = new ServerSocket(FreePorts.next(), 8, InetAddress.ofLiteral("127.0.0.1"));
     network.serve(CALLED, server.getLocalPort());
-    network.serve(0, SampoProcess.freePort());
-    network.serve(2, SampoProcess.freePort());
+    network.serve(0, FreePorts.next());
+    network.serve(2, FreePorts.next());
   }
 
   @AfterEach
@@ -165,7 +165,7 @@ class CutNetworkTest {
 
   @Test
   void anAddressIsNotTakenForAnotherThatBeginsLikeIt() throws IOException {
-    network.serve(9, SampoProcess.freePort()); // its address is that of peer 0 and a nought
+    network.serve(9, FreePorts.next()); // its address is that of peer 0 and a nought
     try (var pair = call(9)) {
       network.isolateOut(0);
       send(pair.caller, "not cut");

@@ -1,6 +1,7 @@
 package io.sampo.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.cluster.wire.FreePorts;
 import io.sampo.contract.SampoProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,8 +39,8 @@ public final class Peer implements AutoCloseable {
     this.number = number;
     this.host = host;
     this.bootstrap = bootstrap;
-    this.p2pPort = SampoProcess.freePort();
-    this.controlPort = SampoProcess.freePort();
+    this.p2pPort = FreePorts.next();
+    this.controlPort = FreePorts.next();
     this.process = SampoProcess.prepared(folder, Map.of());
   }
 
@@ -63,8 +64,8 @@ public final class Peer implements AutoCloseable {
 
   /** Ports that it listens on for other peers from the next start on. */
   void move() {
-    p2pPort = SampoProcess.freePort();
-    controlPort = SampoProcess.freePort();
+    p2pPort = FreePorts.next();
+    controlPort = FreePorts.next();
   }
 
   public SampoProcess process() {

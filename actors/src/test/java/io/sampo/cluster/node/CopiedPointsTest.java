@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.collection.api.NewShardKey;
 import io.sampo.cluster.collection.api.ShardChange;
+import io.sampo.cluster.wire.FreePorts;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -108,8 +109,8 @@ class CopiedPointsTest {
 
   @Test
   void noWriteIsLostWhenATenantGetsItsOwnShard() throws IOException {
-    try (var first = TestNode.start(folder, 1, TestNode.freePort(), Optional.empty(), 0);
-        var second = TestNode.start(folder, 2, TestNode.freePort(), Optional.of(first.uri()), 0)) {
+    try (var first = TestNode.start(folder, 1, FreePorts.next(), Optional.empty(), 0);
+        var second = TestNode.start(folder, 2, FreePorts.next(), Optional.of(first.uri()), 0)) {
       create(first);
       var shared = new ShardKeySelector(List.of(SHARED), null);
       var tenant = new ShardKeySelector(List.of(TENANT), null);

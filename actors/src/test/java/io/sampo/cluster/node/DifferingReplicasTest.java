@@ -10,6 +10,7 @@ import io.sampo.cluster.metadata.Peers;
 import io.sampo.cluster.remote.PeerReplicaClient;
 import io.sampo.cluster.telemetry.ReplicaCalls;
 import io.sampo.cluster.upkeep.Issue;
+import io.sampo.cluster.wire.FreePorts;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.model.ReplicaEvent.OperationTaken;
 import io.sampo.storage.digest.Digest;
@@ -45,8 +46,8 @@ class DifferingReplicasTest {
 
   @Test
   void theyAreFoundAndMadeEqual() throws IOException {
-    try (var first = TestNode.start(folder, 1, TestNode.freePort(), Optional.empty(), 0);
-        var second = TestNode.start(folder, 2, TestNode.freePort(), Optional.of(first.uri()), 0);
+    try (var first = TestNode.start(folder, 1, FreePorts.next(), Optional.empty(), 0);
+        var second = TestNode.start(folder, 2, FreePorts.next(), Optional.of(first.uri()), 0);
         var stranger = TestPeer.start()) {
       first.create(1, 2, null);
       var toFirst = line(stranger, second, first);

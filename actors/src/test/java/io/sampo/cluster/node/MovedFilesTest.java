@@ -6,6 +6,7 @@ import io.sampo.cluster.collection.api.ShardChange;
 import io.sampo.cluster.membership.CollectionCluster;
 import io.sampo.cluster.membership.TransferProgress;
 import io.sampo.cluster.transfer.FileProgress;
+import io.sampo.cluster.wire.FreePorts;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Filter;
@@ -75,8 +76,8 @@ class MovedFilesTest {
 
   @Test
   void aShardMovesThereAndBackWhileItIsWrittenTo() throws IOException {
-    try (var first = TestNode.start(folder, 1, TestNode.freePort(), Optional.empty(), 0);
-        var second = TestNode.start(folder, 2, TestNode.freePort(), Optional.of(first.uri()), 0)) {
+    try (var first = TestNode.start(folder, 1, FreePorts.next(), Optional.empty(), 0);
+        var second = TestNode.start(folder, 2, FreePorts.next(), Optional.of(first.uri()), 0)) {
       first.create(1, null, null);
       write(first, 0, 5000);
       long written = 5000;
@@ -128,7 +129,7 @@ class MovedFilesTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aCopyGoesOnWhenTheSourceOrTheTargetRestarts(boolean isSource) throws IOException {
-    int[] ports = {TestNode.freePort(), TestNode.freePort()};
+    int[] ports = {FreePorts.next(), FreePorts.next()};
     try (var running = new Peers()) {
       running.start(1, ports[0], Optional.empty());
       running.start(2, ports[1], Optional.of(running.of(1).uri()));

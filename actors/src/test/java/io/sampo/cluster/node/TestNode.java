@@ -5,6 +5,7 @@ import io.sampo.cluster.balance.BalanceSettings;
 import io.sampo.cluster.collection.change.CollectionDefaults;
 import io.sampo.cluster.snapshot.SnapshotSettings;
 import io.sampo.cluster.telemetry.TestInstruments;
+import io.sampo.cluster.wire.FreePorts;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.Distance;
@@ -16,8 +17,6 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -78,18 +77,13 @@ record TestNode(
   /** Starts the peers of a cluster, and adds each to the list as soon as it runs. */
   static void startAll(Path folder, int number, List<TestNode> peers) throws IOException {
     for (int id = 1; id <= number; id++) {
-      peers.add(start(folder, id, freePort(), peers.stream().findFirst().map(TestNode::uri), 0));
+      peers.add(
+          start(folder, id, FreePorts.next(), peers.stream().findFirst().map(TestNode::uri), 0));
     }
   }
 
   static <T> T get(CompletionStage<T> stage) {
     return stage.toCompletableFuture().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
-  }
-
-  static int freePort() throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   /** Starts a peer on what it has, where it was before. */

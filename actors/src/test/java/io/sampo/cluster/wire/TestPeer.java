@@ -21,7 +21,7 @@ public final class TestPeer implements AutoCloseable {
   }
 
   public static TestPeer start() {
-    return start(0);
+    return start(FreePorts.next());
   }
 
   /** Starts one at that port. */

@@ -1,0 +1,28 @@
+package io.sampo.cluster.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class FreePortsTest {
+  @Test
+  void noneIsGivenTwiceOrIsOneThatTheSystemChooses() {
+    assertThat(next(1_000)).doesNotHaveDuplicates().allMatch(port -> port < 32_768);
+  }
+
+  @Test
+  void oneThatIsListenedOnIsPassedOver() throws IOException {
+    try (var taken = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
+      assertThat(next(32_768)).doesNotContain(taken.getLocalPort());
+    }
+  }
+
+  private static List<Integer> next(int count) {
+    return Stream.generate(FreePorts::next).limit(count).toList();
+  }
+}
