@@ -68,6 +68,12 @@ enum Guard {
   LEFT_BY_VOTERS,
 
   /**
+   * The leader looks for the end of a follower's log one entry at a time, with a round trip for
+   * each: {@link RaftIngress}.
+   */
+  SLOW_BACKTRACKING,
+
+  /**
    * A failure of the store or of the replicated state is logged and forgotten; the entry counts as
    * stored, or as applied: {@link RaftRun}.
    */

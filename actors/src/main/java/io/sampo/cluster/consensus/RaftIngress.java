@@ -55,7 +55,7 @@ final class RaftIngress {
       case AppendEntriesRequest request -> append(request);
       case InstallSnapshotRequest request -> snapshot(request);
       case AppendEntriesSuccessResponse answer -> answer(answer);
-      case AppendEntriesFailureResponse answer -> answer(withoutQuery(answer));
+      case AppendEntriesFailureResponse answer -> refused(answer);
       case InstallSnapshotResponse answer -> answer(withoutQuery(answer));
       case PreVoteResponse answer -> preVoted(answer);
       default -> node.handle(message); // of votes the library compares the terms itself
@@ -84,19 +84,41 @@ final class RaftIngress {
     }
   }
 
-  /** Its answer to a question would pass the gate by; the next append asks again. */
-  private RaftMessage withoutQuery(AppendEntriesFailureResponse answer) {
-    return !guards.contains(Guard.MAJORITY)
-        ? answer
-        : MODELS
+  /** A refusal's answer to a question would pass the gate by; the next append asks again. */
+  private void refused(AppendEntriesFailureResponse answer) {
+    answer(
+        MODELS
             .createAppendEntriesFailureResponseBuilder()
             .setGroupId(answer.getGroupId())
             .setSender(answer.getSender())
             .setTerm(answer.getTerm())
-            .setExpectedNextIndex(answer.getExpectedNextIndex())
-            .setQuerySequenceNumber(0)
+            .setExpectedNextIndex(stepBack(answer))
+            .setQuerySequenceNumber(
+                guards.contains(Guard.MAJORITY) ? 0 : answer.getQuerySequenceNumber())
             .setFlowControlSequenceNumber(answer.getFlowControlSequenceNumber())
-            .build();
+            .build());
+  }
+
+  /**
+   * Doubles the distance from the end of the log at which the leader looks for a match. It stops at
+   * the snapshot, so that a follower that can do without one gets none.
+   *
+   * @return the index that counts as refused; the library goes on with the one before it
+   */
+  private long stepBack(AppendEntriesFailureResponse answer) {
+    long refused = answer.getExpectedNextIndex();
+    var leader = state.leaderState();
+    var follower = leader == null ? null : leader.getFollowerStateOrNull(answer.getSender());
+    if (follower == null || answer.getTerm() != state.term() || refused != follower.nextIndex()) {
+      return refused;
+    }
+    long distance = state.log().lastLogOrSnapshotIndex() + 1 - refused;
+    long least = Math.max(state.log().snapshotIndex(), follower.matchIndex()) + 2;
+    long further = Math.max(refused - distance, least);
+    if (needed(Guard.SLOW_BACKTRACKING, further < refused)) {
+      follower.nextIndex(further);
+    }
+    return follower.nextIndex();
   }
 
   private RaftMessage withoutQuery(InstallSnapshotResponse answer) {

@@ -190,6 +190,18 @@ class GuardTest {
         .build();
   }
 
+  private static RaftMessage refusal(int by, int term, AppendEntriesRequest of) {
+    return MODELS
+        .createAppendEntriesFailureResponseBuilder()
+        .setGroupId(RaftCodec.GROUP)
+        .setSender(endpoint(by))
+        .setTerm(term)
+        .setExpectedNextIndex(of.getPreviousLogIndex() + 1)
+        .setQuerySequenceNumber(of.getQuerySequenceNumber())
+        .setFlowControlSequenceNumber(of.getFlowControlSequenceNumber())
+        .build();
+  }
+
   private static AppendEntriesRequest append(
       int term, long previous, int previousTerm, long commit, LogEntry... entries) {
     return MODELS
@@ -569,6 +581,26 @@ class GuardTest {
     assertThat(group().view().term()).isEqualTo(term);
     pass(2000);
     assertThat(last(PreVoteRequest.class).getTerm()).isEqualTo(term + 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({",5", "SLOW_BACKTRACKING,60"})
+  void theLeaderSoonFindsThatAFollowerHasNoEntries(@Nullable Guard off, int refusals) {
+    store(endpoints(1, 2, 3));
+    start(off);
+    var entries = LongStream.rangeClosed(1, 60).mapToObj(index -> entry(index, 1));
+    receive(append(1, 0, 0, 0, entries.toArray(LogEntry[]::new)));
+    pass(3000);
+    var term = elect();
+    var asked = last(AppendEntriesRequest.class);
+
+    for (int refused = 0; refused < refusals; refused++) {
+      assertThat(asked.getPreviousLogIndex()).isPositive();
+      receive(refusal(3, term, asked));
+      asked = last(AppendEntriesRequest.class);
+    }
+
+    assertThat(asked.getPreviousLogIndex()).isZero();
   }
 
   @Test
