@@ -195,14 +195,14 @@ public final class FileCopy {
       var shard = IncomingShard.open(incoming(), manifest, folder());
       var begun = new Coming(transfer, shard);
       progress.put(id, begun);
-      requireSpace(shard.totalBytes() - shard.hereBytes());
+      requireSpace(shard.lackingBytes());
       tell(begun.shard());
       return begun;
     }
 
     /** A disk that files of one replica have filled would stop the logs of all. */
     private void requireSpace(long bytes) {
-      long free = files.freeBytes();
+      long free = Math.max(0, files.freeBytes() - promisedToOthers());
       if (bytes > free) {
         progress.remove(id);
         throw new RefusedException(
@@ -210,6 +210,17 @@ public final class FileCopy {
                 "shard %s takes %d bytes more, and %d are free"
                     .formatted(id.shard(), bytes, free)));
       }
+    }
+
+    /** What is still to come for other replicas. */
+    private long promisedToOthers() {
+      long bytes = 0;
+      for (var other : progress.entrySet()) {
+        if (!other.getKey().equals(id) && other.getValue() instanceof Coming(_, var shard)) {
+          bytes += shard.lackingBytes();
+        }
+      }
+      return bytes;
     }
 
     private void tell(IncomingShard shard) {

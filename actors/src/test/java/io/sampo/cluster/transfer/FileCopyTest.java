@@ -11,6 +11,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
@@ -189,6 +190,19 @@ class FileCopyTest {
   }
 
   @Test
+  void roomThatAnotherReplicaWaitsForIsNotGivenTwice() {
+    link.breakAfter = 0;
+    assertThatThrownBy(() -> take(5)).hasMessageContaining("broken");
+    replicas.free = takeOver.progress(ThreeReplicas.SHARD).orElseThrow().ofBytes() + 1000;
+    var second = new ReplicaId(ThreeReplicas.SHARD.collection(), new ShardId(9));
+
+    assertThatThrownBy(takeOver.from(ThreeReplicas.OTHER, second, 6).toCompletableFuture()::join)
+        .hasMessageContaining("bytes more, and 1000 are free");
+    assertThat(take(5)).isTrue();
+    assertSame();
+  }
+
+  @Test
   void whatCameGoesWhenTheReplicaIsCompleteOtherwise() {
     link.breakAfter = 10;
     assertThatThrownBy(() -> take(5)).hasMessageContaining("broken");
@@ -266,7 +280,7 @@ class FileCopyTest {
 
     @Override
     public Optional<Path> folder(ReplicaId replica) {
-      return Optional.of(place());
+      return Optional.of(replica.equals(ThreeReplicas.SHARD) ? place() : folder.resolve("other"));
     }
 
     @Override

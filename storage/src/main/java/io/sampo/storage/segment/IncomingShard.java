@@ -152,6 +152,11 @@ public final class IncomingShard implements AutoCloseable {
     return hereBytes.get();
   }
 
+  /** Bytes that are still to come; any thread. */
+  public long lackingBytes() {
+    return totalBytes - hereBytes();
+  }
+
   /** What lacks, in the order in which it is to be {@linkplain #add added}. */
   public Iterator<Piece> pieces() {
     return List.copyOf(lacking.entrySet()).stream()

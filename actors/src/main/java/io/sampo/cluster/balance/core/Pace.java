@@ -11,7 +11,8 @@ import java.util.Set;
  * Which steps of a plan may begin while transfers go on.
  *
  * @param transfers that go on, whoever asked for them
- * @param most transfers at a time; no peer sends or receives two of them
+ * @param most transfers at a time. No peer sends two of them, and none receives two unless a shard
+ *     lacks a replica.
  */
 public record Pace(List<Link> transfers, int most) {
   /** Each is a change of the metadata, and the next look is soon. */
@@ -50,7 +51,7 @@ public record Pace(List<Link> transfers, int most) {
             shards.add(shard) && mayLink(new Link(from, to));
         case Step.Move(var shard, var from, var to, _) -> {
           giving.add(from);
-          yield shards.add(shard) && mayLink(new Link(from, to));
+          yield shards.add(shard) && !receives(to) && mayLink(new Link(from, to));
         }
         case Step.Drop(var shard, var peer, _) -> {
           giving.add(peer);
@@ -61,12 +62,15 @@ public record Pace(List<Link> transfers, int most) {
     }
 
     private boolean mayLink(Link link) {
-      boolean free =
-          links.size() < most
-              && links.stream()
-                  .noneMatch(
-                      other -> other.from().equals(link.from()) || other.to().equals(link.to()));
-      return free && links.add(link);
+      return links.size() < most && !sends(link.from()) && links.add(link);
+    }
+
+    private boolean sends(PeerId peer) {
+      return links.stream().anyMatch(link -> link.from().equals(peer));
+    }
+
+    private boolean receives(PeerId peer) {
+      return links.stream().anyMatch(link -> link.to().equals(peer));
     }
   }
 }

@@ -241,6 +241,16 @@ class PlannerTest {
         .isInstanceOfSatisfying(Move.class, move -> assertThat(move.from()).isEqualTo(TWO));
   }
 
+  @Test
+  void aPeerGetsTwoReplicasAtATimeOnlyWhereTheyLack() {
+    var toThree = new Pace(List.of(new Pace.Link(ONE, THREE)), 2);
+    var lacking = new Replicate(SHARD, TWO, THREE, "");
+
+    assertThat(toThree.next(List.of(lacking))).containsExactly(lacking);
+    assertThat(toThree.next(List.of(new Move(SHARD, TWO, THREE, "")))).isEmpty();
+    assertThat(toThree.next(List.of(new Replicate(SHARD, ONE, TWO, "")))).isEmpty();
+  }
+
   private static List<Step> plan(Layout layout, boolean spreads) {
     return Planner.plan(layout, spreads, MOST_STEPS);
   }
