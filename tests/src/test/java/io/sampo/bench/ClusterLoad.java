@@ -81,15 +81,14 @@ final class ClusterLoad implements AutoCloseable {
 
   /** Clients of these peers begin; readers search exactly. */
   static ClusterLoad start(SpreadCollection collection, DataSet data, List<Peer> peers) {
-    return start(
+    return start(collection, data, peers, ClusterLoad::searchExactly);
+  }
+
+  static void searchExactly(GrpcDoor door, String collection, float[] vector) throws IOException {
+    door.search(
         collection,
-        data,
-        peers,
-        (door, name, vector) ->
-            door.search(
-                name,
-                Optional.empty(),
-                new Question("", Metric.COSINE, vector, Optional.empty(), NO_SCORES)));
+        Optional.empty(),
+        new Question("", Metric.COSINE, vector, Optional.empty(), NO_SCORES));
   }
 
   /** The same with other searches. */

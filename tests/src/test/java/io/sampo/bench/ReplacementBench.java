@@ -1,18 +1,25 @@
 package io.sampo.bench;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.peers.Answer;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.truth.DataSet;
+import io.sampo.truth.GrpcDoor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * Each of three peers is killed and comes back with an empty disk, while clients go on. Nobody
  * gives a command.
+ *
+ * @param search what the readers do
  */
-record ReplacementBench(LocalCluster cluster, SpreadCollection collection, DataSet data) {
+record ReplacementBench(SpreadCollection collection, DataSet data, ClusterLoad.Search search) {
+  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int MEGABYTES_A_SECOND = 20;
   private static final int GRACE_SECONDS = 10;
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -24,28 +31,43 @@ record ReplacementBench(LocalCluster cluster, SpreadCollection collection, DataS
         peer.set("cluster.recovery.grace_s", "" + GRACE_SECONDS);
       }
       cluster.start();
-      var bench = new ReplacementBench(cluster, SpreadCollection.create(cluster, data, 2), data);
-      bench.collection.store(data, data.size());
-      for (var peer : cluster.peers()) {
-        bench.replace(peer);
-      }
+      System.out.println("without graphs, under exact searches");
+      var plain = SpreadCollection.create(cluster, data, 2);
+      new ReplacementBench(plain, data, ClusterLoad::searchExactly).replaceAll();
+      System.out.println("with graphs, under searches by the index");
+      var indexed = SpreadCollection.create(cluster, data, ClusterBench.SHARDS, 2);
+      new ReplacementBench(indexed, data, GrpcDoor::searchIndexed).replaceAll();
     }
   }
 
-  private void replace(Peer lost) {
-    var others = cluster.peers().stream().filter(peer -> peer != lost).toList();
-    try (var load = ClusterLoad.start(collection, data, others)) {
-      double megabytes = replicas(lost) * vectorBytes() / ClusterBench.SHARDS / 1e6;
+  private void replaceAll() throws IOException {
+    collection.store(data, data.size());
+    for (var peer : peers()) {
+      collection.awaitGreen();
+      replace(peer);
+    }
+    collection.delete();
+  }
+
+  private List<Peer> peers() {
+    return collection.cluster().peers();
+  }
+
+  private void replace(Peer lost) throws IOException {
+    var others = peers().stream().filter(peer -> peer != lost).toList();
+    try (var load = ClusterLoad.start(collection, data, others, search)) {
       long start = System.nanoTime();
       lost.kill();
-      cluster.wipe(lost);
+      collection.cluster().wipe(lost);
       lost.launchJoining(others.getFirst());
-      cluster.awaitTrue("two replicas of each shard", LIMIT, this::isWhole);
+      collection.cluster().awaitTrue("two replicas of each shard", LIMIT, this::isWhole);
+      double seconds = (System.nanoTime() - start) / 1e9;
+      double megabytes = (double) storedBytes(lost) / (1 << 20);
       System.out.printf(
-          "%s with %.0f MB of vectors: whole again after %.1f s (limit %.1f); %s%n",
+          "%s with %.0f MiB: whole again after %.1f s (limit %.1f); %s%n",
           lost,
           megabytes,
-          (System.nanoTime() - start) / 1e9,
+          seconds,
           1.25 * megabytes / MEGABYTES_A_SECOND + GRACE_SECONDS,
           load.end());
     }
@@ -53,16 +75,23 @@ record ReplacementBench(LocalCluster cluster, SpreadCollection collection, DataS
   }
 
   private boolean isWhole() {
-    return cluster.peers().stream().allMatch(peer -> replicas(peer) == 2) && collection.isActive();
+    return peers().stream().allMatch(peer -> replicas(peer).size() == 2) && collection.isActive();
   }
 
-  private int replicas(Peer peer) {
+  private List<JsonNode> replicas(Peer peer) {
     return peer.get("/collections/" + collection.name() + "/cluster") instanceof Answer.Given given
-        ? given.result().path("local_shards").size()
-        : 0;
+        ? given.result().path("local_shards").findValues("shard_id")
+        : List.of();
   }
 
-  private double vectorBytes() {
-    return (double) data.size() * data.vectors().columns() * Float.BYTES;
+  /** What manifests say of the files of a peer's replicas; the files themselves grow in advance. */
+  private long storedBytes(Peer peer) throws IOException {
+    var folder = peer.process().folder().resolve("storage/collections/" + collection.name());
+    long bytes = 0;
+    for (var shard : replicas(peer)) {
+      var manifest = JSON.readTree(folder.resolve(shard + "/manifest.json").toFile());
+      bytes += manifest.findValues("length").stream().mapToLong(JsonNode::asLong).sum();
+    }
+    return bytes;
   }
 }

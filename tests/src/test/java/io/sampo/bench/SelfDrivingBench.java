@@ -43,7 +43,7 @@ final class SelfDrivingBench {
       var collection = SpreadCollection.create(cluster, data, SHARDS, 1);
       collection.store(data, data.size());
       var bench = new SelfDrivingBench(cluster, collection, data);
-      TransferBench.await(() -> cluster.peers().stream().allMatch(bench::isGreen));
+      collection.awaitGreen();
       bench.underLoad("warming", () -> Waits.sleep(BEFORE));
       for (int round = 1; round <= ROUNDS; round++) {
         bench.compare("up", SHARDS, 2 * SHARDS);
@@ -52,14 +52,9 @@ final class SelfDrivingBench {
     }
   }
 
-  private boolean isGreen(Peer peer) {
-    return peer.get("/collections/" + collection.name()) instanceof Answer.Given given
-        && given.result().path("status").asText().equals("green");
-  }
-
   /** Reads during a resharding beside those right before it. */
   private void compare(String direction, int from, int to) {
-    TransferBench.await(() -> cluster.peers().stream().allMatch(this::isGreen));
+    collection.awaitGreen();
     var before = underLoad("before", () -> Waits.sleep(BEFORE));
     var during = underLoad(direction, () -> reshard(direction, from, to));
     System.out.printf(

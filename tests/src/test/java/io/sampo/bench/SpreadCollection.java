@@ -83,6 +83,16 @@ record SpreadCollection(LocalCluster cluster, String name) {
     }
   }
 
+  /** Waits until no peer has anything left to index. */
+  void awaitGreen() {
+    TransferBench.await(() -> cluster.peers().stream().allMatch(this::isGreen));
+  }
+
+  private boolean isGreen(Peer peer) {
+    return peer.get("/collections/" + name) instanceof Answer.Given given
+        && given.result().path("status").asText().equals("green");
+  }
+
   void awaitActive(Duration limit) {
     cluster.awaitTrue("active replicas", limit, this::isActive);
   }
