@@ -8,6 +8,7 @@ import io.sampo.peers.Peer;
 import io.sampo.truth.DataSet;
 import io.sampo.truth.GrpcDoor;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -75,22 +76,25 @@ record ReplacementBench(SpreadCollection collection, DataSet data, ClusterLoad.S
   }
 
   private boolean isWhole() {
-    return peers().stream().allMatch(peer -> replicas(peer).size() == 2) && collection.isActive();
+    return peers().stream().allMatch(peer -> replicas(peer) == 2) && collection.isActive();
   }
 
-  private List<JsonNode> replicas(Peer peer) {
+  private int replicas(Peer peer) {
     return peer.get("/collections/" + collection.name() + "/cluster") instanceof Answer.Given given
-        ? given.result().path("local_shards").findValues("shard_id")
-        : List.of();
+        ? given.result().path("local_shards").size()
+        : 0;
   }
 
   /** What manifests say of the files of a peer's replicas; the files themselves grow in advance. */
   private long storedBytes(Peer peer) throws IOException {
     var folder = peer.process().folder().resolve("storage/collections/" + collection.name());
     long bytes = 0;
-    for (var shard : replicas(peer)) {
-      var manifest = JSON.readTree(folder.resolve(shard + "/manifest.json").toFile());
-      bytes += manifest.findValues("length").stream().mapToLong(JsonNode::asLong).sum();
+    for (int shard = 0; shard < ClusterBench.SHARDS; shard++) {
+      var manifest = folder.resolve(shard + "/manifest.json");
+      if (Files.exists(manifest)) {
+        var lengths = JSON.readTree(manifest.toFile()).findValues("length");
+        bytes += lengths.stream().mapToLong(JsonNode::asLong).sum();
+      }
     }
     return bytes;
   }

@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,8 @@ public final class FileCopy {
   private static final Duration LONGEST_STEP = Duration.ofSeconds(10);
 
   private static final Duration LONGEST_FREEZE = Duration.ofSeconds(30);
+
+  private static final Duration GIVING_WAY = Duration.ofMillis(50);
 
   private final FileClient line;
   private final LocalFiles files;
@@ -168,7 +171,8 @@ public final class FileCopy {
         now = begin(now);
       }
       return switch (now) {
-        case Coming(_, var shard) -> receive(shard) && isAdopted(adopt(shard));
+        case Coming(_, var shard) ->
+            throttle.during(transfer, () -> receive(shard)) && isAdopted(adopt(shard));
         case Adopting adopting -> isAdopted(adopting);
       };
     }
@@ -232,7 +236,13 @@ public final class FileCopy {
       var pieces = shard.pieces();
       var window = new PieceWindow(new RemoteFiles(line, throttle), source, transfer);
       while (true) {
-        if (nanoTime.getAsLong() - untilNanos < 0) {
+        while (window.isEmpty()
+            && pieces.hasNext()
+            && throttle.isTakenAhead(transfer)
+            && !isLate()) {
+          LockSupport.parkNanos(GIVING_WAY.toNanos());
+        }
+        if (!isLate()) {
           window.fill(pieces);
         }
         if (window.isEmpty()) {
@@ -246,6 +256,10 @@ public final class FileCopy {
         }
         tell(shard);
       }
+    }
+
+    private boolean isLate() {
+      return nanoTime.getAsLong() - untilNanos >= 0;
     }
 
     private void add(IncomingShard shard, Piece piece, ByteBuffer content) {

@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,6 +83,8 @@ class FileCopyTest {
           512,
           () -> Instant.EPOCH,
           () -> false);
+
+  private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
   @TempDir Path folder;
 
@@ -200,6 +203,19 @@ class FileCopyTest {
         .hasMessageContaining("bytes more, and 1000 are free");
     assertThat(take(5)).isTrue();
     assertSame();
+  }
+
+  @Test
+  void aCopyTakesOnlyWhatOlderOnesLeaveOfTheRate() {
+    var throttle = new Throttle(1 << 30, () -> 0);
+    var now = new AtomicLong();
+    takeOver = new FileCopy(link, replicas, throttle, () -> now.addAndGet(SECOND), Runnable::run);
+    throttle.reserve(1 << 10);
+
+    assertThat(throttle.during(4, () -> take(5))).isFalse();
+    assertThat(link.sent).isEmpty();
+    throttle.during(6, () -> take(5));
+    assertThat(link.sent).isNotEmpty();
   }
 
   @Test

@@ -32,6 +32,16 @@ class ThrottleTest {
   }
 
   @Test
+  void whatAnOlderTransferDoesNotUseIsLeftToAYoungerOne() {
+    var throttle = new Throttle(1000, now::get);
+    throttle.reserve(100);
+    assertThat(throttle.during(1, () -> throttle.isTakenAhead(2))).isTrue();
+    assertThat(throttle.isTakenAhead(2)).as("when the older one is over").isFalse();
+    now.addAndGet(TimeUnit.SECONDS.toNanos(1));
+    assertThat(throttle.during(1, () -> throttle.isTakenAhead(2))).isFalse();
+  }
+
+  @Test
   void withoutALimitNobodyWaits() {
     var throttle = new Throttle(0, now::get);
     assertThat(throttle.reserve(Long.MAX_VALUE)).isZero();
