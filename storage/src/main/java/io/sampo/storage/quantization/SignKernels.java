@@ -47,6 +47,11 @@ public interface SignKernels {
     return Holder.WARMING.isOver() ? Holder.BEST : Holder.WARMING;
   }
 
+  /** The same for a walk along a graph, which needs estimates alone. */
+  static SignKernels forWalk() {
+    return Holder.WARMING.estimatesFast() ? Holder.BEST : Holder.WARMING;
+  }
+
   /** Made at first use. */
   final class Holder {
     private static final SignKernels BEST =

@@ -4,9 +4,9 @@ import java.lang.foreign.MemorySegment;
 import java.util.function.LongSupplier;
 
 /**
- * Spares scans of codes the Vector API until the JVM has optimised it: before that it is many times
- * slower than plain Java. Meanwhile it gets a few blocks, which warm it up and tell its speed.
- * Estimates are the same bits either way.
+ * Spares scans and walks of codes the Vector API until the JVM has optimised it: before that it is
+ * many times slower than plain Java. Meanwhile it gets a few blocks, which warm it up and tell its
+ * speed. Estimates are the same bits either way.
  */
 final class WarmingSignKernels implements SignKernels {
   /** One block of so many goes to a kernel that is still slow. */
@@ -42,6 +42,11 @@ final class WarmingSignKernels implements SignKernels {
         isFast = true;
       }
     }
+  }
+
+  /** Whether the kernel for estimates has been seen to be fast. */
+  boolean estimatesFast() {
+    return estimates.isFast;
   }
 
   /** Whether both kernels of a scan have been seen to be fast. */

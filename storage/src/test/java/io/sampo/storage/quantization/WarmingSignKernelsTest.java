@@ -28,9 +28,11 @@ class WarmingSignKernelsTest {
   @Test
   void eachKernelGetsAFewBlocksUntilItIsSeenToBeFast() {
     assertThat(scan()).isEqualTo(Map.of("estimate", 2, "bound", 2));
+    assertThat(warming.estimatesFast()).isFalse();
 
     takes.put("estimate", FAST);
     assertThat(scan()).isEqualTo(Map.of("estimate", BLOCKS, "bound", 2));
+    assertThat(warming.estimatesFast()).as("walks never ask for bounds").isTrue();
     assertThat(warming.isOver()).isFalse();
 
     takes.put("bound", FAST);

@@ -11,11 +11,12 @@ import io.sampo.storage.quantization.SignQuery;
  * that one code got wrong.
  */
 final class CodeWalk implements Walk {
-  private final SignKernels codes = SignKernels.best();
   private final SignQuery query;
   private final Comparison comparison;
   private final RowMarks expanded = new RowMarks();
   private final Beam beam = new Beam();
+
+  private SignKernels codes = SignKernels.forWalk();
 
   /** Rows to be looked through. */
   private int[] between = new int[0];
@@ -37,6 +38,7 @@ final class CodeWalk implements Walk {
   @Override
   public void search(Graph graph, float[] vector, Reach reach, Scope scope, Beam found) {
     var links = graph.links();
+    codes = SignKernels.forWalk();
     query.set(vector);
     comparison.set(vector, query);
     expanded.reset(graph.rows().count());

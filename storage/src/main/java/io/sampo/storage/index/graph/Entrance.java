@@ -27,7 +27,7 @@ final class Entrance {
 
   /** Of those that are spread over all rows. */
   static void choose(Graph graph, float[] vector, SignQuery query, int most, Beam beam) {
-    var codes = SignKernels.best();
+    var codes = SignKernels.forWalk();
     var entries = graph.entries();
     float middle = graph.middle().score(vector, 0);
     beam.reset(Math.min(most, ROWS));
