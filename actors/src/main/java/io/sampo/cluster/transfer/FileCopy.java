@@ -216,11 +216,13 @@ public final class FileCopy {
       }
     }
 
-    /** What is still to come for other replicas. */
+    /** What is still to come for other replicas; one whose transfer was given up asks anew. */
     private long promisedToOthers() {
       long bytes = 0;
       for (var other : progress.entrySet()) {
-        if (!other.getKey().equals(id) && other.getValue() instanceof Coming(_, var shard)) {
+        if (!other.getKey().equals(id)
+            && files.isFilled(other.getKey())
+            && other.getValue() instanceof Coming(_, var shard)) {
           bytes += shard.lackingBytes();
         }
       }

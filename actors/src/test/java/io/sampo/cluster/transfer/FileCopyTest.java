@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -206,6 +207,19 @@ class FileCopyTest {
   }
 
   @Test
+  void aCopyThatWasGivenUpLeavesItsRoomToOthers() {
+    link.breakAfter = 0;
+    var given = new ReplicaId(ThreeReplicas.SHARD.collection(), new ShardId(9));
+    assertThatThrownBy(takeOver.from(ThreeReplicas.OTHER, given, 4).toCompletableFuture()::join)
+        .hasMessageContaining("broken");
+    replicas.free = takeOver.progress(given).orElseThrow().ofBytes() + 1000;
+    replicas.dead = Set.of(given);
+
+    assertThat(take(5)).isTrue();
+    assertSame();
+  }
+
+  @Test
   void aCopyTakesOnlyWhatOlderOnesLeaveOfTheRate() {
     var throttle = new Throttle(1 << 30, () -> 0);
     var now = new AtomicLong();
@@ -288,6 +302,7 @@ class FileCopyTest {
   /** Of this peer: one, which is closed. */
   private final class Replicas implements LocalFiles {
     boolean complete;
+    Set<ReplicaId> dead = Set.of();
     long free = Long.MAX_VALUE;
 
     Path place() {
@@ -306,7 +321,7 @@ class FileCopyTest {
 
     @Override
     public boolean isFilled(ReplicaId replica) {
-      return !complete;
+      return !complete && !dead.contains(replica);
     }
 
     @Override
