@@ -86,13 +86,14 @@ final class RaftIngress {
 
   /** A refusal's answer to a question would pass the gate by; the next append asks again. */
   private void refused(AppendEntriesFailureResponse answer) {
+    long refusedIndex = stepBack(answer);
     answer(
         MODELS
             .createAppendEntriesFailureResponseBuilder()
             .setGroupId(answer.getGroupId())
             .setSender(answer.getSender())
             .setTerm(answer.getTerm())
-            .setExpectedNextIndex(stepBack(answer))
+            .setExpectedNextIndex(refusedIndex)
             .setQuerySequenceNumber(
                 guards.contains(Guard.MAJORITY) ? 0 : answer.getQuerySequenceNumber())
             .setFlowControlSequenceNumber(answer.getFlowControlSequenceNumber())

@@ -11,6 +11,7 @@ import io.microraft.model.log.SnapshotChunk;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
@@ -601,6 +602,24 @@ class GuardTest {
     }
 
     assertThat(asked.getPreviousLogIndex()).isZero();
+  }
+
+  @Test
+  void aFollowerThatLacksOnlyEntriesBehindTheSnapshotGetsNone() {
+    var voters = endpoints(1, 2, 3);
+    store(voters, part(100, 1, 0, voters), part(100, 1, 1, voters));
+    start(null);
+    var entries = LongStream.rangeClosed(101, 160).mapToObj(index -> entry(index, 1));
+    receive(append(1, 100, 1, 100, entries.toArray(LogEntry[]::new)));
+    pass(3000);
+    var term = elect();
+
+    for (int refused = 0; refused < 5; refused++) {
+      receive(refusal(3, term, last(AppendEntriesRequest.class)));
+    }
+
+    assertThat(last(AppendEntriesRequest.class).getPreviousLogIndex()).isEqualTo(100);
+    assertThat(all(InstallSnapshotRequest.class)).isEmpty();
   }
 
   @Test
