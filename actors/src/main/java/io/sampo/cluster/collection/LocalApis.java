@@ -42,6 +42,7 @@ public record LocalApis(
    * What they work on.
    *
    * @param reads reads shards of this peer
+   * @param management asks them for their figures
    * @param begins begins changes that had to wait for others
    * @param updatesAtOnce of clients; empty = no limit
    * @param isResharding whether clients may have the number of shards changed
@@ -59,6 +60,7 @@ public record LocalApis(
       PeerId self,
       Supplier<UUID> uuids,
       Executor reads,
+      Executor management,
       Executor begins,
       Duration searchTimeout,
       OptionalInt updatesAtOnce,
@@ -86,7 +88,7 @@ public record LocalApis(
             dependencies.replicas(),
             dependencies.others(),
             dependencies.peers(),
-            dependencies.reads());
+            dependencies.management());
     var updates = new LocalUpdates(routes, dependencies.replicas());
     var mover =
         new PointMover(

@@ -22,27 +22,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
  * The replicas of a collection as the catalog has them, with the figures of those on this peer.
  *
  * @param replicas those on this peer; one that is not open counts no points
+ * @param management asks replicas for their figures
+ * @param reads reads their points
  */
-public record CollectionReport(Catalog catalog, ReplicaRegistry replicas, PeerId self) {
+public record CollectionReport(
+    Catalog catalog, ReplicaRegistry replicas, PeerId self, Executor management, Executor reads) {
   private static final Duration LONGEST_DIGEST = Duration.ofMinutes(5);
 
-  /**
-   * Of the collection of that name or alias. Reads figures of local shards: not for the thread of
-   * an actor.
-   *
-   * @throws RefusedException where there is none
-   */
-  public CollectionCluster of(String nameOrAlias) {
-    var entry =
-        catalog
-            .state()
-            .resolve(nameOrAlias)
-            .orElseThrow(() -> new RefusedException(Refusal.NotFound.collection(nameOrAlias)));
+  /** Of the collection of that name or alias; refused where there is none. */
+  public CompletionStage<CollectionCluster> of(String nameOrAlias) {
+    return CompletableFuture.supplyAsync(() -> of(entry(nameOrAlias)), management);
+  }
+
+  private CollectionCluster of(CollectionEntry entry) {
     List<LocalShard> local = new ArrayList<>();
     List<RemoteShard> remote = new ArrayList<>();
     for (var shard : entry.shardIds()) {
@@ -66,17 +66,13 @@ public record CollectionReport(Catalog catalog, ReplicaRegistry replicas, PeerId
   }
 
   /**
-   * What the replicas of this peer contain, by shard. Reads all of their points: not for the thread
-   * of an actor.
-   *
-   * @throws RefusedException where there is no such collection
+   * What the replicas of this peer contain, by shard; refused where there is no such collection.
    */
-  public Map<Integer, Digest> digests(String nameOrAlias) {
-    var entry =
-        catalog
-            .state()
-            .resolve(nameOrAlias)
-            .orElseThrow(() -> new RefusedException(Refusal.NotFound.collection(nameOrAlias)));
+  public CompletionStage<Map<Integer, Digest>> digests(String nameOrAlias) {
+    return CompletableFuture.supplyAsync(() -> digests(entry(nameOrAlias)), reads);
+  }
+
+  private Map<Integer, Digest> digests(CollectionEntry entry) {
     var digests = new TreeMap<Integer, Digest>();
     for (var shard : entry.shardIds()) {
       replicas
@@ -91,6 +87,13 @@ public record CollectionReport(Catalog catalog, ReplicaRegistry replicas, PeerId
                           .readHere(new ShardRead.Sum(), Deadline.in("Digest", LONGEST_DIGEST))));
     }
     return digests;
+  }
+
+  private CollectionEntry entry(String nameOrAlias) {
+    return catalog
+        .state()
+        .resolve(nameOrAlias)
+        .orElseThrow(() -> new RefusedException(Refusal.NotFound.collection(nameOrAlias)));
   }
 
   private long points(CollectionEntry entry, ShardId shard) {

@@ -35,7 +35,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,8 +60,7 @@ public final class PeerCluster implements ClusterApi {
       CollectionReport report,
       Balancer balancer,
       TransferWatch transfers,
-      Supplier<Map<String, SendFailures>> sendFailures,
-      Executor reads) {}
+      Supplier<Map<String, SendFailures>> sendFailures) {}
 
   public PeerCluster(Dependencies dependencies) {
     this.dependencies = dependencies;
@@ -257,14 +255,14 @@ public final class PeerCluster implements ClusterApi {
 
   @Override
   public CompletionStage<Map<Integer, Digest>> digests(String collection) {
-    return CompletableFuture.supplyAsync(
-        () -> dependencies.report().digests(collection), dependencies.reads());
+    return dependencies.report().digests(collection);
   }
 
   @Override
   public CompletionStage<CollectionCluster> collection(String collection) {
-    return CompletableFuture.supplyAsync(
-            () -> dependencies.report().of(collection), dependencies.reads())
+    return dependencies
+        .report()
+        .of(collection)
         .thenCompose(
             found ->
                 found.transfers().isEmpty()

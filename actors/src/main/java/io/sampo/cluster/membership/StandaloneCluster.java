@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -20,18 +19,15 @@ import org.jspecify.annotations.Nullable;
 public final class StandaloneCluster implements ClusterApi {
   private final CollectionReport report;
   private final CompletionStage<Void> loaded;
-  private final Executor reads;
 
   /**
    * Around what the node has anyway.
    *
    * @param loaded completes when every shard serves
-   * @param reads for figures of shards
    */
-  public StandaloneCluster(CollectionReport report, CompletionStage<Void> loaded, Executor reads) {
+  public StandaloneCluster(CollectionReport report, CompletionStage<Void> loaded) {
     this.report = report;
     this.loaded = loaded;
-    this.reads = reads;
   }
 
   @Override
@@ -94,12 +90,12 @@ public final class StandaloneCluster implements ClusterApi {
 
   @Override
   public CompletionStage<Map<Integer, Digest>> digests(String collection) {
-    return CompletableFuture.supplyAsync(() -> report.digests(collection), reads);
+    return report.digests(collection);
   }
 
   @Override
   public CompletionStage<CollectionCluster> collection(String collection) {
-    return CompletableFuture.supplyAsync(() -> report.of(collection), reads);
+    return report.of(collection);
   }
 
   @Override

@@ -52,7 +52,7 @@ public final class StatusService {
       String version,
       InstantSource clock,
       LongSupplier nanoTime,
-      Executor reads) {}
+      Executor management) {}
 
   /** Begins to answer. */
   public static StatusService start(Dependencies dependencies) {
@@ -65,7 +65,7 @@ public final class StatusService {
                 CompletableFuture.supplyAsync(
                     () ->
                         PeerForms.write(service.answer(PeerForms.read(body, StatusQuestion.class))),
-                    dependencies.reads()));
+                    dependencies.management()));
     return service;
   }
 
@@ -96,7 +96,7 @@ public final class StatusService {
                     peer,
                     peer == dependencies.self().value()
                         ? CompletableFuture.supplyAsync(
-                            () -> Optional.of(own(detailsLevel)), dependencies.reads())
+                            () -> Optional.of(own(detailsLevel)), dependencies.management())
                         : ask(PeerAddress.of(at.uri()), detailsLevel, limit)
                             .<Optional<StatusReport>>thenApply(Optional::of)
                             .exceptionally(_ -> Optional.empty())

@@ -275,7 +275,7 @@ final class ClusterPlane implements MetadataPlane {
       CollectionReport report,
       ReplicaRegistry replicas,
       CompletionStage<Void> loaded,
-      Executor reads) {
+      Executor management) {
     var status =
         StatusService.start(
             new StatusService.Dependencies(
@@ -287,8 +287,9 @@ final class ClusterPlane implements MetadataPlane {
                 setup.version(),
                 settings.clock(),
                 settings.nanoTime(),
-                reads));
-    var balancing = care.start(setup.balance(), () -> status.replicaUses(LONGEST_PROPOSAL), reads);
+                management));
+    var balancing =
+        care.start(setup.balance(), () -> status.replicaUses(LONGEST_PROPOSAL), management);
     RemovalWatch.start(group, metadata, status, settings.nanoTime(), this::leave);
     var readiness =
         Readiness.start(
@@ -311,8 +312,7 @@ final class ClusterPlane implements MetadataPlane {
                     new PeerFiles(remote),
                     self,
                     settings.nanoTime()),
-                transport::failures,
-                reads)));
+                transport::failures)));
   }
 
   /** Consensus goes on without this peer; its own data can still be read. */

@@ -283,6 +283,7 @@ public final class LocalNode {
                 self,
                 settings.uuids(),
                 executors.reads(),
+                executors.management(),
                 executors.gathers(),
                 settings.searchTimeout(),
                 settings.mode().updatesAtOnce(),
@@ -301,20 +302,24 @@ public final class LocalNode {
         apis.updates(),
         upkeep.issues(),
         new PeerServices.Threads(
-            executors.reads(), executors.gathers(), moving.watching(executors.moves())));
+            executors.reads(),
+            executors.management(),
+            executors.gathers(),
+            moving.watching(executors.moves())));
     var keeper = new SchemaKeeper(catalog, registry, apis.updates(), self, executors.chores());
     var loaded = new CompletableFuture<Void>();
-    var report = new CollectionReport(catalog, registry, self);
+    var report =
+        new CollectionReport(catalog, registry, self, executors.management(), executors.reads());
     var cluster =
         plane
-            .operations(report, registry, loaded, executors.reads())
-            .orElseGet(() -> new StandaloneCluster(report, loaded, executors.reads()));
+            .operations(report, registry, loaded, executors.management())
+            .orElseGet(() -> new StandaloneCluster(report, loaded));
     var openings = new OpeningTimes(settings.nanoTime());
     var counts = new SnapshotCounts();
     var telemetry =
         new LocalTelemetry(
             new LocalTelemetry.Dependencies(
-                self, catalog, registry, plane.calls(), openings, counts, executors.reads()));
+                self, catalog, registry, plane.calls(), openings, counts, executors.management()));
     var snapshots =
         LocalSnapshots.open(
             new LocalSnapshots.Dependencies(
@@ -393,6 +398,10 @@ public final class LocalNode {
   /** What all peers agree on, as this one knows it. */
   CatalogState catalog() {
     return plane.metadata().catalog().state();
+  }
+
+  NodeExecutors executors() {
+    return executors;
   }
 
   public CollectionsApi collections() {

@@ -82,7 +82,7 @@ interface MetadataPlane {
       CollectionReport report,
       ReplicaRegistry replicas,
       CompletionStage<Void> loaded,
-      Executor reads);
+      Executor management);
 
   /**
    * Lets other peers take over what this one alone does, so that they need not wait for its

@@ -12,12 +12,13 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The threads that touch data, each kind bounded by itself, so that none starves another: reads and
- * searches, applying updates, flushing, background optimisation and its help on idle processors,
- * short chores that no build may hold up, opening shards, what waits for other peers, copying
- * snapshots, and moving points to other shards.
+ * searches, reports and orders of other peers, applying updates, flushing, background optimisation
+ * and its help on idle processors, short chores that no build may hold up, opening shards, what
+ * waits for other peers, copying snapshots, and moving points to other shards.
  */
 record NodeExecutors(
     ThreadPoolExecutor reads,
+    ExecutorService management,
     ExecutorService applies,
     ExecutorService flushes,
     ExecutorService background,
@@ -32,6 +33,9 @@ record NodeExecutors(
   /** Two: one applies while another waits for a page. */
   private static final int APPLY_THREADS = 2;
 
+  /** Two: a report of large shards may take a while. */
+  private static final int MANAGEMENT_THREADS = 2;
+
   /** One snapshot may be made while another is restored. */
   private static final int COPY_THREADS = 2;
 
@@ -42,6 +46,7 @@ record NodeExecutors(
     flushes.prestartCoreThread(); // else a rewrite may start it, and pass on its low priority
     return new NodeExecutors(
         pool("reads", readThreads),
+        pool("management", MANAGEMENT_THREADS),
         pool("applies", APPLY_THREADS, ThreadPriority.BULK),
         flushes,
         pool("background", backgroundThreads, ThreadPriority.BACKGROUND),
@@ -97,6 +102,7 @@ record NodeExecutors(
             spare,
             applies,
             flushes,
+            management,
             reads);
     all.forEach(ExecutorService::shutdownNow);
     try {

@@ -36,10 +36,11 @@ record PeerServices(
    * Where the work is done.
    *
    * @param reads runs what reads points for clients
+   * @param management begins what other peers order, and tells them figures
    * @param gathers runs what waits for other peers or for the disk
    * @param moves reads and takes points that change their shards
    */
-  record Threads(Executor reads, Executor gathers, Executor moves) {}
+  record Threads(Executor reads, Executor management, Executor gathers, Executor moves) {}
 
   /** Begins with it. */
   void start(
@@ -67,7 +68,8 @@ record PeerServices(
             new PointMover(catalog, feed, updates::merge, nanoTime),
             executors.moves()),
         updates,
-        executors.reads());
+        executors.reads(),
+        executors.management());
     CopyServer.start(network, replicas, replication.sets(), catalog, gathers);
     new DigestAntiEntropy(
             new DigestAntiEntropy.Dependencies(

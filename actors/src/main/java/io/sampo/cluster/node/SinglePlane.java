@@ -137,7 +137,7 @@ record SinglePlane(
       CollectionReport report,
       ReplicaRegistry replicas,
       CompletionStage<Void> loaded,
-      Executor reads) {
+      Executor management) {
     return Optional.empty();
   }
 

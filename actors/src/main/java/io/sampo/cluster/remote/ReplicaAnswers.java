@@ -33,24 +33,24 @@ final class ReplicaAnswers {
   private final Catalog catalog;
   private final Replication replication;
   private final Scheduler scheduler;
-  private final Executor reads;
+  private final Executor executor;
 
   /**
    * For the replicas of this peer.
    *
-   * @param reads runs what reads points or logs
+   * @param executor goes on with what had to wait for a replica
    */
   ReplicaAnswers(
       ReplicaRegistry replicas,
       Catalog catalog,
       Replication replication,
       Scheduler scheduler,
-      Executor reads) {
+      Executor executor) {
     this.replicas = replicas;
     this.catalog = catalog;
     this.replication = replication;
     this.scheduler = scheduler;
-    this.reads = reads;
+    this.executor = executor;
   }
 
   /** Empty if the question is none of those. */
@@ -145,7 +145,7 @@ final class ReplicaAnswers {
       return CompletableFuture.completedFuture(null); // who works with it finds out
     }
     var paused = new CompletableFuture<Void>();
-    scheduler.later(POLL, reads, () -> paused.complete(null));
+    scheduler.later(POLL, executor, () -> paused.complete(null));
     return paused.thenCompose(_ -> opened(id, patience - 1));
   }
 

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class SealedForms extends NopAnnotationIntrospector {
   private static final long serialVersionUID = 1;
 
+  /** The member that has the name of a kind; it is written first. */
+  static final String KIND = "@";
+
   private static final Set<Class<?>> OWN_FORMS =
       Set.of(Refusal.class, ShardKey.class, PointId.class);
 
@@ -34,7 +37,7 @@ final class SealedForms extends NopAnnotationIntrospector {
         ? new StdTypeResolverBuilder()
             .init(JsonTypeInfo.Id.NAME, null)
             .inclusion(JsonTypeInfo.As.PROPERTY)
-            .typeProperty("@")
+            .typeProperty(KIND)
         : null;
   }
 

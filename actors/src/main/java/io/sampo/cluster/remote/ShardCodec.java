@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -18,6 +19,7 @@ import io.sampo.storage.model.ScoredPoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Form of what peers ask of each other's shards: CBOR, but for searches, see {@link SearchForms},
@@ -65,6 +67,23 @@ final class ShardCodec {
       return as.cast(SearchForms.read(bytes));
     }
     return WriteForms.isOne(bytes) ? as.cast(WriteForms.read(bytes)) : readCbor(bytes, as);
+  }
+
+  /** The name of what is asked, without reading more; empty unless those are a question in CBOR. */
+  static Optional<String> kindOfQuestion(byte[] bytes) {
+    if (SearchForms.isOne(bytes) || WriteForms.isOne(bytes)) {
+      return Optional.empty();
+    }
+    try (var parser = CBOR.createParser(bytes)) {
+      for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        if (token == JsonToken.FIELD_NAME && parser.currentName().equals(SealedForms.KIND)) {
+          return Optional.ofNullable(parser.nextTextValue());
+        }
+      }
+      return Optional.empty();
+    } catch (IOException _) {
+      return Optional.empty(); // who reads all of it tells why
+    }
   }
 
   static byte[] writeCbor(Object value, Class<?> as) {

@@ -38,7 +38,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers other peers for the replicas of this one, on the threads for reads. */
+/** Answers other peers for the replicas of this one. */
 public final class ShardServer {
   private static final Logger LOG = LoggerFactory.getLogger(ShardServer.class);
 
@@ -52,6 +52,7 @@ public final class ShardServer {
   private final Moves moves;
   private final LocalUpdates updates;
   private final Executor reads;
+  private final Executor management;
 
   /**
    * What transfers need: files for others, files of others, and points for other shards.
@@ -66,7 +67,11 @@ public final class ShardServer {
       PointMover mover,
       Executor executor) {}
 
-  /** Begins to answer. */
+  /**
+   * Begins to answer.
+   *
+   * @param management begins {@link ManagementQuestions}, which are not to wait behind searches
+   */
   public static void start(
       PeerNetwork network,
       ReplicaRegistry replicas,
@@ -74,14 +79,17 @@ public final class ShardServer {
       Replication replication,
       Moves moves,
       LocalUpdates updates,
-      Executor reads) {
+      Executor reads,
+      Executor management) {
     var server =
         new ShardServer(
             replicas,
-            new ReplicaAnswers(replicas, catalog, replication, SystemScheduler.INSTANCE, reads),
+            new ReplicaAnswers(
+                replicas, catalog, replication, SystemScheduler.INSTANCE, management),
             moves,
             updates,
-            reads);
+            reads,
+            management);
     network.onQuestion(Service.SHARD, server::answer);
   }
 
@@ -90,12 +98,14 @@ public final class ShardServer {
       ReplicaAnswers among,
       Moves moves,
       LocalUpdates updates,
-      Executor reads) {
+      Executor reads,
+      Executor management) {
     this.moves = moves;
     this.replicas = replicas;
     this.among = among;
     this.updates = updates;
     this.reads = reads;
+    this.management = management;
   }
 
   private CompletionStage<byte[]> answer(byte[] body) {
@@ -104,11 +114,19 @@ public final class ShardServer {
     boolean begunHere =
         (SearchForms.isQuestion(body) && body.length <= MOST_SEARCH_BYTES_HERE)
             || (WriteForms.isQuestion(body) && body.length <= MOST_WRITE_BYTES_HERE);
-    var executor = WriteForms.isMoved(body) ? moves.executor() : reads;
     var said =
-        begunHere ? come.thenCompose(this::begin) : come.thenComposeAsync(this::begin, executor);
+        begunHere
+            ? come.thenCompose(this::begin)
+            : come.thenComposeAsync(this::begin, executor(body));
     return said.exceptionally(ShardServer::refused)
         .thenApply(answer -> ShardCodec.write(answer, ShardAnswer.class));
+  }
+
+  private Executor executor(byte[] body) {
+    if (WriteForms.isMoved(body)) {
+      return moves.executor();
+    }
+    return ManagementQuestions.isOne(body) ? management : reads;
   }
 
   private CompletionStage<ShardAnswer> begin(byte[] body) {

@@ -29,7 +29,7 @@ public final class LocalTelemetry implements TelemetrySource {
   /**
    * What it looks at.
    *
-   * @param reads where figures of replicas are added up
+   * @param management where figures of replicas are added up
    */
   public record Dependencies(
       PeerId self,
@@ -38,7 +38,7 @@ public final class LocalTelemetry implements TelemetrySource {
       ReplicaCalls calls,
       OpeningTimes openings,
       SnapshotCounts snapshots,
-      Executor reads) {}
+      Executor management) {}
 
   public LocalTelemetry(Dependencies dependencies) {
     this.dependencies = dependencies;
@@ -56,7 +56,7 @@ public final class LocalTelemetry implements TelemetrySource {
 
   @Override
   public CompletionStage<List<CollectionTelemetry>> collections() {
-    return CompletableFuture.supplyAsync(this::read, dependencies.reads());
+    return CompletableFuture.supplyAsync(this::read, dependencies.management());
   }
 
   private List<CollectionTelemetry> read() {

@@ -35,9 +35,9 @@ class StandaloneClusterTest {
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
   private final StandaloneCluster cluster =
       new StandaloneCluster(
-          new CollectionReport(catalog(), new ReplicaRegistry(), SELF),
-          loaded.minimalCompletionStage(),
-          Runnable::run);
+          new CollectionReport(
+              catalog(), new ReplicaRegistry(), SELF, Runnable::run, Runnable::run),
+          loaded.minimalCompletionStage());
 
   @Test
   void refusesWhatNeedsACluster() {
@@ -81,9 +81,9 @@ class StandaloneClusterTest {
 
     var broken =
         new StandaloneCluster(
-            new CollectionReport(catalog(), new ReplicaRegistry(), SELF),
-            CompletableFuture.failedStage(new IllegalStateException("damaged")),
-            Runnable::run);
+            new CollectionReport(
+                catalog(), new ReplicaRegistry(), SELF, Runnable::run, Runnable::run),
+            CompletableFuture.failedStage(new IllegalStateException("damaged")));
     assertThat(broken.ready(Duration.ofMinutes(1)).toCompletableFuture().join()).isFalse();
   }
 

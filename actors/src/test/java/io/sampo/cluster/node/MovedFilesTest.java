@@ -24,9 +24,11 @@ import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -99,6 +101,39 @@ class MovedFilesTest {
       var frozen = folder.resolve("peer-1/frozen");
       while (LocalDisk.INSTANCE.exists(frozen) && !LocalDisk.INSTANCE.list(frozen).isEmpty()) {
         Thread.onSpinWait(); // what was kept for a transfer goes soon after it
+      }
+    }
+  }
+
+  @Test
+  void neitherAMoveNorAReportWaitsForSearches() throws IOException {
+    var searched = new CompletableFuture<Void>();
+    try (var first = TestNode.start(folder, 1, FreePorts.next(), Optional.empty(), 0);
+        var second = TestNode.start(folder, 2, FreePorts.next(), Optional.of(first.uri()), 0)) {
+      first.create(1, null, null);
+      write(first, 0, 5000);
+      var from = holder(first).equals(first.id()) ? first : second;
+      var to = from.equals(first) ? second : first;
+      try {
+        first.node().executors().reads().execute(searched::join);
+        second.node().executors().reads().execute(searched::join);
+
+        transfer(first, from, to, false);
+        while (!isCopied(first) || !isCopied(second)) {
+          assertThat(Thread.interrupted()).as("the time is over").isFalse();
+        }
+
+        for (var peer : List.of(first, second)) {
+          assertThat(holder(peer)).isEqualTo(to.id());
+          assertThat(TestNode.get(peer.node().collections().info("c")).pointsCount())
+              .isEqualTo(5000);
+          assertThat(TestNode.get(peer.node().telemetry().collections())).hasSize(1);
+          assertThat(TestNode.get(peer.node().cluster().telemetry(3, null)).collections().get("c"))
+              .singleElement()
+              .satisfies(shard -> assertThat(shard.replicas()).hasSize(1));
+        }
+      } finally {
+        searched.complete(null);
       }
     }
   }

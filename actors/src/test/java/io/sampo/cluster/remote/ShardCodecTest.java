@@ -127,6 +127,21 @@ class ShardCodecTest {
     assertThat(again(question, ShardQuestion.class)).isEqualTo(question);
   }
 
+  @ParameterizedTest
+  @MethodSource({"questions", "questionsWithArrays"})
+  void whatReadsOrWritesPointsIsNoQuestionOfManagement(ShardQuestion.Ask ask) {
+    var question = new ShardQuestion(new UUID(1, 2), 3, "@", 4_000, ask);
+
+    assertThat(ManagementQuestions.isOne(ShardCodec.write(question, ShardQuestion.class)))
+        .isEqualTo(ask instanceof ShardQuestion.Figures || ask instanceof ShardQuestion.Lacking);
+  }
+
+  @Test
+  void neitherIsWhatCannotBeRead() {
+    assertThat(ManagementQuestions.isOne(new byte[0])).isFalse();
+    assertThat(ManagementQuestions.isOne(new byte[] {(byte) 0xbf, 0x61})).isFalse();
+  }
+
   static Stream<ShardQuestion.Ask> questionsWithArrays() {
     return Stream.of(
         new ShardQuestion.Search(
