@@ -62,24 +62,45 @@ final class Clients {
     write(request -> by(entry, request));
   }
 
+  /** An upsert in no order, whose client waits; completes as it is answered. */
+  CompletableFuture<Void> upsert(SimulatedPeer entry) {
+    var point = PointId.num(0);
+    var answer = new CompletableFuture<Void>();
+    by(
+        entry,
+        _ ->
+            send(entry, point, upsert(point), WriteOptions.WAIT)
+                .thenAccept(answer::complete)
+                .exceptionally(
+                    failure -> {
+                      answer.completeExceptionally(failure);
+                      return null;
+                    }));
+    return answer;
+  }
+
+  private static UpdateOperation upsert(PointId point) {
+    return new UpdateOperation.Upsert(List.of(new Point(point, Map.of(), Payload.EMPTY)));
+  }
+
   private void write(Consumer<Consumer<SimulatedPeer>> way) {
     var point = PointId.num(random.nextInt(POINTS));
     UpdateOperation update =
-        random.nextInt(3) == 0
-            ? new UpdateOperation.DeletePoints(List.of(point))
-            : new UpdateOperation.Upsert(List.of(new Point(point, Map.of(), Payload.EMPTY)));
+        random.nextInt(3) == 0 ? new UpdateOperation.DeletePoints(List.of(point)) : upsert(point);
     var ordering = any(List.of(WriteOptions.Ordering.values()));
     var options = new WriteOptions(random.nextInt(4) > 0, ordering, null);
-    way.accept(
-        entry -> {
-          var write = cluster.book().begin(point, update);
-          entry
-              .life()
-              .routes
-              .router(SHARD)
-              .write(new ShardWrite.Schema(update), options)
-              .thenAccept(_ -> cluster.book().acknowledge(write, options.await()));
-        });
+    way.accept(entry -> send(entry, point, update, options));
+  }
+
+  private CompletableFuture<Void> send(
+      SimulatedPeer entry, PointId point, UpdateOperation update, WriteOptions options) {
+    var write = cluster.book().begin(point, update);
+    return entry
+        .life()
+        .routes
+        .router(SHARD)
+        .write(new ShardWrite.Schema(update), options)
+        .thenAccept(_ -> cluster.book().acknowledge(write, options.await()));
   }
 
   void read() {

@@ -2,6 +2,7 @@ package io.sampo.cluster.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,12 @@ class KnownBehindTest {
     cluster.pass(20 * SECOND);
 
     assertThat(behind.life().replicas.readable(ReplicationSimulation.SHARD)).isEmpty();
+    var written = clients.upsert(behind);
+    cluster.pass(6 * SECOND);
+    assertThat(written)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining("peer 2 cannot answer");
     others.forEach(SimulatedPeer::start);
     new Healing(cluster).await();
   }

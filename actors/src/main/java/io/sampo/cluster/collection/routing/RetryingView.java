@@ -15,11 +15,14 @@ import java.util.function.Supplier;
 /**
  * A shard whose replicas may be about to change places: peers hear one after the other that one is
  * gone and another serves. A read that only comes to such as do not serve looks for its way again.
+ * So does one that fails at other peers while the replica here makes sure that it has all.
  *
  * @param first the way that was found at the beginning
  * @param next the way as it is at any later time; both refuse while no replica can be asked
+ * @param ownWillDo whether this peer's replica is to serve, and its answer would be enough
  */
-record RetryingView(Supplier<ShardView> first, Supplier<ShardView> next, Scheduler scheduler)
+record RetryingView(
+    Supplier<ShardView> first, Supplier<ShardView> next, boolean ownWillDo, Scheduler scheduler)
     implements ShardView {
   /** Far longer than it takes until all have heard, and short for who waits in vain. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -43,15 +46,16 @@ record RetryingView(Supplier<ShardView> first, Supplier<ShardView> next, Schedul
     }
     return answer.exceptionallyCompose(
         failure ->
-            servesNot(Failures.cause(failure)) && scheduler.nanoTime() - giveUpNanos < 0
+            mayPass(Failures.cause(failure)) && scheduler.nanoTime() - giveUpNanos < 0
                 ? scheduler.pause(POLL).thenCompose(_ -> read(next, request, deadline, giveUpNanos))
                 : CompletableFuture.failedStage(failure));
   }
 
-  private static boolean servesNot(Throwable why) {
+  private boolean mayPass(Throwable why) {
     return why instanceof RefusedException refused
         && (refused.refusal() instanceof Refusal.ShardUnavailable
-            || refused.refusal() instanceof Refusal.Precondition);
+            || refused.refusal() instanceof Refusal.Precondition
+            || (ownWillDo && refused.refusal() instanceof Refusal.Internal));
   }
 
   @Override

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The way of this peer to one shard: to the replica here, or to those on other peers. */
@@ -129,15 +130,21 @@ public final class ShardRouter {
     }
     try {
       var now = view(options);
-      return now instanceof LocalView
-          ? now
-          : new RetryingView(() -> now, () -> view(options), dependencies.scheduler());
+      return now instanceof LocalView ? now : retrying(() -> now, options);
     } catch (RefusedException e) {
       if (e.refusal() instanceof Refusal.ShardUnavailable) {
-        return new RetryingView(() -> view(options), () -> view(options), dependencies.scheduler());
+        return retrying(() -> view(options), options);
       }
       throw e;
     }
+  }
+
+  private ShardView retrying(Supplier<ShardView> first, ReadOptions options) {
+    boolean ownWillDo =
+        options.consistency() == null
+            && mayServe(dependencies.sets().of(id))
+            && dependencies.here().apply(id).filter(own -> own.damage().isEmpty()).isPresent();
+    return new RetryingView(first, () -> view(options), ownWillDo, dependencies.scheduler());
   }
 
   /**

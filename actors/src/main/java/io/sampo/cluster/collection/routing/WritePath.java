@@ -18,11 +18,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * One write on its way to the replica at which it begins. Where no order is asked for, every
- * replica that has all will do, and the next one is tried when one is gone; the write may then have
- * been done twice, which clients cannot tell from once.
+ * replica that has all will do, and the next one is tried when one is gone or not ready; the write
+ * may then have been done twice, which clients cannot tell from once.
  */
 final class WritePath {
   /** As long as a request between peers may take. */
@@ -49,6 +50,9 @@ final class WritePath {
   private final int hops;
   private final Optional<Handover> handover;
   private final long begunNanos;
+
+  /** Why another peer has failed it, since the leaders were last looked up. */
+  private volatile Optional<Refusal> failedElsewhere = Optional.empty();
 
   /**
    * Has not begun yet.
@@ -87,23 +91,17 @@ final class WritePath {
           new Refusal.Internal(
               "The replica set for shard %s has no active replica".formatted(id.shard())));
     }
-    return go(order, 0);
+    failedElsewhere = Optional.empty();
+    return go(LeaderQueue.of(order));
   }
 
-  private CompletionStage<UpdateResult> go(List<PeerId> order, int at) {
+  private CompletionStage<UpdateResult> go(LeaderQueue leaders) {
     if (handover.filter(this::isOver).isPresent()) {
       return refuse(new Refusal.ShardUnavailable("the write came too late"));
     }
-    var leader = order.get(at);
+    var leader = leaders.first();
     if (leader.equals(dependencies.sets().self())) {
-      var local = dependencies.here().apply(id).filter(ReplicaHandle::leads);
-      if (local.isPresent() && mayLead()) {
-        return dependencies
-            .lead()
-            .write(id, local.get(), write.draft(), options, new Beginning())
-            .exceptionallyCompose(failure -> outdated(order, at, Failures.cause(failure)));
-      }
-      return hasNext(order, at) ? go(order, at + 1) : notHere();
+      return here(leaders);
     }
     if (hops == 0 && hasMovedAway()) {
       return refuse(
@@ -113,11 +111,31 @@ final class WritePath {
       return later( // one of them is just about to hear what was agreed on, or to begin with it
           new Refusal.Internal("the peers do not agree on who leads shard " + id.shard()));
     }
-    var next = handover.or(() -> hasNext(order, at) ? Optional.of(handover()) : Optional.empty());
+    var next = handover.or(() -> leaders.hasNext() ? Optional.of(handover()) : Optional.empty());
     return dependencies
         .others()
         .write(leader, id, write, options, hops - 1, next, LONGEST_UPDATE)
-        .exceptionallyCompose(failure -> lost(order, at, next, Failures.cause(failure)));
+        .exceptionallyCompose(failure -> lost(leaders, next, Failures.cause(failure)));
+  }
+
+  /** It is the turn of this peer's replica. */
+  private CompletionStage<UpdateResult> here(LeaderQueue leaders) {
+    var local = dependencies.here().apply(id);
+    if (local.filter(ReplicaHandle::leads).isPresent() && mayLead()) {
+      return dependencies
+          .lead()
+          .write(id, local.get(), write.draft(), options, new Beginning())
+          .exceptionallyCompose(failure -> outdated(leaders, Failures.cause(failure)));
+    }
+    var damage = local.flatMap(ReplicaHandle::damage);
+    if (leaders.hasNext()) {
+      return go(damage.isEmpty() ? leaders.defer() : leaders.skip());
+    }
+    // Those that have failed are not asked again while this one is waited for.
+    return failedElsewhere
+        .filter(_ -> mayLead())
+        .map(why -> later(why, () -> go(leaders)))
+        .orElseGet(() -> notHere(damage));
   }
 
   /**
@@ -155,7 +173,7 @@ final class WritePath {
   }
 
   /** This peer is to lead, and its replica does not. */
-  private CompletionStage<UpdateResult> notHere() {
+  private CompletionStage<UpdateResult> notHere(Optional<String> damage) {
     var sets = dependencies.sets();
     var state = sets.of(id).states().get(sets.self());
     if (options.ordering() == Ordering.STRONG && state != null && !state.isUpdateTruth()) {
@@ -163,7 +181,6 @@ final class WritePath {
       var handed = new WriteOptions(options.await(), Ordering.MEDIUM, options.timeout());
       return new WritePath(id, dependencies, write, handed, hops, handover).go();
     }
-    var damage = dependencies.here().apply(id).flatMap(ReplicaHandle::damage);
     if (damage.isEmpty()) {
       return later(new Refusal.ShardUnavailable("the replica of shard " + id.shard() + " starts"));
     }
@@ -193,11 +210,11 @@ final class WritePath {
   }
 
   /** A replica that was deactivated or moved away, and did not know it, hands the write on. */
-  private CompletionStage<UpdateResult> outdated(List<PeerId> order, int at, Throwable why) {
+  private CompletionStage<UpdateResult> outdated(LeaderQueue leaders, Throwable why) {
     if (!isGone(why)) {
       return CompletableFuture.failedFuture(why);
     }
-    return hasNext(order, at) ? go(order, at + 1) : again(why);
+    return leaders.hasNext() ? go(leaders.defer()) : again(why);
   }
 
   /** Whether a replica says that it does not lead: others do, or will in a moment. */
@@ -219,13 +236,9 @@ final class WritePath {
     return state == null || !state.isUpdateTruth();
   }
 
-  private boolean hasNext(List<PeerId> order, int at) {
-    return options.ordering() == Ordering.WEAK && at + 1 < order.size();
-  }
-
   /** That peer could not do it, or did not say. */
   private CompletionStage<UpdateResult> lost(
-      List<PeerId> order, int at, Optional<Handover> given, Throwable why) {
+      LeaderQueue leaders, Optional<Handover> given, Throwable why) {
     if (why instanceof PointsMovedException) {
       return CompletableFuture.failedFuture(why);
     }
@@ -236,37 +249,45 @@ final class WritePath {
     if (!mayPass) {
       return CompletableFuture.failedFuture(why);
     }
-    if (hasNext(order, at)) {
+    if (leaders.hasNext()) {
+      if (why instanceof RefusedException refused && !isGone(why)) {
+        failedElsewhere = Optional.of(refused.refusal());
+      }
       return given
           .map(this::over)
           .orElse(CompletableFuture.completedFuture(null))
-          .thenCompose(_ -> go(order, at + 1));
+          .thenCompose(_ -> go(isGone(why) ? leaders.defer() : leaders.skip()));
     }
-    if (isGone(why) && (options.ordering() == Ordering.WEAK || hasRetired(order.get(at)))) {
+    if (isGone(why) && (options.ordering() == Ordering.WEAK || hasRetired(leaders.first()))) {
       return again(why);
     }
     var text = why instanceof RefusedException e ? e.refusal().text() : why.getMessage();
     return switch (options.ordering()) {
       case WEAK -> CompletableFuture.failedFuture(why);
       case MEDIUM, STRONG -> {
-        dependencies.deactivation().deactivate(id, List.of(order.get(at)));
+        dependencies.deactivation().deactivate(id, List.of(leaders.first()));
         yield refuse(
             new Refusal.Internal(
                 "Failed to apply update with %s ordering via leader peer %s: %s"
                     .formatted(
                         options.ordering() == Ordering.MEDIUM ? "Medium" : "Strong",
-                        order.get(at),
+                        leaders.first(),
                         text)));
       }
     };
   }
 
   private CompletionStage<UpdateResult> later(Refusal orElse) {
+    return later(orElse, this::go);
+  }
+
+  private CompletionStage<UpdateResult> later(
+      Refusal orElse, Supplier<CompletionStage<UpdateResult>> attempt) {
     var timeout = Objects.requireNonNullElse(options.timeout(), LONGEST_WAIT);
     if (hasWaited(LONGEST_WAIT) || hasWaited(timeout)) {
       return refuse(orElse);
     }
-    return dependencies.scheduler().pause(POLL).thenCompose(_ -> go());
+    return dependencies.scheduler().pause(POLL).thenCompose(_ -> attempt.get());
   }
 
   private static CompletionStage<UpdateResult> refuse(Refusal why) {

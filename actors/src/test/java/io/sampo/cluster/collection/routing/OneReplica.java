@@ -16,6 +16,9 @@ final class OneReplica {
   /** Whether the replica itself thinks that it leads. */
   boolean leads;
 
+  /** Whether it knows that it has all; it answers only then. */
+  volatile boolean caughtUp = true;
+
   /** Completes when it answers, where it is new. */
   CompletableFuture<Void> arrival = CompletableFuture.completedFuture(null);
 
@@ -39,7 +42,8 @@ final class OneReplica {
                 (_, method, _) ->
                     switch (method.getName()) {
                       case "view" ->
-                          Optional.of(data).filter(_ -> arrival.isDone() && --emptyViews < 0);
+                          Optional.of(data)
+                              .filter(_ -> caughtUp && arrival.isDone() && --emptyViews < 0);
                       case "arrival" -> arrival;
                       case "damage" -> Optional.empty();
                       case "leads" -> leads;

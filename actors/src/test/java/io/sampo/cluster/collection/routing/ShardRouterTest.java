@@ -53,6 +53,12 @@ class ShardRouterTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
+  private static final ShardView UNREACHABLE =
+      new Answering(
+          _ ->
+              CompletableFuture.failedFuture(
+                  new RefusedException(new Refusal.Internal("the peer cannot answer"))));
+
   private final LocalView here = OneReplica.unread("here");
   private volatile ShardView there = OneReplica.unread("there");
   private final OneReplica own = new OneReplica(here);
@@ -173,16 +179,42 @@ class ShardRouterTest {
     catalog.publish(state(2, DEAD, ACTIVE, DEAD));
     var gone = new RefusedException(new Refusal.Precondition("no local replica of shard 0"));
     there = new Answering(_ -> CompletableFuture.failedFuture(gone));
-    var read =
-        router
-            .patient(ReadOptions.DEFAULT)
-            .read(new ShardRead.Count(Filter.ALL, true), Deadline.in("Count", PATIENCE))
-            .toCompletableFuture();
+    var read = patientCount();
     assertThat(read).isNotDone();
 
     there = new Answering(_ -> CompletableFuture.completedFuture(5L));
 
     assertThat(read).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void aReadThatFailsElsewhereWaitsForTheReplicaHere() {
+    own.caughtUp = false;
+    there = UNREACHABLE;
+    var read = patientCount();
+    assertThat(read).isNotDone();
+
+    own.caughtUp = true;
+
+    // It is asked now, and the data of this test cannot be read.
+    assertThatThrownBy(() -> read.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        .hasRootCauseInstanceOf(UnsupportedOperationException.class);
+  }
+
+  @Test
+  void aReadThatFailsElsewhereEndsAtOnceWhereTheReplicaHereIsDead() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    own.caughtUp = false;
+    there = UNREACHABLE;
+
+    assertThat(patientCount()).isCompletedExceptionally();
+  }
+
+  private CompletableFuture<Long> patientCount() {
+    return router
+        .patient(ReadOptions.DEFAULT)
+        .read(new ShardRead.Count(Filter.ALL, true), Deadline.in("Count", PATIENCE))
+        .toCompletableFuture();
   }
 
   /** A full disk may keep the replica itself from taking note. */
