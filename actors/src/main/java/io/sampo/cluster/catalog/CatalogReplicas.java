@@ -1,10 +1,13 @@
 package io.sampo.cluster.catalog;
 
+import io.sampo.cluster.placement.HashRing;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.AgreedReplicas;
 import io.sampo.shard.replication.AgreedShard;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,6 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,6 +44,29 @@ public record CatalogReplicas(Catalog catalog) implements AgreedReplicas {
                         .map(TransferEntry::number)
                         .collect(Collectors.toUnmodifiableSet()),
                     entry.copiedAnew(id.shard())));
+  }
+
+  @Override
+  public Predicate<PointId> foreign(ReplicaId id) {
+    return catalog
+        .state()
+        .collection(id.collection())
+        .filter(entry -> entry.ring() != 0 && entry.shardIds().contains(id.shard()))
+        .map(entry -> foreign(entry, id.shard()))
+        .orElse(_ -> false);
+  }
+
+  /** A shard owns most in the ring that lacks the one which comes or goes. */
+  private static Predicate<PointId> foreign(CollectionEntry entry, ShardId shard) {
+    var change = entry.resharding();
+    var ring =
+        new HashRing(
+            ReshardingRules.shards(entry, entry.keyOf(shard).orElse(null)).stream()
+                .filter(
+                    other ->
+                        other.equals(shard) || change == null || other.value() != change.shard())
+                .toList());
+    return point -> !ring.owner(point).equals(shard);
   }
 
   @Override

@@ -205,8 +205,8 @@ public final class DepartingReplicas {
   }
 
   /**
-   * What it took alone may be of points that a resharding has moved since, which two shards would
-   * show then. One that goes on is waited for.
+   * Others leave out points that have moved to other shards, but not those that a resharding is
+   * just moving, and not if their build is older. One that goes on is waited for.
    */
   private CompletionStage<Boolean> clean(ReplicaId id, PeerId at) {
     var entry = entry(id).orElse(null);

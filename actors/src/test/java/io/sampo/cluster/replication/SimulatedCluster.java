@@ -79,6 +79,16 @@ final class SimulatedCluster {
     return peers.get((int) id.value() - 1);
   }
 
+  /** That peer hears nobody any more, and nobody hears it. */
+  void isolate(SimulatedPeer lonely) {
+    for (var peer : peers) {
+      if (peer != lonely) {
+        network.cut(lonely.id(), peer.id());
+        network.cut(peer.id(), lonely.id());
+      }
+    }
+  }
+
   /** From now on it is told of each operation that begins at a replica. */
   void onStamp(BiConsumer<ReplicaId, OperationTaken> listener) {
     stamps = listener;

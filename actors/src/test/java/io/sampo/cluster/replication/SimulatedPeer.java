@@ -1,12 +1,21 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.cluster.catalog.CatalogState;
+import io.sampo.cluster.collection.routing.ShardWrite;
 import io.sampo.cluster.consensus.MemberId;
 import io.sampo.shard.actor.ModelledDisk;
+import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.WriteOptions;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /** A peer: its clock, its disk with what it has logged, and its process, which comes and goes. */
 final class SimulatedPeer {
@@ -125,6 +134,17 @@ final class SimulatedPeer {
     fullUntilNanos = cluster.time().nowNanos() + nanos;
     faultNanos = Math.max(faultNanos, fullUntilNanos);
     life.process.run(life::cannotLog);
+  }
+
+  /** A client writes that point to the first shard by way of this peer, unknown to the book. */
+  void upsert(PointId point, Consumer<PointId> acknowledged) {
+    var update = new UpdateOperation.Upsert(List.of(new Point(point, Map.of(), Payload.EMPTY)));
+    life.process.run(
+        () ->
+            life.routes
+                .router(ReplicationSimulation.SHARD)
+                .write(new ShardWrite.Schema(update), WriteOptions.WAIT)
+                .thenAccept(_ -> acknowledged.accept(point)));
   }
 
   /** The log brings these metadata. */

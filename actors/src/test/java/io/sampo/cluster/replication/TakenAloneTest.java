@@ -4,17 +4,11 @@ import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.catalog.CatalogCommand;
-import io.sampo.cluster.collection.routing.ShardWrite;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.model.WriteOptions;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -91,10 +85,11 @@ class TakenAloneTest {
     /** What clients were told is done, and some replica does not have at the end. */
     Set<PointId> lost(Consumer<Cut> more) {
       ReplicationSimulation.begin(cluster, alone.size() + 1, 1);
-      alone.forEach(this::isolate);
+      alone.forEach(cluster::isolate);
       for (int i = 0; i < WRITES; i++) {
         for (int peer = 0; peer <= alone.size(); peer++) {
-          write(cluster.peers().get(peer), peer * WRITES + i);
+          cluster.peers().get(peer).upsert(PointId.num(peer * WRITES + i), acknowledged::add);
+          cluster.pass(SECOND / 50);
         }
       }
       cluster.pass(5 * SECOND);
@@ -116,29 +111,6 @@ class TakenAloneTest {
         acknowledged.stream().filter(id -> !points.alive().containsKey(id)).forEach(lost::add);
       }
       return lost;
-    }
-
-    private void isolate(SimulatedPeer lonely) {
-      for (var peer : cluster.peers()) {
-        if (peer != lonely) {
-          cluster.network().cut(lonely.id(), peer.id());
-          cluster.network().cut(peer.id(), lonely.id());
-        }
-      }
-    }
-
-    private void write(SimulatedPeer at, int point) {
-      var id = PointId.num(point);
-      var update = new UpdateOperation.Upsert(List.of(new Point(id, Map.of(), Payload.EMPTY)));
-      at.process()
-          .run(
-              () ->
-                  at.life()
-                      .routes
-                      .router(SHARD)
-                      .write(new ShardWrite.Schema(update), WriteOptions.WAIT)
-                      .thenAccept(_ -> acknowledged.add(id)));
-      cluster.pass(SECOND / 50);
     }
 
     /** The others agree that there are no replicas on those peers any more. */

@@ -2,12 +2,14 @@ package io.sampo.shard.replication;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** What all peers have agreed on about replicas, as far as this peer knows. Any thread. */
 public interface AgreedReplicas {
@@ -16,6 +18,11 @@ public interface AgreedReplicas {
 
   /** Empty if there is no such shard. */
   Optional<AgreedShard> shard(ReplicaId id);
+
+  /**
+   * Which points belong to other shards than that one, before and after a resharding that goes on.
+   */
+  Predicate<PointId> foreign(ReplicaId id);
 
   /** The peers that have a replica of any shard of that collection to bring back. */
   Set<PeerId> recovering(UUID collection);

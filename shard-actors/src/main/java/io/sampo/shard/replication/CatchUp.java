@@ -7,14 +7,19 @@ import io.sampo.shard.model.Missing;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Gets from another replica the operations that this peer's replica lacks. They commute with all
@@ -27,14 +32,16 @@ public final class CatchUp {
   private static final Duration LONGEST_PORTION = Duration.ofSeconds(20);
 
   private final ReplicaRegistry replicas;
+  private final ReplicaSets sets;
   private final ReplicaClient client;
   private final KeyedQueue<Way> turns = new KeyedQueue<>();
 
   /** Two that go it at once would both take the same. */
   private record Way(PeerId source, ReplicaId replica) {}
 
-  public CatchUp(ReplicaRegistry replicas, ReplicaClient client) {
+  public CatchUp(ReplicaRegistry replicas, ReplicaSets sets, ReplicaClient client) {
     this.replicas = replicas;
+    this.sets = sets;
     this.client = client;
   }
 
@@ -48,7 +55,8 @@ public final class CatchUp {
     record Even(long operations, Optional<ReplicaState> yours) implements Result {}
 
     /**
-     * The other's log no longer has all that is lacking: its points must be copied.
+     * The other's log no longer has all that is lacking, or would bring points of other shards: its
+     * points must be copied.
      *
      * @param yours the state of this peer's replica as the other peer treats it
      */
@@ -83,6 +91,8 @@ public final class CatchUp {
     return switch (offer.missing()) {
       case Missing.GivenUp() ->
           CompletableFuture.completedFuture(new Result.GivenUp(offer.yours()));
+      case Missing.Operations lacking when bringsForeign(source, id, lacking) ->
+          CompletableFuture.completedFuture(new Result.GivenUp(offer.yours()));
       case Missing.Operations(var operations, var more) -> {
         List<CompletableFuture<Long>> logged =
             operations.stream()
@@ -106,6 +116,28 @@ public final class CatchUp {
                             : local.settled().thenApply(_ -> new Result.Even(sum, offer.yours())));
       }
     };
+  }
+
+  /**
+   * No resharding waits for a replica that was dropped. What it took alone may be of points that
+   * have moved since, which two shards would show then.
+   */
+  private boolean bringsForeign(PeerId source, ReplicaId id, Missing.Operations lacking) {
+    var state = sets.of(id).states().get(source);
+    return (state == null || !state.isUpdateTruth())
+        && lacking.operations().stream()
+            .flatMap(taken -> created(taken.update()))
+            .anyMatch(sets.foreign(id));
+  }
+
+  /** The points that may be there only because of it. */
+  private static Stream<PointId> created(UpdateOperation update) {
+    if (update instanceof UpdateOperation.Upsert(var points)) {
+      return points.stream().map(Point::id);
+    }
+    return update instanceof UpdateOperation.MergePoints(var states)
+        ? states.stream().filter(state -> state.stamps().alive()).map(PointState::id)
+        : Stream.empty();
   }
 
   private static Result notTaken(Throwable failure) {

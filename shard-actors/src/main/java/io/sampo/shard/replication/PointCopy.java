@@ -94,10 +94,14 @@ public final class PointCopy {
 
   /**
    * The same for a replica that is complete and keeps what it has: it takes over what the source
-   * knows besides, before that one is emptied.
+   * knows besides, before that one is emptied. Points that belong to other shards are left out.
+   *
+   * @param transfer the number of an agreement by which the source is not complete; a peer that
+   *     knows less might take points for foreign that have come to this shard since
    */
   public CompletionStage<Boolean> join(PeerId source, ReplicaId id, long transfer) {
-    return turns.take(id, () -> step(source, id, transfer, true));
+    return sets.awaitAgreement(transfer, LONGEST_STEP)
+        .thenCompose(_ -> turns.take(id, () -> step(source, id, transfer, true)));
   }
 
   private CompletionStage<Boolean> step(
@@ -234,7 +238,9 @@ public final class PointCopy {
                   Deadline.in("Transfer", LONGEST_PAGE))
               .stream()
               .collect(Collectors.toMap(PointState::id, PointState::stamps));
+      var foreign = sets.foreign(id);
       return points.stream()
+          .filter(point -> !(point.stamps().alive() && foreign.test(point.id())))
           .filter(
               point -> {
                 var known = here.getOrDefault(point.id(), PointStamps.UNKNOWN);

@@ -5,6 +5,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * The replicas of every shard as this peer sees them: what all agreed on, less those that failed
@@ -74,6 +76,16 @@ public final class ReplicaSets {
   /** Whether points of that shard's collection are given to other shards. */
   public boolean movesPoints(ReplicaId id) {
     return agreed.shard(id).filter(AgreedShard::movesPoints).isPresent();
+  }
+
+  /** See {@link AgreedReplicas#foreign}. */
+  Predicate<PointId> foreign(ReplicaId id) {
+    return agreed.foreign(id);
+  }
+
+  /** Completes when this peer knows the agreement of that number; fails after that time. */
+  CompletionStage<Void> awaitAgreement(long index, Duration limit) {
+    return agreed.await(() -> agreed.index() >= index, limit);
   }
 
   /** Whether that transfer to a replica of the shard still goes on, as far as this peer knows. */

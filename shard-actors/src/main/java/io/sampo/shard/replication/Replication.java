@@ -45,7 +45,7 @@ public record Replication(
             dependencies.peers(),
             dependencies.nanoTime(),
             dependencies.scheduler());
-    var catchUp = new CatchUp(dependencies.replicas(), dependencies.client());
+    var catchUp = new CatchUp(dependencies.replicas(), sets, dependencies.client());
     var caughtUp =
         new CaughtUpCheck(
             dependencies.replicas(),

@@ -3,6 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.VectorsConfig;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** A shard with a replica on each of the peers 1 to 3, and what is agreed on about them. */
 final class ThreeReplicas implements AgreedReplicas {
@@ -54,6 +56,11 @@ final class ThreeReplicas implements AgreedReplicas {
   @Override
   public Optional<AgreedShard> shard(ReplicaId id) {
     return Optional.of(last.shard()).filter(_ -> id.equals(SHARD));
+  }
+
+  @Override
+  public Predicate<PointId> foreign(ReplicaId id) {
+    return _ -> false;
   }
 
   @Override

@@ -1,0 +1,97 @@
+package io.sampo.cluster.replication;
+
+import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.catalog.CatalogCommand;
+import io.sampo.cluster.placement.HashRing;
+import io.sampo.storage.model.PointId;
+import io.sampo.transfer.model.TransferMethod;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * A peer that hears nobody takes writes. The others drop its replica and add a shard, to which some
+ * of these points belong, and then it is back.
+ */
+class DroppedBeforeReshardingTest {
+  private static final long SECOND = 1_000_000_000;
+  private static final long STEP = SECOND / 1000;
+  private static final int WRITES = 60;
+
+  @ParameterizedTest(name = "its log keeps {0} operations; it is to have a replica again: {1}")
+  @CsvSource({"1000, false", "20, false", "1000, true", "20, true"})
+  void theShardGetsItsOwnPointsAndNeverShowsOthers(int keptInLog, boolean again) {
+    var cluster = new SimulatedCluster(new SplittableRandom(1), 3, keptInLog, 1, Set.of(), null);
+    var alone = cluster.peers().getFirst();
+    var other = cluster.peers().get(1);
+    ReplicationSimulation.begin(cluster, 2, 1);
+    cluster.isolate(alone);
+    cluster.pass(2 * SECOND);
+    var acknowledged = write(cluster, alone);
+    alone.crash();
+    ask(
+        cluster,
+        other,
+        new CatalogCommand.DropReplica(SHARD.collection(), SHARD.shard(), alone.id()));
+    ask(
+        cluster,
+        other,
+        new CatalogCommand.StartResharding(
+            SHARD.collection(),
+            new UUID(0, 1),
+            true,
+            null,
+            List.of(other.id(), cluster.peers().getLast().id())));
+    var ring = new HashRing(cluster.consensus().collection().shardIds());
+    var own = acknowledged.stream().filter(id -> ring.owner(id).equals(SHARD.shard())).toList();
+    assertThat(cluster.consensus().collection().resharding()).isNull();
+    assertThat(own).isNotEmpty().hasSizeLessThan(acknowledged.size());
+
+    if (again) {
+      var copy =
+          new CatalogCommand.StartTransfer(
+              SHARD.collection(),
+              SHARD.shard(),
+              other.id(),
+              alone.id(),
+              true,
+              TransferMethod.SNAPSHOT);
+      other.process().run(() -> other.life().gateway.execute(copy, Duration.ofSeconds(5)));
+    }
+    cluster.network().heal();
+    alone.start();
+
+    for (long passed = 0; passed < 10 * SECOND; passed += STEP) {
+      cluster.pass(STEP);
+      assertThat(shown(other)).allMatch(id -> ring.owner(id).equals(SHARD.shard()));
+    }
+    assertThat(shown(other)).containsAll(own);
+    assertThat(alone.life().replicas.readable(SHARD).isPresent()).isEqualTo(again);
+  }
+
+  private static Set<PointId> shown(SimulatedPeer peer) {
+    return peer.life().replicas.readable(SHARD).orElseThrow().alive().keySet();
+  }
+
+  private static void ask(SimulatedCluster cluster, SimulatedPeer peer, CatalogCommand command) {
+    peer.process().run(() -> peer.life().gateway.execute(command, Duration.ofSeconds(5)));
+    cluster.pass(5 * SECOND);
+  }
+
+  /** The points whose writes were acknowledged. */
+  private static Set<PointId> write(SimulatedCluster cluster, SimulatedPeer at) {
+    var acknowledged = new HashSet<PointId>();
+    for (int point = 0; point < WRITES; point++) {
+      at.upsert(PointId.num(point), acknowledged::add);
+      cluster.pass(SECOND / 50);
+    }
+    return acknowledged;
+  }
+}
