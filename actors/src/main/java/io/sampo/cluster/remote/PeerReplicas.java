@@ -19,6 +19,7 @@ import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.Failures;
 import io.sampo.storage.shard.ShardView;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -177,11 +178,12 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
         .handle(
             (answer, failure) -> {
               if (failure != null) {
+                var why = Failures.cause(failure);
                 throw new RefusedException(
                     new Refusal.Internal(
-                        failure instanceof TimeoutException
+                        why instanceof TimeoutException
                             ? "peer " + peer + " did not answer in time"
-                            : "peer " + peer + " cannot answer: " + failure.getMessage()));
+                            : "peer " + peer + " cannot answer: " + why.getMessage()));
               }
               return answer;
             });

@@ -1,0 +1,33 @@
+package io.sampo.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.peers.Clusters;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The only peer with a replica of a shard is gone. */
+@Timeout(120)
+class LostShardClusterTest {
+  @RegisterExtension final Clusters clusters = new Clusters();
+
+  @Test
+  void readsAndWritesNameThePeerInPlainWords() {
+    var cluster = clusters.direct(2);
+    cluster.start();
+    var collection = ReplicatedCollection.create(cluster, 1, 1, 1);
+    var holder = collection.holders().getFirst();
+    long id = collection.states(holder).orElseThrow().peer();
+
+    holder.kill();
+
+    var asked = cluster.running().getFirst();
+    for (var answer : List.of(collection.count(asked), collection.upsert(asked, 1, 1, "weak"))) {
+      assertThat(answer.toString())
+          .contains("status=500", "peer " + id + " ")
+          .doesNotContain("io.sampo", "java.");
+    }
+  }
+}
