@@ -209,6 +209,10 @@ final class MetadataBoot {
 
   private RaftStart join(ClusterSetup setup, PeerNetwork network) {
     var bootstrap = PeerAddress.of(setup.bootstrap().orElseThrow());
+    LOG.info(
+        "asks the bootstrap peer {} to be let in, for {} s at most",
+        bootstrap,
+        setup.bootstrapTimeout().toSeconds());
     try {
       var admitted =
           new Joining(network, settings.nanoTime())
