@@ -1,6 +1,7 @@
 package io.sampo.cluster.remote;
 
 import io.sampo.cluster.catalog.Catalog;
+import io.sampo.cluster.collection.routing.NotServedException;
 import io.sampo.cluster.collection.routing.PointsMovedException;
 import io.sampo.cluster.collection.routing.ShardFigures;
 import io.sampo.cluster.collection.write.LocalUpdates;
@@ -329,9 +330,6 @@ public final class ShardServer {
     return replica
         .view()
         .or(() -> replica.damage().map(_ -> replica.data()))
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    new Refusal.ShardUnavailable("the replica is " + replica.state().label())));
+        .orElseThrow(() -> NotServedException.of(replica));
   }
 }

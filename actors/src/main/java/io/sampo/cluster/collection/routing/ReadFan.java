@@ -26,6 +26,9 @@ public final class ReadFan<T> {
   private final List<String> failures = new ArrayList<>();
   private int started;
 
+  /** Failures of replicas that may serve in a moment, or have given way to others. */
+  private int notServing;
+
   private ReadFan(List<Supplier<CompletionStage<T>>> candidates, int needed, ReadSpread spread) {
     this.candidates = candidates;
     this.needed = needed;
@@ -110,23 +113,27 @@ public final class ReadFan<T> {
             ? refused.refusal().text()
             : String.valueOf(cause.getMessage());
     boolean hopeless;
-    String all;
     synchronized (this) {
       failures.add(text);
+      notServing += NotServedException.isOne(cause) ? 1 : 0;
       hopeless = candidates.size() - failures.size() < needed;
-      all = String.join("\n  ", failures);
     }
     if (hopeless) {
       result.completeExceptionally(
-          candidates.size() == 1 && cause instanceof RefusedException refused
-              ? refused
-              : new RefusedException(
-                  new Refusal.Internal(
-                      "%d of %d read operations failed:\n  %s"
-                          .formatted(failures.size(), candidates.size(), all))));
+          candidates.size() == 1 && cause instanceof RefusedException ? cause : allFailures());
     } else {
       startNext();
     }
+  }
+
+  private synchronized RefusedException allFailures() {
+    var all =
+        new Refusal.Internal(
+            "%d of %d read operations failed:\n  %s"
+                .formatted(failures.size(), candidates.size(), String.join("\n  ", failures)));
+    return candidates.size() - failures.size() + notServing >= needed
+        ? new NotServedException(all)
+        : new RefusedException(all);
   }
 
   /** Another replica may do what this one cannot now. */

@@ -91,7 +91,7 @@ public final class ShardRouter {
       if (peer.equals(set.self())) {
         local
             .<ShardView>map(view -> view)
-            .or(() -> own.flatMap(AwaitedView::of))
+            .or(() -> own.filter(replica -> replica.damage().isEmpty()).map(AwaitedView::new))
             .ifPresent(views::add);
       } else {
         views.add(dependencies.others().view(peer, id));
@@ -140,11 +140,7 @@ public final class ShardRouter {
   }
 
   private ShardView retrying(Supplier<ShardView> first, ReadOptions options) {
-    boolean ownWillDo =
-        options.consistency() == null
-            && mayServe(dependencies.sets().of(id))
-            && dependencies.here().apply(id).filter(own -> own.damage().isEmpty()).isPresent();
-    return new RetryingView(first, () -> view(options), ownWillDo, dependencies.scheduler());
+    return new RetryingView(first, () -> view(options), dependencies.scheduler());
   }
 
   /**

@@ -211,17 +211,10 @@ final class WritePath {
 
   /** A replica that was deactivated or moved away, and did not know it, hands the write on. */
   private CompletionStage<UpdateResult> outdated(LeaderQueue leaders, Throwable why) {
-    if (!isGone(why)) {
+    if (!NotServedException.isOne(why)) {
       return CompletableFuture.failedFuture(why);
     }
     return leaders.hasNext() ? go(leaders.defer()) : again(why);
-  }
-
-  /** Whether a replica says that it does not lead: others do, or will in a moment. */
-  private static boolean isGone(Throwable why) {
-    return why instanceof RefusedException refused
-        && (refused.refusal() instanceof Refusal.ShardUnavailable
-            || refused.refusal() instanceof Refusal.Precondition);
   }
 
   private CompletionStage<UpdateResult> again(Throwable why) {
@@ -250,15 +243,16 @@ final class WritePath {
       return CompletableFuture.failedFuture(why);
     }
     if (leaders.hasNext()) {
-      if (why instanceof RefusedException refused && !isGone(why)) {
+      if (why instanceof RefusedException refused && !NotServedException.isOne(why)) {
         failedElsewhere = Optional.of(refused.refusal());
       }
       return given
           .map(this::over)
           .orElse(CompletableFuture.completedFuture(null))
-          .thenCompose(_ -> go(isGone(why) ? leaders.defer() : leaders.skip()));
+          .thenCompose(_ -> go(NotServedException.isOne(why) ? leaders.defer() : leaders.skip()));
     }
-    if (isGone(why) && (options.ordering() == Ordering.WEAK || hasRetired(leaders.first()))) {
+    if (NotServedException.isOne(why)
+        && (options.ordering() == Ordering.WEAK || hasRetired(leaders.first()))) {
       return again(why);
     }
     var text = why instanceof RefusedException e ? e.refusal().text() : why.getMessage();

@@ -2,6 +2,7 @@ package io.sampo.cluster.collection.routing;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.Submission;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.Progress;
 import io.sampo.storage.shard.LocalView;
 import java.lang.reflect.Proxy;
@@ -45,6 +46,7 @@ final class OneReplica {
                           Optional.of(data)
                               .filter(_ -> caughtUp && arrival.isDone() && --emptyViews < 0);
                       case "arrival" -> arrival;
+                      case "state" -> ReplicaState.ACTIVE;
                       case "damage" -> Optional.empty();
                       case "leads" -> leads;
                       case "leadershipEpoch" -> 1;

@@ -20,6 +20,7 @@ import io.sampo.shard.replication.WriteCoordinator;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ReadOptions.Consistency;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.UpdateOperation;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -53,11 +55,16 @@ class ShardRouterTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
+  private static final ReadOptions OF_ALL =
+      new ReadOptions(new Consistency.Level(Consistency.Name.ALL), null);
+
   private static final ShardView UNREACHABLE =
-      new Answering(
-          _ ->
-              CompletableFuture.failedFuture(
-                  new RefusedException(new Refusal.Internal("the peer cannot answer"))));
+      refusing(new Refusal.Internal("the peer cannot answer"));
+  private static final ShardView GONE =
+      refusing(new Refusal.Precondition("no local replica of shard 0"));
+  private static final ShardView NOT_READY =
+      refusing(new Refusal.ShardUnavailable("the replica is Partial"));
+  private static final ShardView FIVE = new Answering(_ -> CompletableFuture.completedFuture(5L));
 
   private final LocalView here = OneReplica.unread("here");
   private volatile ShardView there = OneReplica.unread("there");
@@ -128,6 +135,19 @@ class ShardRouterTest {
     }
   }
 
+  private static ShardView refusing(Refusal why) {
+    return new Answering(_ -> CompletableFuture.failedFuture(new RefusedException(why)));
+  }
+
+  /** Each takes one question, and the last all that follow. */
+  private static ShardView inTurn(ShardView... views) {
+    var asked = new AtomicInteger();
+    return new Answering(
+        request ->
+            views[Math.min(asked.getAndIncrement(), views.length - 1)].read(
+                request, Deadline.in("Count", PATIENCE)));
+  }
+
   @Test
   void theReplicaHereIsReadFirst() {
     assertThat(router.view()).isSameAs(here);
@@ -177,14 +197,59 @@ class ShardRouterTest {
   @Test
   void aReadThatComesToAReplicaThatIsGoneLooksForItsWayAgain() {
     catalog.publish(state(2, DEAD, ACTIVE, DEAD));
-    var gone = new RefusedException(new Refusal.Precondition("no local replica of shard 0"));
-    there = new Answering(_ -> CompletableFuture.failedFuture(gone));
+    there = GONE;
     var read = patientCount();
     assertThat(read).isNotDone();
 
-    there = new Answering(_ -> CompletableFuture.completedFuture(5L));
+    there = FIVE;
 
     assertThat(read).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  /** This peer has heard that the second replica serves, and not yet that the first was dropped. */
+  @Test
+  void aReadThatFindsOneReplicaGoneAndOneNotReadyLooksForItsWayAgain() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    there = inTurn(GONE, NOT_READY, FIVE);
+
+    assertThat(patientCount()).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void aReadWaitsForAReplicaElsewhereThatIsNotReadyWhereTheOtherIsLost() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    there = inTurn(NOT_READY, UNREACHABLE, FIVE);
+
+    assertThat(patientCount()).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void aReadOfAllReplicasWaitsForOneThatIsNotReady() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+    there = inTurn(FIVE, NOT_READY, FIVE);
+
+    assertThat(patientCount(OF_ALL)).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void aReadOfAllReplicasEndsAtOnceWhereOneIsLost() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+    there = inTurn(UNREACHABLE, NOT_READY, FIVE);
+
+    assertThat(patientCount(OF_ALL)).isCompletedExceptionally();
+  }
+
+  @Test
+  void aReadThatWaitsInVainTellsWhatEachReplicaSaid() {
+    own.caughtUp = false;
+    there = UNREACHABLE;
+
+    assertThat(patientCount())
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("3 of 3 read operations failed")
+        .withMessageContaining("the replica does not know yet whether it has all writes")
+        .withMessageContaining("the peer cannot answer");
   }
 
   @Test
@@ -211,8 +276,12 @@ class ShardRouterTest {
   }
 
   private CompletableFuture<Long> patientCount() {
+    return patientCount(ReadOptions.DEFAULT);
+  }
+
+  private CompletableFuture<Long> patientCount(ReadOptions options) {
     return router
-        .patient(ReadOptions.DEFAULT)
+        .patient(options)
         .read(new ShardRead.Count(Filter.ALL, true), Deadline.in("Count", PATIENCE))
         .toCompletableFuture();
   }
