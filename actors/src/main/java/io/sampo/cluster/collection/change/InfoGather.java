@@ -6,6 +6,7 @@ import io.sampo.cluster.collection.routing.RemoteReplicas;
 import io.sampo.cluster.collection.routing.ShardFigures;
 import io.sampo.cluster.strict.Sizes;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
@@ -17,6 +18,7 @@ import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.OptimizerReport;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,10 +26,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
- * What is known of a collection, from all its shards: from the replica on this peer where there is
- * one, else from the first other that answers.
+ * What is known of a collection, from one replica of each shard: the first that answers of those
+ * that serve reads, and then of all others; among either, that of this peer first.
  */
 public record InfoGather(
     PeerId self,
@@ -76,32 +79,44 @@ public record InfoGather(
   }
 
   private CompletionStage<ShardFigures> figures(CollectionEntry entry, ShardId shard) {
-    var local = replicas.find(entry.replica(shard));
-    var alive = peers.alive();
-    var holders =
-        alive.stream()
-            .filter(peer -> !peer.equals(self) && entry.stateAt(peer, shard).isPresent())
-            .toList();
-    boolean here = local.filter(found -> found.damage().isEmpty() || holders.isEmpty()).isPresent();
-    return here
-        ? CompletableFuture.supplyAsync(() -> ShardFigures.of(local.orElseThrow()), executor)
-        : ask(holders.iterator(), entry, shard);
-  }
-
-  private CompletionStage<ShardFigures> ask(
-      Iterator<PeerId> holders, CollectionEntry entry, ShardId shard) {
-    if (!holders.hasNext()) {
+    var id = entry.replica(shard);
+    var local = replicas.find(id);
+    var holders = new ArrayList<PeerId>();
+    peers.alive().stream()
+        .filter(peer -> !peer.equals(self) && entry.stateAt(peer, shard).isPresent())
+        .forEach(holders::add);
+    if (local.filter(found -> found.damage().isEmpty() || holders.isEmpty()).isPresent()) {
+      holders.addFirst(self);
+    }
+    if (holders.isEmpty()) {
       return CompletableFuture.failedFuture(
           new RefusedException(
               new Refusal.Internal("no peer that holds shard " + shard + " can be asked")));
     }
-    return others
-        .figures(holders.next(), entry.replica(shard))
+    return first(
+        servingFirst(holders, entry, shard).iterator(),
+        peer ->
+            peer.equals(self)
+                ? CompletableFuture.supplyAsync(
+                    () -> ShardFigures.of(local.orElseThrow()), executor)
+                : others.figures(peer, id));
+  }
+
+  /** Other replicas may be empty, half filled or behind. */
+  static List<PeerId> servingFirst(List<PeerId> holders, CollectionEntry entry, ShardId shard) {
+    return holders.stream()
+        .sorted(
+            Comparator.comparing(
+                peer -> entry.stateAt(peer, shard).filter(ReplicaState::servesReads).isEmpty()))
+        .toList();
+  }
+
+  private static CompletionStage<ShardFigures> first(
+      Iterator<PeerId> holders, Function<PeerId, CompletionStage<ShardFigures>> ask) {
+    return ask.apply(holders.next())
         .exceptionallyCompose(
             failure ->
-                holders.hasNext()
-                    ? ask(holders, entry, shard)
-                    : CompletableFuture.failedFuture(failure));
+                holders.hasNext() ? first(holders, ask) : CompletableFuture.failedFuture(failure));
   }
 
   static CollectionInfo sum(CollectionEntry entry, List<ShardFigures> shards) {

@@ -11,6 +11,7 @@ import io.sampo.cluster.collection.api.Optimizations;
 import io.sampo.cluster.collection.api.ReshardingChange;
 import io.sampo.cluster.collection.api.ShardChange;
 import io.sampo.cluster.collection.read.Scatter;
+import io.sampo.cluster.collection.routing.ReadRetries;
 import io.sampo.cluster.collection.routing.RoutingTable;
 import io.sampo.cluster.collection.routing.ShardWrite;
 import io.sampo.cluster.collection.routing.UpdateGather;
@@ -19,6 +20,7 @@ import io.sampo.cluster.placement.Placement;
 import io.sampo.cluster.strict.StrictMode;
 import io.sampo.cluster.upkeep.Quotas;
 import io.sampo.shard.actor.ReplicaHost;
+import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.index.field.NestedFields;
@@ -117,15 +119,14 @@ public final class LocalCollections implements CollectionsApi {
 
   @Override
   public CompletionStage<CollectionInfo> info(String collection) {
-    return about(
-        collection,
-        entry ->
-            entry.resharding() == null
-                ? dependencies.infos().gather(entry)
-                : dependencies
-                    .infos()
-                    .gather(entry)
-                    .thenCombine(count(entry), CollectionInfo::withPoints));
+    return ReadRetries.begin(SystemScheduler.INSTANCE).of(() -> about(collection, this::info));
+  }
+
+  private CompletionStage<CollectionInfo> info(CollectionEntry entry) {
+    var info = dependencies.infos().gather(entry);
+    return entry.resharding() == null
+        ? info
+        : info.thenCombine(count(entry), CollectionInfo::withPoints);
   }
 
   /** Shards hold points of others while their number changes, and each counts once. */

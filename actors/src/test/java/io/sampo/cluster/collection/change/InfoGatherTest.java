@@ -7,9 +7,12 @@ import io.sampo.cluster.collection.routing.ShardFigures;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.Status;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +27,27 @@ class InfoGatherTest {
         SpreadCollections.entry(
             SpreadCollections.with(List.of(Map.of(1L, ReplicaState.ACTIVE)), List.of()));
     return InfoGather.sum(entry, Arrays.asList(shards));
+  }
+
+  @Test
+  void aReplicaThatIsBeingFilledIsAskedAfterThoseThatServe() {
+    var entry =
+        SpreadCollections.entry(
+            SpreadCollections.with(
+                List.of(
+                    Map.of(
+                        1L,
+                        ReplicaState.RECOVERY,
+                        2L,
+                        ReplicaState.ACTIVE,
+                        3L,
+                        ReplicaState.ACTIVE)),
+                List.of()));
+    var holders = Stream.of(1L, 4L, 3L, 2L).map(PeerId::new).toList();
+
+    assertThat(InfoGather.servingFirst(holders, entry, new ShardId(0)))
+        .extracting(PeerId::value)
+        .containsExactly(3L, 2L, 1L, 4L);
   }
 
   @Test
