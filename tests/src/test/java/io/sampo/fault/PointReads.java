@@ -27,34 +27,40 @@ final class PointReads {
   /** Those of these points that there are; empty where that is not answered. */
   static Optional<Map<Long, Expected>> of(
       URI server, String collection, Collection<Long> points, Duration limit) {
+    return in(retrieve(server, collection, points, limit));
+  }
+
+  static Answer retrieve(URI server, String collection, Collection<Long> points, Duration limit) {
     var ids = points.stream().map(String::valueOf).collect(Collectors.joining(", "));
-    return read(
+    return post(
         server,
         "/collections/" + collection + "/points",
         "{\"ids\": [%s], \"with_payload\": true, \"with_vector\": true}".formatted(ids),
-        limit,
-        "");
+        limit);
   }
 
   /** All points, found one after the other; empty where that is not answered. */
   static Optional<Map<Long, Expected>> scrolled(URI server, String collection, Duration limit) {
-    return read(
-        server,
-        "/collections/" + collection + "/points/scroll",
-        "{\"limit\": %d, \"with_payload\": true, \"with_vector\": true}".formatted(ALL),
-        limit,
-        "points");
+    return in(
+        post(
+            server,
+            "/collections/" + collection + "/points/scroll",
+            "{\"limit\": %d, \"with_payload\": true, \"with_vector\": true}".formatted(ALL),
+            limit));
   }
 
-  private static Optional<Map<Long, Expected>> read(
-      URI server, String path, String body, Duration limit, String member) {
-    var answer = Answer.to(server, "POST", path, Optional.of(body), limit);
+  private static Answer post(URI server, String path, String body, Duration limit) {
+    return Answer.to(server, "POST", path, Optional.of(body), limit);
+  }
+
+  /** The points of a retrieval or a scroll; empty where it has failed. */
+  static Optional<Map<Long, Expected>> in(Answer answer) {
     if (!(answer instanceof Answer.Given given) || given.status() != 200) {
       return Optional.empty();
     }
     var found = new HashMap<Long, Expected>();
     var result = given.result();
-    for (var point : member.isEmpty() ? result : result.path(member)) {
+    for (var point : result.isArray() ? result : result.path("points")) {
       if (found.put(point.path("id").asLong(), point(point)) != null) {
         throw new AssertionError("a point twice: " + given.text());
       }

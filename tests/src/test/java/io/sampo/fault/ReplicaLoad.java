@@ -35,7 +35,7 @@ final class ReplicaLoad implements AutoCloseable {
       int writes,
       int reads,
       List<String> writeFailures,
-      int failedReads,
+      List<String> readFailures,
       Duration longestWrite,
       Duration secondWrite,
       Duration longestRead) {
@@ -49,6 +49,10 @@ final class ReplicaLoad implements AutoCloseable {
 
     int failedWrites() {
       return writeFailures.size();
+    }
+
+    int failedReads() {
+      return readFailures.size();
     }
   }
 
@@ -77,10 +81,10 @@ final class ReplicaLoad implements AutoCloseable {
   private void read(ReplicatedCollection collection, Peer peer) {
     for (long number = 0; !stopped; number++) {
       long begin = System.nanoTime();
-      var seen = collection.number(peer, point(number));
+      var answer = collection.retrieve(peer, point(number));
       reads.add(System.nanoTime() - begin);
-      if (seen.isEmpty()) {
-        failedReads.add(peer.toString());
+      if (PointReads.in(answer).isEmpty()) {
+        failedReads.add(peer + ": " + answer);
       }
       pause();
     }
@@ -112,7 +116,7 @@ final class ReplicaLoad implements AutoCloseable {
         writes.size(),
         reads.size(),
         List.copyOf(failedWrites),
-        failedReads.size(),
+        List.copyOf(failedReads),
         longest(writes, 0),
         longest(writes, 1),
         longest(reads, 0));

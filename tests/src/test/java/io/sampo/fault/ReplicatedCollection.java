@@ -74,8 +74,12 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
 
   /** The number of a point, 0 if there is none; empty where that is not answered. */
   Optional<Long> number(Peer peer, long point) {
-    return PointReads.of(peer.process().url(), name, List.of(point), ANSWER_LIMIT)
+    return PointReads.in(retrieve(peer, point))
         .map(found -> Cell.N.in(Optional.ofNullable(found.get(point))));
+  }
+
+  Answer retrieve(Peer peer, long point) {
+    return PointReads.retrieve(peer.process().url(), name, List.of(point), ANSWER_LIMIT);
   }
 
   Answer count(Peer peer) {
