@@ -30,6 +30,16 @@ class ReplicaTelemetryClusterTest {
     var id = "{id=\"" + collection.name() + "\"}";
     var asked = cluster.peer(0);
     var away = cluster.peer(2);
+    // A new replica hands writes on until it leads, which is one update instead of two copies.
+    cluster.awaitTrue(
+        "a write that begins at " + asked,
+        LIMIT,
+        () -> {
+          long before = updatesSent(asked, collection);
+          collection.upsert(asked, 1, 1, "weak");
+          return updatesSent(asked, collection) - before >= 2;
+        });
+    long earlier = updatesSent(asked, collection);
     for (int point = 1; point <= POINTS; point++) {
       assertThat(collection.upsert(asked, point, 1, "weak")).matches(Answer::isOk);
     }
@@ -43,11 +53,10 @@ class ReplicaTelemetryClusterTest {
             "sampo_shards_under_replicated" + id + " 0");
     assertThat(states(asked, collection)).containsExactly("Active");
     assertThat(shard(asked, collection).at("/local/num_points").asInt()).isEqualTo(POINTS);
-    long copies = 0;
-    for (var remote : shard(asked, collection).path("remote")) {
-      copies += remote.at("/updates/count").asLong();
-    }
-    assertThat(copies).isGreaterThanOrEqualTo(2 * POINTS);
+    cluster.awaitTrue(
+        "two copies of each write in telemetry",
+        LIMIT,
+        () -> updatesSent(asked, collection) - earlier >= 2 * POINTS);
 
     away.kill();
     // Nobody misses it before somebody writes.
@@ -90,6 +99,15 @@ class ReplicaTelemetryClusterTest {
       }
     }
     throw new AssertionError("no such collection in " + answer);
+  }
+
+  /** Each is counted when it is answered, maybe just after the client is. */
+  private static long updatesSent(Peer peer, ReplicatedCollection collection) {
+    long updates = 0;
+    for (var remote : shard(peer, collection).path("remote")) {
+      updates += remote.at("/updates/count").asLong();
+    }
+    return updates;
   }
 
   private static Set<String> states(Peer peer, ReplicatedCollection collection) {
