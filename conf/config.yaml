@@ -97,6 +97,7 @@ service:
   http_port: 6333
   grpc_port: 6334 # null: no gRPC
   max_request_size_mb: 32
+  memory_budget_percent: 80 # of the heap above 48 MiB; shared by requests, unapplied writes and indexes
   enable_cors: true
   hardware_reporting: false # answers tell the bytes that a request has read, written and compared
   slow_query_secs: 1.2 # a read that takes longer for want of a payload index is told by GET /issues

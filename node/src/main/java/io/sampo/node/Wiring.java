@@ -30,6 +30,7 @@ import io.sampo.node.telemetry.ProcessStatus;
 import io.sampo.node.telemetry.UsageMeter;
 import io.sampo.node.tls.PeerTls;
 import io.sampo.node.tls.ServiceTls;
+import io.sampo.storage.memory.MemoryBudget;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -87,6 +88,8 @@ final class Wiring {
                 new UsageMeter(storage.storagePath()),
                 settings.service().slowRead())),
         metrics,
+        MemoryBudget.ofHeap(
+            Runtime.getRuntime().maxMemory(), settings.service().memoryBudgetPercent()),
         cluster);
   }
 

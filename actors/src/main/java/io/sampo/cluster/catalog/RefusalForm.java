@@ -28,6 +28,8 @@ record RefusalForm(String kind, String what, String more, long millis) {
           new RefusalForm("timeout", operation, "", after.toMillis());
       case Refusal.RateLimited(var what, var retryAfter) ->
           new RefusalForm("rate_limited", what, "", retryAfter.toMillis());
+      case Refusal.Overloaded(var what) -> text("overloaded", what);
+      case Refusal.TooLarge(var what) -> text("too_large", what);
       case Refusal.Internal(var what) -> text("internal", what);
       case Refusal.Precondition(var what) -> text("precondition", what);
       case Refusal.ShardUnavailable(var what) -> text("shard_unavailable", what);
@@ -54,6 +56,8 @@ record RefusalForm(String kind, String what, String more, long millis) {
       case "standalone" -> new Refusal.Standalone();
       case "timeout" -> new Refusal.Timeout(what, Duration.ofMillis(millis));
       case "rate_limited" -> new Refusal.RateLimited(what, Duration.ofMillis(millis));
+      case "overloaded" -> new Refusal.Overloaded(what);
+      case "too_large" -> new Refusal.TooLarge(what);
       case "precondition" -> new Refusal.Precondition(what);
       case "shard_unavailable" -> new Refusal.ShardUnavailable(what);
       case "insufficient_storage" -> new Refusal.InsufficientStorage(what);

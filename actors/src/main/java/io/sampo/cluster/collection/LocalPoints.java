@@ -291,7 +291,8 @@ final class LocalPoints implements PointsApi {
 
   private Deadline deadline(String operation, ReadOptions options) {
     return Deadline.in(operation, Objects.requireNonNullElse(options.timeout(), searchTimeout))
-        .chargedTo(options.usage());
+        .chargedTo(options.usage())
+        .reserving(options.memory());
   }
 
   private static Filter filter(@Nullable Filter filter) {

@@ -50,6 +50,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.WholeFiles;
 import io.sampo.storage.journal.ReplicaLog;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.segment.EngineSettings;
@@ -88,6 +89,7 @@ public final class LocalNode {
    * @param mode how far it takes part
    * @param cluster how it takes part in one; empty = it does not
    * @param metrics what it records
+   * @param memory the budget that requests, unapplied writes and indexes reserve from
    * @param configJson what clients and operators are shown of a configuration
    */
   public record Settings(
@@ -106,6 +108,7 @@ public final class LocalNode {
       LongSupplier nanoTime,
       NodeMode mode,
       NodeMetrics metrics,
+      MemoryBudget memory,
       Optional<ClusterSetup> cluster) {}
 
   /** Left for flushes and the journal's own needs, at most; a small disk leaves a twentieth. */
@@ -160,7 +163,7 @@ public final class LocalNode {
             settings.readThreads(), settings.backgroundThreads(), settings.buildThreads());
     var idle = new IdleProcessors(executors.background(), executors.spare(), settings.nanoTime());
     var moving = new MovingPoints(settings.nanoTime());
-    settings.metrics().watch(executors);
+    settings.metrics().watch(executors, settings.memory());
     ReplicaLog.get(system).listen(settings.metrics().journal());
     var plane = MetadataBoot.start(system, settings, self, disk, executors.joins());
     var catalog = plane.metadata().catalog();

@@ -3,6 +3,8 @@ package io.sampo.cluster.node;
 import io.sampo.cluster.consensus.RaftMetrics;
 import io.sampo.cluster.coordinator.TransferMetrics;
 import io.sampo.storage.journal.JournalMetrics;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.memory.MemoryMetrics;
 import kamon.metric.Counter;
 import kamon.metric.Gauge;
 import kamon.metric.MetricBuilding;
@@ -13,6 +15,7 @@ public final class NodeMetrics {
   private final JournalMetrics journal;
   private final RaftMetrics raft;
   private final TransferMetrics transfers;
+  private final MemoryMetrics memory;
   private final Counter controlPlaneRestarts;
   private final Counter differences;
   private final Gauge readsQueued;
@@ -24,6 +27,7 @@ public final class NodeMetrics {
     journal = new JournalMetrics(kamon);
     raft = new RaftMetrics(kamon);
     transfers = new TransferMetrics(kamon);
+    memory = new MemoryMetrics(kamon);
     controlPlaneRestarts =
         kamon
             .counter(
@@ -66,12 +70,14 @@ public final class NodeMetrics {
     differences.increment();
   }
 
-  void watch(NodeExecutors threads) {
+  void watch(NodeExecutors threads, MemoryBudget budget) {
+    memory.watch(budget);
     executors = threads;
   }
 
   /** Reads what is never recorded because it can be looked at; to be called before a scrape. */
   public void refresh() {
+    memory.refresh();
     var threads = executors;
     if (threads != null) {
       readsQueued.update(threads.readsQueued());

@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.collection.change.CollectionDefaults;
 import io.sampo.cluster.snapshot.SnapshotSettings;
 import io.sampo.cluster.telemetry.TestInstruments;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
@@ -111,6 +112,7 @@ class LocalNodeTest {
                     System::nanoTime,
                     NodeMode.NORMAL,
                     new NodeMetrics(instruments),
+                    MemoryBudget.unlimited(),
                     Optional.empty())));
     await(node().loaded());
   }

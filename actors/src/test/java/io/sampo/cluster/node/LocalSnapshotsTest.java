@@ -18,6 +18,7 @@ import io.sampo.cluster.snapshot.SnapshotSource;
 import io.sampo.cluster.snapshot.TestBucket;
 import io.sampo.cluster.telemetry.SnapshotCounts;
 import io.sampo.cluster.telemetry.TestInstruments;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -123,6 +124,7 @@ class LocalSnapshotsTest {
                     System::nanoTime,
                     NodeMode.NORMAL,
                     new NodeMetrics(new TestInstruments()),
+                    MemoryBudget.unlimited(),
                     Optional.empty())));
     await(node().loaded());
   }

@@ -3,6 +3,7 @@ package io.sampo.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.telemetry.TestInstruments;
+import io.sampo.storage.memory.MemoryBudget;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,7 @@ class NodeMetricsTest {
     var begun = new CountDownLatch(1);
     var end = new CountDownLatch(1);
     try {
-      metrics.watch(executors);
+      metrics.watch(executors, MemoryBudget.unlimited());
       for (var n = 0; n < 3; n++) {
         executors
             .reads()

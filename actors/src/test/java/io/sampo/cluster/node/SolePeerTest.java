@@ -9,6 +9,7 @@ import io.sampo.cluster.membership.ClusterStatus;
 import io.sampo.cluster.snapshot.SnapshotSettings;
 import io.sampo.cluster.telemetry.TestInstruments;
 import io.sampo.cluster.wire.TestPeer;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,6 +90,7 @@ class SolePeerTest {
                     System::nanoTime,
                     NodeMode.NORMAL,
                     new NodeMetrics(new TestInstruments()),
+                    MemoryBudget.unlimited(),
                     Optional.of(setup))));
     return new Running(node, system);
   }

@@ -7,6 +7,7 @@ import io.sampo.cluster.snapshot.SnapshotSettings;
 import io.sampo.cluster.telemetry.TestInstruments;
 import io.sampo.cluster.wire.FreePorts;
 import io.sampo.cluster.wire.TestPeer;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.HnswConfig;
@@ -134,6 +135,7 @@ record TestNode(
                     System::nanoTime,
                     NodeMode.NORMAL,
                     new NodeMetrics(new TestInstruments()),
+                    MemoryBudget.unlimited(),
                     Optional.of(setup))));
     return new TestNode(new PeerId(id), port, uri, node, system, control);
   }

@@ -4,7 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.grpc.GrpcServiceException;
@@ -53,7 +52,11 @@ public final class Statuses {
           case Refusal.Locked _, Refusal.Precondition _ -> Status.FAILED_PRECONDITION;
           case Refusal.Standalone _, Refusal.NotImplemented _ -> Status.UNIMPLEMENTED;
           case Refusal.Timeout _ -> Status.DEADLINE_EXCEEDED;
-          case Refusal.RateLimited _, Refusal.InsufficientStorage _ -> Status.RESOURCE_EXHAUSTED;
+          case Refusal.RateLimited _,
+              Refusal.Overloaded _,
+              Refusal.TooLarge _,
+              Refusal.InsufficientStorage _ ->
+              Status.RESOURCE_EXHAUSTED;
           case Refusal.Internal _ -> Status.INTERNAL;
           case Refusal.ShardUnavailable _ -> Status.UNAVAILABLE;
         };
@@ -61,30 +64,12 @@ public final class Statuses {
   }
 
   private static Map<String, String> metadata(Refusal refusal) {
-    return switch (refusal) {
-      case Refusal.RateLimited(_, var retryAfter) ->
-          Map.of("retry-after", wholeSeconds(retryAfter));
-      case Refusal.InsufficientStorage _ -> Map.of("qdrant-insufficient-storage", "1");
-      case Refusal.BadInput _,
-          Refusal.BadRequest _,
-          Refusal.Inference _,
-          Refusal.ChecksumMismatch _,
-          Refusal.NotFound _,
-          Refusal.AlreadyExists _,
-          Refusal.Forbidden _,
-          Refusal.Locked _,
-          Refusal.Precondition _,
-          Refusal.Standalone _,
-          Refusal.NotImplemented _,
-          Refusal.Timeout _,
-          Refusal.Internal _,
-          Refusal.ShardUnavailable _ ->
-          Map.of();
-    };
-  }
-
-  /** Rounded up, so that who waits that long has waited long enough. */
-  private static String wholeSeconds(Duration time) {
-    return Long.toString(time.plusSeconds(1).minusNanos(1).toSeconds());
+    if (refusal instanceof Refusal.InsufficientStorage) {
+      return Map.of("qdrant-insufficient-storage", "1");
+    }
+    var seconds = refusal.retryAfterSeconds();
+    return seconds.isPresent()
+        ? Map.of("retry-after", Long.toString(seconds.getAsLong()))
+        : Map.of();
   }
 }

@@ -4,7 +4,6 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
-import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -70,17 +69,14 @@ public record ErrorAnswer(int status, String text, OptionalLong retryAfterSecond
           case Refusal.Standalone _ -> 405;
           case Refusal.Timeout _ -> 408;
           case Refusal.AlreadyExists _ -> 409;
-          case Refusal.RateLimited _ -> 429;
+          case Refusal.TooLarge _ -> 413;
+          case Refusal.RateLimited _, Refusal.Overloaded _ -> 429;
           case Refusal.Internal _, Refusal.Precondition _ -> 500;
           case Refusal.NotImplemented _ -> 501;
           case Refusal.ShardUnavailable _ -> 503;
           case Refusal.InsufficientStorage _ -> 507;
         };
-    var retryAfter =
-        refusal instanceof Refusal.RateLimited(_, var wait)
-            ? OptionalLong.of(wholeSeconds(wait))
-            : OptionalLong.empty();
-    return new ErrorAnswer(status, refusal.text(), retryAfter);
+    return new ErrorAnswer(status, refusal.text(), refusal.retryAfterSeconds());
   }
 
   private static Refusal refusal(StorageFailure failure) {
@@ -89,9 +85,5 @@ public record ErrorAnswer(int status, String text, OptionalLong retryAfterSecond
       case StorageFailure.Corrupt _, StorageFailure.Lost _ ->
           new Refusal.Internal(failure.describe());
     };
-  }
-
-  private static long wholeSeconds(Duration wait) {
-    return wait.plusSeconds(1).minusNanos(1).toSeconds();
   }
 }

@@ -116,6 +116,7 @@ public final class Configuration {
         metricsPort == null ? OptionalInt.empty() : OptionalInt.of(metricsPort),
         from.optionalText("service.metrics_prefix").orElse(""),
         from.whole("service.max_request_size_mb") << 20,
+        (int) from.whole("service.memory_budget_percent"),
         from.flag("service.enable_cors"),
         from.flag("service.enable_snapshot_url_recovery"),
         Duration.ofMillis((long) (from.decimal("service.slow_query_secs") * 1000)),

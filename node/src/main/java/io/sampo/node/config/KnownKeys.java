@@ -144,6 +144,7 @@ final class KnownKeys {
     optional("storage.low_memory_mode", new Kind.Text(), LATER);
 
     add("service.max_request_size_mb", new Kind.Whole(1, 2047), 32L, EFFECTIVE);
+    add("service.memory_budget_percent", new Kind.Whole(10, 100), 80L, EFFECTIVE);
     optional("service.max_workers", new Kind.Whole(0, 1024), LATER);
     add("service.host", new Kind.Text(), "0.0.0.0", EFFECTIVE);
     add("service.http_port", new Kind.Whole(0, 65_535), 6333L, EFFECTIVE);

@@ -13,6 +13,7 @@ import java.util.OptionalInt;
  * @param httpPort 0 = any free one
  * @param grpcPort 0 = any free one; empty = no gRPC
  * @param maxRequestBytes the longest request body that is taken
+ * @param memoryBudgetPercent the share of the free heap that the memory budget gets
  * @param metricsPort where metrics are told besides, and nothing else; 0 = any free one
  * @param metricsPrefix of the names of metrics
  * @param cors whether pages of other origins may ask
@@ -29,6 +30,7 @@ public record ServiceSettings(
     OptionalInt metricsPort,
     String metricsPrefix,
     long maxRequestBytes,
+    int memoryBudgetPercent,
     boolean cors,
     boolean fetchesSnapshots,
     Duration slowRead,

@@ -46,6 +46,7 @@ class ConfigurationTest {
                 OptionalInt.empty(),
                 "",
                 32 << 20,
+                80,
                 true,
                 true,
                 Duration.ofMillis(1200),

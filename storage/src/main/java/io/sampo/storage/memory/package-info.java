@@ -1,6 +1,6 @@
 /**
- * Tells the kernel how mapped files are read and which of them stay in memory. Must not know what
- * they hold.
+ * The node's memory: the budget that heap allocations reserve from, and advice to the kernel about
+ * mapped files. Must not know what the memory holds.
  */
 @NullMarked
 package io.sampo.storage.memory;

@@ -10,13 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param affinity reads with the same text ask the same replica of a shard while they can
  * @param readable collections that the client may read, {@code null} = all
  * @param usage is told what it takes; {@code null} = nobody asks
+ * @param memory the reservation of the request, for scratch space and the response
  */
 public record ReadOptions(
     @Nullable Consistency consistency,
     @Nullable Duration timeout,
     @Nullable String affinity,
     @Nullable Set<String> readable,
-    @Nullable UsageAccount usage) {
+    @Nullable UsageAccount usage,
+    Reservation memory) {
   /** Header of both protocols that has the affinity. */
   public static final String AFFINITY_HEADER = "x-qdrant-route-affinity";
 
@@ -33,14 +35,19 @@ public record ReadOptions(
       @Nullable Duration timeout,
       @Nullable String affinity,
       @Nullable Set<String> readable) {
-    this(consistency, timeout, affinity, readable, null);
+    this(consistency, timeout, affinity, readable, null, Reservation.UNLIMITED);
   }
 
   /** The same, of which that account is told, if there is one. */
   public ReadOptions chargedTo(@Nullable UsageAccount account) {
     return account == null
         ? this
-        : new ReadOptions(consistency, timeout, affinity, readable, account.open());
+        : new ReadOptions(consistency, timeout, affinity, readable, account.open(), memory);
+  }
+
+  /** The same options for a read that reserves its memory from {@code reservation}. */
+  public ReadOptions reserving(Reservation reservation) {
+    return new ReadOptions(consistency, timeout, affinity, readable, usage, reservation);
   }
 
   /** Refuses what names another collection that the client may not read. */

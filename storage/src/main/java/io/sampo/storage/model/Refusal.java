@@ -1,6 +1,7 @@
 package io.sampo.storage.model;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /**
  * Why a request was refused, with nothing changed unless it says so. {@link #text()} is what
@@ -13,7 +14,7 @@ public sealed interface Refusal {
   /** Whether the same request may succeed a little later. */
   default boolean isTransient() {
     return switch (this) {
-      case Timeout _, RateLimited _, ShardUnavailable _, Internal _ -> true;
+      case Timeout _, RateLimited _, Overloaded _, ShardUnavailable _, Internal _ -> true;
       case BadInput _,
           BadRequest _,
           Inference _,
@@ -25,9 +26,18 @@ public sealed interface Refusal {
           Standalone _,
           Precondition _,
           InsufficientStorage _,
+          TooLarge _,
           NotImplemented _ ->
           false;
     };
+  }
+
+  /** The delay after which the client should retry, rounded up; empty if none is known. */
+  default OptionalLong retryAfterSeconds() {
+    if (this instanceof RateLimited(_, var delay)) {
+      return OptionalLong.of(delay.plusSeconds(1).minusNanos(1).toSeconds());
+    }
+    return this instanceof Overloaded ? OptionalLong.of(1) : OptionalLong.empty();
   }
 
   /** The request makes no sense for these data. */
@@ -124,6 +134,22 @@ public sealed interface Refusal {
     @Override
     public String text() {
       return "Rate limiting exceeded: " + what;
+    }
+  }
+
+  /** The node's memory budget is in use; the same request may succeed after a short delay. */
+  record Overloaded(String what) implements Refusal {
+    @Override
+    public String text() {
+      return "Overloaded: " + what;
+    }
+  }
+
+  /** The request can never fit the node's memory budget. */
+  record TooLarge(String what) implements Refusal {
+    @Override
+    public String text() {
+      return "Too large: " + what;
     }
   }
 

@@ -2,6 +2,7 @@ package io.sampo.storage.shard;
 
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UsageAccount;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +13,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param atNanos on the scale of {@link System#nanoTime()}
  * @param usage is told what the read takes until then; {@code null} = nobody asks
+ * @param memory the reservation of the request, for scratch space and results
  */
 public record Deadline(
-    String operation, Duration allowed, long atNanos, @Nullable UsageAccount usage) {
+    String operation,
+    Duration allowed,
+    long atNanos,
+    @Nullable UsageAccount usage,
+    Reservation memory) {
   /** Without an account. */
   public Deadline(String operation, Duration allowed, long atNanos) {
-    this(operation, allowed, atNanos, null);
+    this(operation, allowed, atNanos, null, Reservation.UNLIMITED);
   }
 
   public static Deadline in(String operation, Duration allowed) {
@@ -26,7 +32,12 @@ public record Deadline(
 
   /** The same with that account. */
   public Deadline chargedTo(@Nullable UsageAccount account) {
-    return new Deadline(operation, allowed, atNanos, account);
+    return new Deadline(operation, allowed, atNanos, account, memory);
+  }
+
+  /** The same deadline for a read that reserves its memory from {@code reservation}. */
+  public Deadline reserving(Reservation reservation) {
+    return new Deadline(operation, allowed, atNanos, usage, reservation);
   }
 
   /** Refuses to go on once the time is up. */

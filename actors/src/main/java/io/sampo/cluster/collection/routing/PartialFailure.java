@@ -23,6 +23,8 @@ final class PartialFailure {
       case Refusal.ShardUnavailable _ -> new Refusal.ShardUnavailable(text);
       case Refusal.InsufficientStorage _ -> new Refusal.InsufficientStorage(text);
       case Refusal.RateLimited(_, var after) -> new Refusal.RateLimited(text, after);
+      case Refusal.Overloaded _ -> new Refusal.Overloaded(text);
+      case Refusal.TooLarge _ -> new Refusal.TooLarge(text);
       case Refusal.Precondition _ -> new Refusal.Precondition(text);
       case Refusal.Timeout timeout -> timeout;
       case Refusal.NotImplemented notImplemented -> notImplemented;

@@ -120,7 +120,10 @@ public final class ReadFan<T> {
     }
     if (hopeless) {
       result.completeExceptionally(
-          candidates.size() == 1 && cause instanceof RefusedException ? cause : allFailures());
+          cause instanceof RefusedException refused
+                  && (candidates.size() == 1 || refused.refusal() instanceof Refusal.Overloaded)
+              ? cause
+              : allFailures());
     } else {
       startNext();
     }
@@ -143,6 +146,7 @@ public final class ReadFan<T> {
           Refusal.ShardUnavailable _,
           Refusal.Internal _,
           Refusal.Precondition _,
+          Refusal.Overloaded _,
           Refusal.InsufficientStorage _ ->
           true;
       case Refusal.BadInput _,
@@ -155,6 +159,7 @@ public final class ReadFan<T> {
           Refusal.Locked _,
           Refusal.Standalone _,
           Refusal.RateLimited _,
+          Refusal.TooLarge _,
           Refusal.NotImplemented _ ->
           false;
     };

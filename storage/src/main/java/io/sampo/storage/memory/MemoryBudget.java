@@ -1,0 +1,327 @@
+package io.sampo.storage.memory;
+
+import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.Reservation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of the heap that requests, unapplied writes and indexes share. Each owner {@linkplain
+ * #open opens} a {@link Reservation} and grows it before it allocates. Thread-safe.
+ *
+ * <p>An owner whose bytes do not fit waits, oldest reservation first. Three rules guarantee that
+ * some requests finish under overload. Small requests pass the queue and have a share of their own.
+ * If the oldest waiter needs memory that other waiters hold, the youngest of them is rejected. And
+ * only one request at a time may block a thread, so that the others have threads to finish on.
+ */
+public final class MemoryBudget {
+  /** How long an owner waits for memory before it is told to retry. */
+  public static final Duration MAX_WAIT = Duration.ofSeconds(5);
+
+  /** The heap that an idle node needs for itself, with room for the garbage collector. */
+  private static final long BASE_HEAP_BYTES = 48L << 20;
+
+  private static final String REMEDY =
+      "raise the heap (SAMPO_JAVA_OPTS=-Xmx...) or service.memory_budget_percent";
+
+  /** What memory is reserved for. {@link MemoryLedger} has the share of each. */
+  public enum Use {
+    /** The body, scratch space and response of one request. */
+    REQUEST("the request"),
+    /** Writes that are accepted and not yet applied. */
+    WRITE_BACKLOG("the write"),
+    /** Scratch space of a merge or an index build. */
+    BUILD("the build"),
+    /** Indexes and other long-lived data on the heap. Never waits. */
+    INDEX("the index");
+
+    private final String subject;
+
+    Use(String subject) {
+      this.subject = subject;
+    }
+
+    /** The name in metrics. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  private record Waiter(Share share, long bytes, boolean blocks, CompletableFuture<Void> result) {}
+
+  /** A waiter that has left the queue; without an error it got its bytes. */
+  private record Outcome(Waiter waiter, @Nullable Refusal error) {}
+
+  private final long limitBytes;
+  private final Duration maxWait;
+  private final AtomicLong opened = new AtomicLong();
+  private final AtomicLong rejections = new AtomicLong();
+
+  /** Also the lock for itself, the waiters and all shares. */
+  private final MemoryLedger ledger;
+
+  /** Oldest reservation first. Bounded by the number of requests that the servers admit. */
+  private final List<Waiter> waiters = new ArrayList<>();
+
+  public MemoryBudget(long limitBytes, Duration maxWait) {
+    this.limitBytes = limitBytes;
+    this.maxWait = maxWait;
+    this.ledger = new MemoryLedger(limitBytes);
+  }
+
+  /** A budget of {@code percent} of the heap that an idle node leaves free. */
+  public static MemoryBudget ofHeap(long heapBytes, int percent) {
+    return new MemoryBudget(
+        Math.max(heapBytes - BASE_HEAP_BYTES, heapBytes / 4) / 100 * percent, MAX_WAIT);
+  }
+
+  /** A budget that counts but never rejects. */
+  public static MemoryBudget unlimited() {
+    return new MemoryBudget(Long.MAX_VALUE / 4, MAX_WAIT);
+  }
+
+  /** An empty reservation, which the caller must close. */
+  public Reservation open(Use use) {
+    return new Share(use, opened.getAndIncrement());
+  }
+
+  public long limitBytes() {
+    return limitBytes;
+  }
+
+  public long usedBytes(Use use) {
+    synchronized (ledger) {
+      return ledger.used(use);
+    }
+  }
+
+  /** The number of owners that are waiting for memory. */
+  public int waiting() {
+    synchronized (ledger) {
+      return waiters.size();
+    }
+  }
+
+  /** How often an owner was denied memory since the start. */
+  public long rejections() {
+    return rejections.get();
+  }
+
+  /** Grants or queues the bytes. The result is {@code null} if they were granted at once. */
+  private @Nullable CompletableFuture<Void> request(Share share, long bytes, boolean blocks) {
+    Waiter waiter;
+    synchronized (ledger) {
+      if (grantNow(share, bytes)) {
+        return null;
+      }
+      waiter = new Waiter(share, bytes, blocks, new CompletableFuture<>());
+      waiters.add(waiter);
+      waiters.sort(Comparator.comparingLong(each -> each.share.sequence));
+    }
+    settle();
+    if (!waiter.result.isDone()) {
+      var timer = new CompletableFuture<Void>().orTimeout(maxWait.toNanos(), TimeUnit.NANOSECONDS);
+      timer.exceptionallyAsync(_ -> expire(waiter));
+      waiter.result.whenComplete((_, _) -> timer.complete(null));
+    }
+    return waiter.result;
+  }
+
+  private boolean grantNow(Share share, long bytes) {
+    if (share.closed || !ledger.fits(share.use, share.heldBytes, bytes)) {
+      return false;
+    }
+    for (var other : waiters) {
+      if (other.share.sequence < share.sequence && holdsBack(other, share, bytes)) {
+        return false;
+      }
+    }
+    share.add(bytes);
+    return true;
+  }
+
+  /** Whether an older waiter has to be served before that reservation grows. */
+  private static boolean holdsBack(Waiter older, Share share, long bytes) {
+    return older.share.use == share.use
+        && !(share.use == Use.REQUEST && MemoryLedger.isSmall(share.heldBytes + bytes));
+  }
+
+  private @Nullable Void expire(Waiter waiter) {
+    boolean waited;
+    synchronized (ledger) {
+      waited = waiters.remove(waiter);
+    }
+    if (waited) {
+      complete(new Outcome(waiter, overloaded(waiter.share)));
+      settle();
+    }
+    return null;
+  }
+
+  /** Grants and rejects what the queue allows. Callbacks run outside the lock. */
+  private void settle() {
+    var outcomes = new ArrayList<Outcome>();
+    synchronized (ledger) {
+      for (var waiter : List.copyOf(waiters)) {
+        var error = permanentError(waiter.share, waiter.bytes);
+        if (error != null || grantNow(waiter.share, waiter.bytes)) {
+          waiters.remove(waiter);
+          outcomes.add(new Outcome(waiter, error));
+        }
+      }
+      for (var victim = victim(); victim != null; victim = victim()) {
+        waiters.remove(victim);
+        outcomes.add(new Outcome(victim, overloaded(victim.share)));
+      }
+    }
+    outcomes.forEach(this::complete);
+  }
+
+  /** The youngest waiting request that keeps an older one from finishing, if there is one. */
+  private @Nullable Waiter victim() {
+    var requests = waiters.stream().filter(waiter -> waiter.share.use == Use.REQUEST).toList();
+    var blocking = requests.stream().filter(Waiter::blocks).toList();
+    if (blocking.size() > 1) {
+      return blocking.getLast();
+    }
+    if (requests.isEmpty()) {
+      return null;
+    }
+    var oldest = requests.getFirst();
+    var holders =
+        requests.stream()
+            .filter(waiter -> waiter.share != oldest.share && waiter.share.heldBytes > 0)
+            .toList();
+    long needed =
+        oldest.share.heldBytes
+            + oldest.bytes
+            + holders.stream().map(Waiter::share).distinct().mapToLong(Share::bytes).sum();
+    return !holders.isEmpty() && needed > ledger.capacity(Use.REQUEST, 0)
+        ? holders.getLast()
+        : null;
+  }
+
+  private @Nullable Refusal permanentError(Share share, long bytes) {
+    if (share.closed) {
+      return new Refusal.Overloaded(share.use.subject + " has already ended");
+    }
+    long capacity = ledger.capacity(share.use, share.heldBytes);
+    if (bytes <= capacity - share.heldBytes) {
+      return null;
+    }
+    return new Refusal.TooLarge(
+        "%s needs more than the %d MiB that it can get of this node's memory budget of %d MiB; %s"
+            .formatted(share.use.subject, capacity >> 20, limitBytes >> 20, REMEDY));
+  }
+
+  private Refusal overloaded(Share share) {
+    return new Refusal.Overloaded(
+        "this node's memory budget of %d MiB has no room for %s now; retry later"
+            .formatted(limitBytes >> 20, share.use.subject));
+  }
+
+  private void complete(Outcome outcome) {
+    if (outcome.error == null) {
+      outcome.waiter.result.complete(null);
+    } else {
+      rejections.incrementAndGet();
+      outcome.waiter.result.completeExceptionally(new RefusedException(outcome.error));
+    }
+  }
+
+  private final class Share implements Reservation {
+    private final Use use;
+    private final long sequence;
+    private long heldBytes;
+    private boolean closed;
+
+    Share(Use use, long sequence) {
+      this.use = use;
+      this.sequence = sequence;
+    }
+
+    private void add(long bytes) {
+      heldBytes += bytes;
+      ledger.add(use, bytes);
+    }
+
+    @Override
+    public void grow(long bytes) {
+      var pending = request(this, checked(bytes), true);
+      if (pending == null) {
+        return;
+      }
+      try {
+        pending.join();
+      } catch (CompletionException e) {
+        throw e.getCause() instanceof RefusedException rejected ? rejected : e;
+      }
+    }
+
+    @Override
+    public CompletableFuture<Void> growAsync(long bytes) {
+      var pending = request(this, checked(bytes), false);
+      return pending == null ? CompletableFuture.completedFuture(null) : pending;
+    }
+
+    @Override
+    public boolean tryGrow(long bytes) {
+      synchronized (ledger) {
+        return grantNow(this, checked(bytes));
+      }
+    }
+
+    @Override
+    public void force(long bytes) {
+      synchronized (ledger) {
+        if (!closed) {
+          add(checked(bytes));
+        }
+      }
+    }
+
+    @Override
+    public void shrink(long bytes) {
+      release(checked(bytes), false);
+    }
+
+    @Override
+    public long bytes() {
+      synchronized (ledger) {
+        return heldBytes;
+      }
+    }
+
+    @Override
+    public void close() {
+      release(Long.MAX_VALUE, true);
+    }
+
+    private void release(long bytes, boolean close) {
+      synchronized (ledger) {
+        closed |= close;
+        add(-Math.min(bytes, heldBytes));
+        if (waiters.isEmpty()) {
+          return;
+        }
+      }
+      settle();
+    }
+
+    private static long checked(long bytes) {
+      if (bytes < 0) {
+        throw new IllegalArgumentException("negative number of bytes: " + bytes);
+      }
+      return bytes;
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.sampo.storage.memory;
+
+import io.sampo.storage.memory.MemoryBudget.Use;
+import java.util.EnumMap;
+import java.util.Map;
+
+/** The bytes in use of a {@link MemoryBudget}, and how much each use may take. Not thread-safe. */
+final class MemoryLedger {
+  /** Requests up to this size may use the last sixteenth of the budget, which larger ones leave. */
+  static final long SMALL_REQUEST_BYTES = 256 << 10;
+
+  private final long limitBytes;
+  private final Map<Use, Long> usedBytes = new EnumMap<>(Use.class);
+  private long totalBytes;
+
+  MemoryLedger(long limitBytes) {
+    this.limitBytes = limitBytes;
+  }
+
+  long used(Use use) {
+    return usedBytes.getOrDefault(use, 0L);
+  }
+
+  void add(Use use, long bytes) {
+    usedBytes.put(use, used(use) + bytes);
+    totalBytes += bytes;
+  }
+
+  /** The size that a reservation of {@code heldBytes} could reach on an otherwise idle node. */
+  long capacity(Use use, long heldBytes) {
+    long left = Math.max(0, sharedBytes() - used(Use.INDEX));
+    return switch (use) {
+      case REQUEST -> Math.max(left, SMALL_REQUEST_BYTES);
+      case WRITE_BACKLOG -> limitBytes;
+      case BUILD -> left / 4 * 3;
+      case INDEX -> Math.max(0, limitBytes / 4 * 3 - used(Use.INDEX) + heldBytes);
+    };
+  }
+
+  /** Whether a reservation of {@code heldBytes} may grow by {@code bytes} now. */
+  boolean fits(Use use, long heldBytes, long bytes) {
+    if (bytes > capacity(use, heldBytes) - heldBytes) {
+      return false;
+    }
+    return switch (use) {
+      case REQUEST ->
+          isSmall(heldBytes + bytes)
+              ? used(use) + bytes <= limitBytes - sharedBytes() || totalBytes + bytes <= limitBytes
+              : totalBytes + bytes <= sharedBytes();
+      case BUILD -> used(use) + bytes <= capacity(use, 0) && totalBytes + bytes <= sharedBytes();
+      // A write is on the heap already, and its request is released only after this has succeeded.
+      case WRITE_BACKLOG -> used(use) == 0 || used(use) + bytes <= limitBytes / 4;
+      // Requests may be waiting for the write that grows the index, so it cannot wait for them.
+      case INDEX -> true;
+    };
+  }
+
+  static boolean isSmall(long requestBytes) {
+    return requestBytes <= SMALL_REQUEST_BYTES;
+  }
+
+  private long sharedBytes() {
+    return limitBytes - limitBytes / 16;
+  }
+}

@@ -1,0 +1,34 @@
+package io.sampo.storage.memory;
+
+import io.sampo.storage.model.Reservation;
+
+/**
+ * Charges many small allocations to a reservation, which it grows in steps so that a charge usually
+ * costs one subtraction. Not thread-safe.
+ */
+public final class MemoryMeter {
+  private static final long STEP_BYTES = 32 << 10;
+
+  private final Reservation reservation;
+  private long creditBytes;
+
+  public MemoryMeter(Reservation reservation) {
+    this(reservation, 0);
+  }
+
+  /** A meter that first uses up {@code prepaidBytes}, which the reservation already holds. */
+  public MemoryMeter(Reservation reservation, long prepaidBytes) {
+    this.reservation = reservation;
+    this.creditBytes = prepaidBytes;
+  }
+
+  /** Accounts for bytes that are about to be allocated. Fails like {@link Reservation#grow}. */
+  public void charge(long bytes) {
+    if (bytes > creditBytes) {
+      long step = Math.max(bytes - creditBytes, STEP_BYTES);
+      reservation.grow(step);
+      creditBytes += step;
+    }
+    creditBytes -= bytes;
+  }
+}

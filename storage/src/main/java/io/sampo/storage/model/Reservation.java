@@ -1,0 +1,72 @@
+package io.sampo.storage.model;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One owner's share of the node's memory budget. The owner reserves bytes before it allocates them
+ * on the heap, and releases them when the objects become garbage. Thread-safe.
+ */
+public interface Reservation extends AutoCloseable {
+  /** Grants everything and counts nothing; for work whose size has a small fixed bound. */
+  Reservation UNLIMITED = new Unlimited();
+
+  /**
+   * Reserves more bytes, and may block briefly until other owners release them.
+   *
+   * @throws RefusedException with {@link Refusal.TooLarge} if the bytes can never fit, or with
+   *     {@link Refusal.Overloaded} if they do not fit now or this reservation is closed
+   */
+  void grow(long bytes);
+
+  /**
+   * Like {@link #grow}, without blocking. The future may complete on the thread of the owner that
+   * released memory, so the caller must continue heavy work on its own executor.
+   */
+  CompletableFuture<Void> growAsync(long bytes);
+
+  /** Reserves more bytes only if they are free now. */
+  boolean tryGrow(long bytes);
+
+  /** Counts bytes that are already allocated, even beyond the limit. Other owners then wait. */
+  void force(long bytes);
+
+  /** Releases bytes, at most as many as are reserved. */
+  void shrink(long bytes);
+
+  /** The bytes that are reserved now. */
+  long bytes();
+
+  /** Releases all bytes for good. Idempotent. */
+  @Override
+  void close();
+
+  /** See {@link #UNLIMITED}. */
+  record Unlimited() implements Reservation {
+    @Override
+    public void grow(long bytes) {}
+
+    @Override
+    public CompletableFuture<Void> growAsync(long bytes) {
+      return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public boolean tryGrow(long bytes) {
+      return true;
+    }
+
+    @Override
+    public void force(long bytes) {}
+
+    @Override
+    public void shrink(long bytes) {}
+
+    @Override
+    public long bytes() {
+      return 0;
+    }
+
+    @Override
+    public void close() {}
+  }
+}
