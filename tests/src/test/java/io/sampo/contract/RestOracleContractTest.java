@@ -36,7 +36,7 @@ class RestOracleContractTest {
               // The refusal names the point that is missing.
               steps("groups_lookup groups", 23),
               // ICU's dictionaries.
-              steps("payload_index text_multilingual", 9, 10, 19, 26),
+              steps("payload_index text_multilingual", 19),
               // Word counts follow deletions, too.
               steps("sparse idf", 17),
               // It ends among texts of equal score.

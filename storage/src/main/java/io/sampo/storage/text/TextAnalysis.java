@@ -48,6 +48,16 @@ public final class TextAnalysis {
     }
   }
 
+  /**
+   * Identifies the tokens that these parameters give in this build. A stored index with another
+   * fingerprint has to be rebuilt.
+   */
+  public static String fingerprint(TextParams params) {
+    return params.tokenizer() == Tokenizer.MULTILINGUAL
+        ? params + " v" + Multilingual.VERSION
+        : params.toString();
+  }
+
   /** Told the tokens of a document. */
   public interface Document {
     /**

@@ -7,6 +7,7 @@ import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.text.TextAnalysis;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -236,7 +237,7 @@ public final class FieldIndexes {
 
   /** Tells whether two indexes have the same tokens for the same texts. */
   private static String analysis(FieldSchema schema) {
-    return schema.text().toString();
+    return TextAnalysis.fingerprint(schema.text());
   }
 
   /**

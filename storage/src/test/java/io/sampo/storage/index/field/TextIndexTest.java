@@ -100,4 +100,29 @@ class TextIndexTest {
     assertThat(reread(indexes, schema(true))).isEqualTo(schema(true));
     assertThat(reread(indexes, schema(false))).isNull();
   }
+
+  @Test
+  void aMultilingualIndexWithoutNormalizedTokensIsNotReadAgain() throws IOException {
+    var text =
+        new TextParams(Tokenizer.MULTILINGUAL, null, null, null, null, true, null, null, null);
+    var wanted =
+        new FieldSchema(
+            FieldType.TEXT,
+            true,
+            new Params(null, null, null, null, null, null, null, null, text, null));
+    assertThat(reread(indexes(wanted), wanted)).isEqualTo(wanted);
+
+    var earlier = new ByteArrayOutputStream();
+    var out = new DataOutputStream(earlier);
+    out.writeByte(3);
+    out.writeInt(1);
+    out.writeInt(1);
+    out.writeBytes("t");
+    out.writeUTF("TEXT");
+    out.writeUTF(text.toString());
+    out.writeUTF("");
+    new FieldIndex(T, wanted).write(out);
+    var in = new DataInputStream(new ByteArrayInputStream(earlier.toByteArray()));
+    assertThat(FieldIndexes.read(in, Map.of(T, wanted)).schemas()).isEmpty();
+  }
 }
