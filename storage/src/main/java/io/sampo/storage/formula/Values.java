@@ -7,12 +7,15 @@ import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.payload.Datetimes;
 import io.sampo.storage.payload.PathReader;
 import io.sampo.storage.payload.Places;
+import io.sampo.storage.schema.FieldSchema.FieldType;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Variables of a formula: what the payload has at a path, else the default. A value of another type
- * is a fault, also where there is a default.
+ * Variables of a formula: what the payload has at a path, else the default. {@code null} counts as
+ * missing. So does a value that the field's payload index skips, since Qdrant reads variables from
+ * the index. Any other value of the wrong type is an error, even with a default.
  */
 final class Values {
   private static final double MICROS_PER_SECOND = 1e6;
@@ -69,7 +72,8 @@ final class Values {
     var given = given(name, type, otherType, form);
     return point -> {
       var payload = point.payload();
-      int at = only(reader, payload);
+      var index = point.indexType(path);
+      int at = only(reader, payload, value -> isIndexed(index, payload, value));
       if (at == SEVERAL) {
         throw Faults.noValue(type, name, otherType);
       }
@@ -100,26 +104,40 @@ final class Values {
     return value;
   }
 
-  /** Where the only value at the path is, or the only element of the array there. */
-  private static int only(PathReader reader, byte[] payload) {
+  /** Where the only value at the path is; the elements of an array count one by one. */
+  private static int only(PathReader reader, byte[] payload, IntPredicate counts) {
     int[] found = {NOTHING};
     reader.visit(
         payload,
         0,
         (bytes, at) -> {
           boolean isArray = Cbor.isArray(bytes, at);
-          int count = isArray ? Cbor.count(bytes, at) : 1;
-          if (count == 0) {
-            return false;
+          int element = isArray ? Cbor.content(bytes, at) : at;
+          for (int left = isArray ? Cbor.count(bytes, at) : 1; left > 0; left--) {
+            if (!Cbor.isNull(bytes, element) && counts.test(element)) {
+              if (found[0] != NOTHING) {
+                found[0] = SEVERAL;
+                return true;
+              }
+              found[0] = element;
+            }
+            element = Cbor.skip(bytes, element);
           }
-          if (count > 1 || found[0] != NOTHING) {
-            found[0] = SEVERAL;
-            return true;
-          }
-          found[0] = isArray ? Cbor.content(bytes, at) : at;
           return false;
         });
     return found[0];
+  }
+
+  /** Whether a payload index of that type has the value; any value counts for other indexes. */
+  private static boolean isIndexed(@Nullable FieldType index, byte[] bytes, int at) {
+    return switch (index) {
+      case INTEGER -> Cbor.number(bytes, at) % 1 == 0;
+      case FLOAT -> numberAt(bytes, at) != null;
+      case DATETIME -> momentAt(bytes, at) != null;
+      case GEO -> placeAt(bytes, at) != null;
+      case KEYWORD, UUID, BOOL, TEXT -> true;
+      case null -> true;
+    };
   }
 
   private static @Nullable Double numberAt(byte[] bytes, int at) {

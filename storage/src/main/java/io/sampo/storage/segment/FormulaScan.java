@@ -5,14 +5,18 @@ import io.sampo.storage.filter.RowTest;
 import io.sampo.storage.formula.Formula;
 import io.sampo.storage.formula.FormulaPoint;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.segment.UsageMeter.Tally;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardRead;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Computes a formula for single points. One thread. */
@@ -59,12 +63,14 @@ final class FormulaScan {
   private final class Row implements FormulaPoint {
     private final SegmentView view;
     private final RowTest[] conditions;
+    private final Map<JsonPath, FieldSchema> indexes;
     private int row;
     private float[] scores = {};
     private @Nullable Payload payload;
 
     Row(SegmentView view) {
       this.view = view;
+      indexes = view.indexes().schemas();
       conditions =
           formula.conditions().stream()
               .map(condition -> FilterPlan.of(Filter.must(condition), view))
@@ -96,6 +102,12 @@ final class FormulaScan {
     @Override
     public byte[] payload() {
       return read().cbor();
+    }
+
+    @Override
+    public @Nullable FieldType indexType(JsonPath path) {
+      var index = indexes.get(path);
+      return index == null ? null : index.type();
     }
 
     @Override

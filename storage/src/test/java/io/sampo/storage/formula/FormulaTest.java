@@ -20,6 +20,7 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.payload.Payloads;
+import io.sampo.storage.schema.FieldSchema.FieldType;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,11 @@ class FormulaTest {
         @Override
         public byte[] payload() {
           return PAYLOAD.cbor();
+        }
+
+        @Override
+        public @Nullable FieldType indexType(JsonPath path) {
+          return null;
         }
 
         @Override
