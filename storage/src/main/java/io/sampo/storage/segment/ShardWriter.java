@@ -134,6 +134,7 @@ final class ShardWriter {
       points.deferral().release(points.segments());
     }
     indexing = changed;
+    schema = schema.withModifiersOf(changed.config().params());
   }
 
   /** What was read and written; any thread. */
@@ -187,7 +188,7 @@ final class ShardWriter {
   }
 
   void createVector(String name, NewVector definition) {
-    schema = schema.with(name, definition);
+    schema = schema.with(name, definition).withModifiersOf(indexing.config().params());
     // The appendable segment has no room for it.
     points.roll();
   }

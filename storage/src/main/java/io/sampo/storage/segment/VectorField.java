@@ -55,6 +55,14 @@ record VectorField(int number, String name, NewVector definition) {
     return definition instanceof NewVector.Sparse(var modifier, var _) && modifier == Modifier.IDF;
   }
 
+  /** This field with the modifier that the collection has now; a PATCH may have changed it. */
+  VectorField withModifierOf(CollectionParams params) {
+    var configured = params.sparseVectors().get(name);
+    return configured != null && definition instanceof NewVector.Sparse(var _, var datatype)
+        ? new VectorField(number, name, new NewVector.Sparse(configured.modifier(), datatype))
+        : this;
+  }
+
   /** Refuses a value that cannot be written to this vector. */
   void checkWritten(VectorValue value) {
     check(value, name.isEmpty() ? "" : " for vector '" + name + "'");

@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.NewVector;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,12 @@ record VectorSchema(List<VectorField> fields, int nextNumber) {
     var more = new ArrayList<>(fields);
     more.add(new VectorField(nextNumber, name, definition));
     return new VectorSchema(more, nextNumber + 1);
+  }
+
+  /** See {@link VectorField#withModifierOf}. */
+  VectorSchema withModifiersOf(CollectionParams params) {
+    return new VectorSchema(
+        fields.stream().map(field -> field.withModifierOf(params)).toList(), nextNumber);
   }
 
   VectorSchema without(String name) {
