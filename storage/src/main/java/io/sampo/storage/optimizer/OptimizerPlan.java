@@ -15,10 +15,10 @@ public final class OptimizerPlan {
   private static final int SMALLEST_MERGE = 3;
 
   /**
-   * Dead bytes from which on the segment that takes rows is closed and rewritten: below, updates of
-   * a few points would rewrite a small shard all the time.
+   * Dead bytes that justify a vacuum of the appendable segment, or of a segment with few rows. With
+   * less, updates of a few points would rewrite a small shard all the time.
    */
-  private static final long APPENDABLE_DEAD_BYTES = 4L << 20;
+  private static final long MIN_RECLAIMED_BYTES = 4L << 20;
 
   private static final int MUCH_LARGER = 2;
 
@@ -52,12 +52,13 @@ public final class OptimizerPlan {
   }
 
   private static boolean isVacuumDue(SegmentFacts segment, Thresholds thresholds) {
-    if (segment.rows() == 0
-        || segment.rows() < thresholds.vacuumRows()
-        || segment.deadShare() <= thresholds.deadShare()) {
-      return false;
+    boolean savesSpace = segment.deadBytes() >= MIN_RECLAIMED_BYTES;
+    if (savesSpace && segment.deadByteShare() > thresholds.deadShare()) {
+      return true;
     }
-    return !segment.appendable() || segment.bytes() - segment.liveBytes() >= APPENDABLE_DEAD_BYTES;
+    return segment.rows() >= thresholds.vacuumRows()
+        && segment.deadShare() > thresholds.deadShare()
+        && (savesSpace || !segment.appendable());
   }
 
   /**

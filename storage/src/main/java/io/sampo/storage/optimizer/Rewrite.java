@@ -14,7 +14,7 @@ public record Rewrite(Reason why, List<Integer> segments) {
 
   /** What a rewrite is good for. */
   public enum Reason {
-    /** Too many rows are dead. */
+    /** Too many rows or bytes are dead. */
     VACUUM,
     /** Vectors lack a graph. */
     INDEX,

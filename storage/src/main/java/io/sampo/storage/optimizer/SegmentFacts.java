@@ -6,6 +6,7 @@ package io.sampo.storage.optimizer;
  * @param appendable whether it still takes rows
  * @param rows dead ones included
  * @param bytes of rows, payloads and vectors
+ * @param deadBytes the part of those that a merge would reclaim
  * @param unindexedBytes of the vectors of one name, the largest such, that should have a graph and
  *     have none
  * @param outdated whether a graph was built otherwise than is wanted now
@@ -16,6 +17,7 @@ public record SegmentFacts(
     int rows,
     int deadRows,
     long bytes,
+    long deadBytes,
     long unindexedBytes,
     boolean outdated) {
 
@@ -24,8 +26,13 @@ public record SegmentFacts(
     return rows == 0 ? 0 : (double) deadRows / rows;
   }
 
+  /** The same by bytes, which differs where rows are of unequal size. */
+  double deadByteShare() {
+    return bytes == 0 ? 0 : (double) deadBytes / bytes;
+  }
+
   /** What would be left of the files. */
   long liveBytes() {
-    return (long) (bytes * (1 - deadShare()));
+    return bytes - deadBytes;
   }
 }

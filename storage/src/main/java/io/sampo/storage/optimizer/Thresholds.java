@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * When a rewrite is due.
  *
  * @param enabled whether anything is done at all
- * @param deadShare of a segment's rows above which it is rewritten
- * @param vacuumRows rows a segment needs for that
+ * @param deadShare of a segment's rows or bytes above which it is rewritten
+ * @param vacuumRows rows a segment needs for that, unless its dead rows take megabytes
  * @param targetSegments more than these are merged
  * @param maxSegmentBytes what a merge may come to
  * @param indexingBytes of vectors without a graph from which on one is built; 0 = never

@@ -76,19 +76,25 @@ final class RewriteHistory {
   private static SegmentFacts facts(SegmentView view) {
     var segment = view.segment();
     long unindexed = 0;
+    long dropped = 0;
     boolean outdated = false;
     var indexing = view.indexing().of(segment);
     for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
       var vectors = segment.vectors(slot);
+      dropped += view.schema().find(vectors.field().number()) == null ? vectors.bytes() : 0;
       outdated |= vectors.isOutdated(indexing);
       unindexed = Math.max(unindexed, vectors.unindexedBytes(indexing));
     }
+    long bytes = segment.bytes();
+    // A merge keeps ended rows that clients still see; counting them would repeat it for ever.
+    long dead = segment.seen().formerCount() > 0 ? 0 : segment.deadBytes() + dropped;
     return new SegmentFacts(
         segment.number(),
         !segment.isSealed(),
         view.bound(),
         Math.max(0, view.bound() - view.live() - segment.seen().formerCount()),
-        segment.bytes(),
+        bytes,
+        Math.min(dead, bytes),
         unindexed,
         outdated);
   }

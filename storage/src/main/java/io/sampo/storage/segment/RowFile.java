@@ -61,7 +61,8 @@ final class RowFile {
     return (1 + slots + 63) / 64;
   }
 
-  private static int strideBytes(int slots) {
+  /** Bytes of one row in a segment with that many vectors. */
+  static int strideBytes(int slots) {
     return FLAGS + flagWords(slots) * Long.BYTES;
   }
 

@@ -44,6 +44,7 @@ final class Segment {
   private volatile @Nullable IndexFile indexFile;
   private volatile boolean namesForced;
   private final SeenRows seen = new SeenRows();
+  private final DeadBytes deadBytes = new DeadBytes();
   private volatile boolean sealed;
   private int rowCount;
 
@@ -259,6 +260,11 @@ final class Segment {
     return rows.file().lengthBytes()
         + payloads.file().lengthBytes()
         + vectors.stream().mapToLong(slot -> lengthBytes(slot.rowFiles())).sum();
+  }
+
+  /** The part of {@link #bytes} that belongs to ended rows; any thread. */
+  long deadBytes() {
+    return deadBytes.of(this);
   }
 
   /** Bytes of all files; any thread. */

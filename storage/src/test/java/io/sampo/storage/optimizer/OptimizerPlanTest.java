@@ -17,11 +17,12 @@ class OptimizerPlanTest {
   private static final Thresholds TWO = Thresholds.of(OptimizersConfig.DEFAULTS, 2);
 
   private static SegmentFacts sealed(int number, int rows, int dead, long bytes) {
-    return new SegmentFacts(number, false, rows, dead, bytes, 0, false);
+    return new SegmentFacts(number, false, rows, dead, bytes, bytes * dead / rows, 0, false);
   }
 
   private static SegmentFacts appendable(int number, int rows, int dead, long bytes) {
-    return new SegmentFacts(number, true, rows, dead, bytes, 0, false);
+    return new SegmentFacts(
+        number, true, rows, dead, bytes, bytes * dead / Math.max(1, rows), 0, false);
   }
 
   private static List<Integer> plan(SegmentFacts... segments) {
@@ -62,6 +63,14 @@ class OptimizerPlanTest {
   }
 
   @Test
+  void aSegmentWithFewRowsIsVacuumedByItsDeadBytes() {
+    assertThat(plan(sealed(1, 10, 5, 8 * MB))).containsExactly(1);
+    assertThat(plan(appendable(1, 10, 5, 8 * MB))).containsExactly(1);
+    assertThat(plan(sealed(1, 10, 5, 7 * MB))).as("too few bytes").isEmpty();
+    assertThat(plan(sealed(1, 10, 1, 100 * MB))).as("too small a share").isEmpty();
+  }
+
+  @Test
   void theSmallestSegmentsAreMergedAtLeastThreeAtOnce() {
     assertThat(plan(sealed(1, 10, 0, 300 * MB), sealed(2, 10, 0, 30 * MB), appendable(9, 0, 0, 0)))
         .as("two segments are not enough")
@@ -86,15 +95,15 @@ class OptimizerPlanTest {
 
   @Test
   void aGraphOfOtherSettingsIsBuiltAnewWhateverItsSize() {
-    var facts = new SegmentFacts(1, false, 10, 0, 100, 0, true);
+    var facts = new SegmentFacts(1, false, 10, 0, 100, 0, 0, true);
     assertThat(OptimizerPlan.next(List.of(facts, appendable(2, 0, 0, 0)), TWO))
         .contains(new Rewrite(Rewrite.Reason.SETTINGS, List.of(1)));
   }
 
   @Test
   void allThatIsDueIsListedAndNoSegmentTwice() {
-    var unindexed = new SegmentFacts(1, false, 9000, 0, 20 * MB, 20 * MB, false);
-    var outdated = new SegmentFacts(2, false, 9000, 0, 90 * MB, 0, true);
+    var unindexed = new SegmentFacts(1, false, 9000, 0, 20 * MB, 0, 20 * MB, false);
+    var outdated = new SegmentFacts(2, false, 9000, 0, 90 * MB, 0, 0, true);
     assertThat(
             OptimizerPlan.all(
                 List.of(unindexed, outdated, sealed(3, 1000, 900, MB), appendable(4, 0, 0, 0)),
