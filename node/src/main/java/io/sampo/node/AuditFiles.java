@@ -7,6 +7,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.TimeBasedRollingPolicy;
 import com.fasterxml.jackson.core.JsonFactory;
 import io.sampo.cluster.access.AuditLog;
+import io.sampo.cluster.access.ClientText;
 import io.sampo.cluster.access.Shown;
 import io.sampo.node.config.ServiceSettings;
 import java.io.ByteArrayOutputStream;
@@ -27,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class AuditFiles implements AuditLog {
   private static final int MOST_WAITING = 1024;
+
+  /** Holds any valid collection name: 255 characters of up to four bytes. */
+  private static final int MAX_FIELD_BYTES = 1024;
+
   private static final String FORWARDED = "x-forwarded-for";
 
   private final ServiceSettings.Audit settings;
@@ -99,15 +104,15 @@ final class AuditFiles implements AuditLog {
     try (var object = json.createGenerator(line)) {
       object.writeStartObject();
       object.writeStringField("timestamp", clock.instant().toString());
-      object.writeStringField("operation", operation);
+      object.writeStringField("operation", bounded(operation));
       if (collection != null) {
-        object.writeStringField("collection", collection);
+        object.writeStringField("collection", bounded(collection));
       }
       object.writeNumberField("status", status);
-      object.writeStringField("client", client(from, headers));
+      object.writeStringField("client", bounded(client(from, headers)));
       object.writeStringField("shown", shown.kind().name().toLowerCase(Locale.ROOT));
       if (shown.subject() != null) {
-        object.writeStringField("subject", shown.subject());
+        object.writeStringField("subject", bounded(shown.subject()));
       }
       object.writeEndObject();
     } catch (IOException e) {
@@ -115,6 +120,10 @@ final class AuditFiles implements AuditLog {
     }
     line.write('\n');
     waiting.doAppend(line.toByteArray());
+  }
+
+  private static String bounded(String field) {
+    return ClientText.abbreviate(field, MAX_FIELD_BYTES);
   }
 
   /** The first that proxies name is the client; the others are proxies. */

@@ -129,7 +129,7 @@ final class Node {
     var opened = opened(system, settings, Wiring.local(settings, cluster, recorded));
     local = opened;
     var service = settings.service();
-    var existence = Existence.among(opened.points());
+    var existence = Existence.among(opened.internalPoints());
     if (service.audit().isPresent()) {
       audit = AuditFiles.open(service.audit().get(), InstantSource.system());
     }

@@ -80,6 +80,21 @@ class AuditFilesTest {
   }
 
   @Test
+  void fieldsFromTheClientAreBounded() throws Exception {
+    var text = "x".repeat(100_000);
+    var token = JWT.create().withSubject(text).sign(Algorithm.HMAC256("secret"));
+    try (var log = open(7, true)) {
+      log.record(
+          text,
+          text,
+          7,
+          Optional.empty(),
+          name -> Optional.of(name.equals("api-key") ? token : text));
+    }
+    assertThat(lines().getFirst().toString()).contains("subject").hasSizeLessThan(5_000);
+  }
+
+  @Test
   void aTrustedProxyTellsWhereTheClientIs() throws Exception {
     try (var log = open(7, true)) {
       record(log, Map.of("x-forwarded-for", "9.9.9.9, 10.0.0.1"));

@@ -14,7 +14,7 @@ public interface Existence {
   /** Whether a point of the collection matches; fails where there is no such collection. */
   CompletionStage<Boolean> isAny(String collection, Filter filter);
 
-  /** Among these points. */
+  /** Looks among these points, which should not be subject to strict mode. */
   static Existence among(PointsApi points) {
     return (collection, filter) ->
         points

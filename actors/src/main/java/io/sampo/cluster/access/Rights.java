@@ -1,5 +1,6 @@
 package io.sampo.cluster.access;
 
+import io.sampo.storage.model.Alias;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,6 +34,16 @@ public sealed interface Rights {
 
     @Override
     public boolean sees(String collection) {
+      return true;
+    }
+
+    @Override
+    public boolean sees(Alias alias) {
+      return true;
+    }
+
+    @Override
+    public boolean isGlobal() {
       return true;
     }
   }
@@ -72,6 +83,16 @@ public sealed interface Rights {
     public boolean sees(String collection) {
       return levels.containsKey(collection);
     }
+
+    @Override
+    public boolean sees(Alias alias) {
+      return sees(alias.name()) && sees(alias.collection());
+    }
+
+    @Override
+    public boolean isGlobal() {
+      return false;
+    }
   }
 
   /** What is allowed in one collection. */
@@ -94,4 +115,10 @@ public sealed interface Rights {
 
   /** Whether that collection may be read. */
   boolean sees(String collection);
+
+  /** Whether an alias is listed: the rights must cover both its name and its collection. */
+  boolean sees(Alias alias);
+
+  /** Whether the rights cover the node itself, and not only some collections. */
+  boolean isGlobal();
 }

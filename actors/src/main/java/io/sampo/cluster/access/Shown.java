@@ -42,6 +42,9 @@ public record Shown(Kind kind, @Nullable String subject) {
       return new Shown(Kind.TOKEN, JWT.decode(secret).getSubject());
     } catch (JWTDecodeException _) {
       return new Shown(Kind.API_KEY, null);
+    } catch (RuntimeException _) {
+      // A token whose claims the library cannot represent, such as `null` or a huge `exp`.
+      return new Shown(Kind.TOKEN, null);
     }
   }
 }

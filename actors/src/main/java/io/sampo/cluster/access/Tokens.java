@@ -46,7 +46,8 @@ final class Tokens {
       return done(new Verdict.Rejected("InvalidSignature"));
     } catch (TokenExpiredException _) {
       return done(new Verdict.Rejected("ExpiredSignature"));
-    } catch (JWTVerificationException _) {
+    } catch (RuntimeException _) {
+      // The library also fails with other exceptions than its own, such as for a huge `exp`.
       return done(Verdict.WRONG_KEY);
     }
     return switch (Claims.of(verified)) {

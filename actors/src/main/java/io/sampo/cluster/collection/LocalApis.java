@@ -34,9 +34,17 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Both interfaces of clients, over the same routes. */
+/**
+ * Both interfaces of clients, over the same routes.
+ *
+ * @param internalPoints for the node's own reads, which strict mode and quotas do not apply to
+ */
 public record LocalApis(
-    CollectionsApi collections, PointsApi points, LocalUpdates updates, Restoration restoration) {
+    CollectionsApi collections,
+    PointsApi points,
+    PointsApi internalPoints,
+    LocalUpdates updates,
+    Restoration restoration) {
 
   /**
    * What they work on.
@@ -143,6 +151,7 @@ public record LocalApis(
                 new KnownSizes(infos::sizes),
                 dependencies.upkeep(),
                 dependencies.nanoTime())),
+        points,
         updates,
         new Restoration(collections, routes));
   }

@@ -415,6 +415,11 @@ public final class LocalNode {
     return apis.points();
   }
 
+  /** For the node's own reads, which strict mode and quotas do not apply to. */
+  public PointsApi internalPoints() {
+    return apis.internalPoints();
+  }
+
   public SnapshotsApi snapshots() {
     return snapshots;
   }

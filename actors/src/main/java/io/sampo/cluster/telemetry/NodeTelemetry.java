@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +64,25 @@ public final class NodeTelemetry {
       ProcessTelemetry process,
       HostTelemetry host,
       Quotas.Status quotas,
-      OptionalLong auditBytes) {}
+      OptionalLong auditBytes) {
+
+    /** Lists and counts only the collections with these names. */
+    public View restrictedTo(Predicate<String> isVisible) {
+      var visible = collections.stream().filter(one -> isVisible.test(one.name())).toList();
+      return new View(
+          facts,
+          visible.size(),
+          visible,
+          cluster,
+          metadata,
+          rest,
+          grpc,
+          process,
+          host,
+          quotas,
+          auditBytes);
+    }
+  }
 
   public NodeTelemetry(Dependencies dependencies) {
     this.dependencies = dependencies;

@@ -9,7 +9,9 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,6 +112,24 @@ class TokensTest {
       })
   void claimsOfAWrongShapeAllowNothing(String claims) {
     assertThat(judge(token("full", claims))).isEqualTo(Verdict.WRONG_KEY);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"null", "[]", "7", "", "{\"exp\": 9223372036854775807}", "{\"iat\": -9e18}"})
+  void unreadableClaimsAreRejectedAndCanBeAudited(String claims) {
+    for (var header : List.of("{\"alg\": \"HS256\"}", "null", "{}")) {
+      var token = base64(header) + "." + base64(claims) + "." + base64("signature");
+
+      assertThat(judge(token)).isIn(Verdict.WRONG_KEY, new Verdict.Rejected("InvalidSignature"));
+      assertThat(Shown.in(_ -> Optional.of(token)).subject()).isNull();
+    }
+  }
+
+  private static String base64(String text) {
+    return Base64.getUrlEncoder()
+        .withoutPadding()
+        .encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 
   @Test

@@ -158,11 +158,7 @@ public final class CollectionsService {
 
   private CompletionStage<Collections.ListAliasesResponse> listAliases(
       Call<Collections.ListAliasesRequest> call) {
-    var visible =
-        collections.aliases().stream()
-            .filter(alias -> call.rights().sees(alias.collection()))
-            .toList();
-    return CompletableFuture.completedFuture(aliases(call, visible));
+    return CompletableFuture.completedFuture(aliases(call, collections.aliases()));
   }
 
   private CompletionStage<Collections.ListAliasesResponse> listCollectionAliases(
@@ -174,7 +170,8 @@ public final class CollectionsService {
 
   private static Collections.ListAliasesResponse aliases(Call<?> call, List<Alias> aliases) {
     return Collections.ListAliasesResponse.newBuilder()
-        .addAllAliases(aliases.stream().map(CollectionInfos::alias).toList())
+        .addAllAliases(
+            aliases.stream().filter(call.rights()::sees).map(CollectionInfos::alias).toList())
         .setTime(call.seconds())
         .build();
   }

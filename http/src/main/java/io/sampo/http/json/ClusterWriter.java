@@ -1,6 +1,7 @@
 package io.sampo.http.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.access.Rights;
 import io.sampo.cluster.catalog.ReshardingEntry;
 import io.sampo.cluster.catalog.TransferEntry;
 import io.sampo.cluster.membership.ClusterStatus;
@@ -194,40 +195,43 @@ public final class ClusterWriter {
   }
 
   /** What all peers say. */
-  public static void telemetry(ClusterTelemetry telemetry, int level, JsonGenerator out)
-      throws IOException {
+  public static void telemetry(
+      ClusterTelemetry telemetry, int level, Rights rights, JsonGenerator out) throws IOException {
     Members.object(
         out,
-        all ->
-            all.object(
-                    "collections",
-                    collections -> {
-                      for (var collection : telemetry.collections().entrySet()) {
-                        collections.object(
-                            collection.getKey(),
-                            one -> {
-                              one.always("id", collection.getKey());
-                              if (level >= SHARDS_LEVEL) {
-                                shards(collection.getValue(), one);
-                              }
-                            });
-                      }
-                    })
-                .object(
-                    "cluster",
-                    cluster -> {
-                      cluster
-                          .always("enabled", true)
-                          .always("number_of_peers", telemetry.peers().size());
-                      cluster.object(
-                          "peers",
-                          peers -> {
-                            for (var peer : telemetry.peers().entrySet()) {
-                              peers.object(
-                                  peer.getKey().toString(), one -> peer(peer.getValue(), one));
-                            }
-                          });
-                    }));
+        all -> {
+          all.object("collections", members -> collections(telemetry, level, rights, members));
+          if (rights.isGlobal()) {
+            all.object("cluster", members -> peers(telemetry, members));
+          }
+        });
+  }
+
+  private static void collections(
+      ClusterTelemetry telemetry, int level, Rights rights, Members members) throws IOException {
+    for (var collection : telemetry.collections().entrySet()) {
+      if (rights.sees(collection.getKey())) {
+        members.object(
+            collection.getKey(),
+            one -> {
+              one.always("id", collection.getKey());
+              if (level >= SHARDS_LEVEL) {
+                shards(collection.getValue(), one);
+              }
+            });
+      }
+    }
+  }
+
+  private static void peers(ClusterTelemetry telemetry, Members members) throws IOException {
+    members.always("enabled", true).always("number_of_peers", telemetry.peers().size());
+    members.object(
+        "peers",
+        peers -> {
+          for (var peer : telemetry.peers().entrySet()) {
+            peers.object(peer.getKey().toString(), one -> peer(peer.getValue(), one));
+          }
+        });
   }
 
   private static void shards(List<ClusterTelemetry.Shard> shards, Members members)

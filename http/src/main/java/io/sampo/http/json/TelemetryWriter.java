@@ -47,6 +47,22 @@ public final class TelemetryWriter {
     new TelemetryWriter(view, level, anonymity, perCollection).write(out);
   }
 
+  /** Writes the part for a client without global access: nothing on peers, requests or memory. */
+  public static void writeCollections(View view, int level, Anonymity anonymity, JsonGenerator out)
+      throws IOException {
+    var writer = new TelemetryWriter(view, level, anonymity, false);
+    Members.object(
+        out,
+        all -> {
+          all.always("id", view.facts().id().toString())
+              .object("app", writer::app)
+              .object("collections", writer::collections);
+          if (level >= COLLECTIONS_LEVEL) {
+            all.object("hardware", writer::hardware);
+          }
+        });
+  }
+
   private void write(JsonGenerator out) throws IOException {
     Members.object(
         out,

@@ -39,7 +39,7 @@ public final class ClusterRoutes {
         Route.bare(Access.READ_ALL, "GET", KEY, routes::metadata),
         Route.withBody(Access.MANAGE, "PUT", KEY, routes::putMetadata),
         Route.bare(Access.MANAGE, "DELETE", KEY, call -> routes.change(call, Optional.empty())),
-        Route.bare(Access.READ_ALL, "GET", "/cluster/telemetry", routes::telemetry),
+        Route.bare(Access.ANY, "GET", "/cluster/telemetry", routes::telemetry),
         Route.bare(
             Access.INSPECT, "GET", "/collections/{collection_name}/cluster", routes::collection),
         Route.bare(
@@ -130,7 +130,7 @@ public final class ClusterRoutes {
     int level = Params.detailsLevel(call);
     return Answers.later(
         cluster.telemetry(level, Params.timeout(call)),
-        (answer, out) -> ClusterWriter.telemetry(answer, level, out));
+        (answer, out) -> ClusterWriter.telemetry(answer, level, call.rights(), out));
   }
 
   /** Sampo's own: what the replicas of the peer that is asked contain. */

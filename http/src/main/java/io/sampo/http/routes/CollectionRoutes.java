@@ -99,15 +99,13 @@ public final class CollectionRoutes {
   }
 
   private CompletionStage<Answer> aliases(Call call) {
-    var aliases =
-        collections.aliases().stream()
-            .filter(alias -> call.rights().sees(alias.collection()))
-            .toList();
+    var aliases = collections.aliases().stream().filter(call.rights()::sees).toList();
     return Answers.now(out -> CollectionWriter.aliases(aliases, out));
   }
 
   private CompletionStage<Answer> aliasesOf(Call call) {
-    var aliases = collections.aliases(Params.collection(call));
+    var aliases =
+        collections.aliases(Params.collection(call)).stream().filter(call.rights()::sees).toList();
     return Answers.now(out -> CollectionWriter.aliases(aliases, out));
   }
 

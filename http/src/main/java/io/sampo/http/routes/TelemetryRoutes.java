@@ -26,7 +26,7 @@ public final class TelemetryRoutes {
   public static List<Route> of(NodeTelemetry telemetry, String prefix) {
     var routes = new TelemetryRoutes(telemetry, prefix);
     return List.of(
-        Route.bare(Access.READ_ALL, "GET", "/telemetry", routes::telemetry),
+        Route.bare(Access.ANY, "GET", "/telemetry", routes::telemetry),
         metricsOnly(telemetry, prefix));
   }
 
@@ -40,6 +40,13 @@ public final class TelemetryRoutes {
     int level = Params.detailsLevel(call);
     var anonymity = Anonymity.of(Params.bool(call, "anonymize"));
     boolean perCollection = Params.bool(call, "per_collection");
+    if (!call.rights().isGlobal()) {
+      return Answers.later(
+          telemetry.view(true, Params.timeout(call)),
+          (view, out) ->
+              TelemetryWriter.writeCollections(
+                  view.restrictedTo(call.rights()::sees), level, anonymity, out));
+    }
     return Answers.later(
         telemetry.view(level >= TelemetryWriter.COLLECTIONS_LEVEL, Params.timeout(call)),
         (view, out) -> TelemetryWriter.write(view, level, anonymity, perCollection, out));

@@ -1,6 +1,8 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.access.Access;
+import io.sampo.cluster.access.Rights;
+import io.sampo.cluster.upkeep.Issue;
 import io.sampo.cluster.upkeep.Upkeep;
 import io.sampo.http.json.UpkeepJson;
 import java.util.List;
@@ -13,11 +15,14 @@ public final class UpkeepRoutes {
   public static List<Route> of(Upkeep upkeep) {
     return List.of(
         Route.bare(
-            Access.READ_ALL,
+            Access.ANY,
             "GET",
             "/issues",
-            _ -> {
-              var issues = upkeep.issues().list();
+            call -> {
+              var issues =
+                  upkeep.issues().list().stream()
+                      .filter(issue -> isVisible(issue, call.rights()))
+                      .toList();
               return Answers.now(out -> UpkeepJson.issues(issues, out));
             }),
         Route.bare(
@@ -38,6 +43,11 @@ public final class UpkeepRoutes {
                   upkeep.peers().all(), (peers, out) -> UpkeepJson.quotas(status, peers, out));
             }),
         Route.withBody(Access.MANAGE, "PUT", "/quotas", call -> change(upkeep, call)));
+  }
+
+  private static boolean isVisible(Issue issue, Rights rights) {
+    var collection = issue.relatedCollection();
+    return collection == null ? rights.isGlobal() : rights.sees(collection);
   }
 
   /** Waits anyway, until this peer has them. */

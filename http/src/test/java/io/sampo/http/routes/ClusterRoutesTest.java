@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.access.Rights;
 import io.sampo.cluster.balance.Auto;
 import io.sampo.cluster.balance.BalanceReport;
 import io.sampo.cluster.balance.BalanceReport.Planned;
@@ -43,6 +44,7 @@ class ClusterRoutesTest {
 
   private final FakeCluster cluster = new FakeCluster();
   private final Router router = new Router(ClusterRoutes.of(cluster));
+  private Rights rights = Rights.ALL;
 
   @Test
   void withoutAClusterItIsDisabled() {
@@ -279,6 +281,11 @@ class ClusterRoutesTest {
             """
                 + tail);
     assertThat(cluster.asked).isEqualTo("telemetry 3 PT2S");
+
+    rights = new Rights.Chosen(Map.of("c", Rights.Level.READ));
+    assertThat(get("/cluster/telemetry")).isEqualTo("{\"collections\":{\"c\":{\"id\":\"c\"}}}");
+    rights = new Rights.Chosen(Map.of("other", Rights.Level.READ));
+    assertThat(get("/cluster/telemetry")).isEqualTo("{\"collections\":{}}");
   }
 
   private static ClusterStatus status(
@@ -304,7 +311,16 @@ class ClusterRoutesTest {
   private String call(String method, String target, String contentType, String body) {
     var parsed = Target.parse(target);
     var match = router.find(method, parsed.segments()).orElseThrow();
-    var call = new Call(match.variables(), parsed.query(), contentType, null, body.getBytes(UTF_8));
+    var call =
+        new Call(
+            match.variables(),
+            parsed.query(),
+            contentType,
+            rights,
+            null,
+            body.getBytes(UTF_8),
+            Upload.NONE,
+            null);
     var answer = match.route().endpoint().answer(call).toCompletableFuture().join();
     return switch (answer) {
       case Answer.Result(var result) -> new String(result.toBytes(), UTF_8);
