@@ -56,9 +56,9 @@ public final class Catalog {
     state = next;
     if (next.index() > before.index()) {
       if (!next.collections().equals(before.collections())) {
-        collectionListeners.forEach(listener -> listener.accept(next));
+        Listeners.notifyEach(collectionListeners, next);
       }
-      listeners.forEach(listener -> listener.accept(next));
+      Listeners.notifyEach(listeners, next);
       waiting
           .headMap(next.index(), true)
           .values()

@@ -1,21 +1,29 @@
 package io.sampo.cluster.catalog;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.sampo.cluster.catalog.CatalogCommand.ChangeAliases;
 import io.sampo.storage.model.AliasAction;
+import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.CollectionDiff.QuantizationDiff;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import io.sampo.storage.schema.QuantizationConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * JSON form of metadata, their events and commands, for the log, the copy on disk and messages
@@ -33,11 +41,8 @@ public final class CatalogCodec {
   /** A mapper that knows all types of the catalog, for forms that contain them. */
   public static ObjectMapper newMapper() {
     var mapper =
-        JsonMapper.builder()
+        JsonMapper.builder(factory())
             .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
-            .configure(DeserializationFeature.USE_LONG_FOR_INTS, true)
-            // An escaped pair in the name of a member cannot be read again.
-            .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
             .addMixIn(CatalogEvent.class, ByKind.class)
             .addMixIn(CatalogCommand.class, ByKind.class)
             .addMixIn(AliasAction.class, ByKind.class)
@@ -46,6 +51,7 @@ public final class CatalogCodec {
             .addMixIn(OptimizationThreads.class, ByKind.class)
             .addMixIn(NewVector.class, ByKind.class)
             .addModule(new ValueForms())
+            .addModule(new SimpleModule().addDeserializer(Object.class, new UserValue()))
             .build();
     events(mapper);
     commands(mapper);
@@ -61,6 +67,32 @@ public final class CatalogCodec {
         new NamedType(NewVector.Dense.class, "dense"),
         new NamedType(NewVector.Sparse.class, "sparse"));
     return mapper;
+  }
+
+  /**
+   * Reads whatever it writes. Jackson's defaults do not: they limit the length of names and
+   * strings, fail on names with colliding hashes, and parse bytes with a parser that rejects an
+   * escaped surrogate pair in a name. Without canonical names Jackson parses characters instead.
+   */
+  private static JsonFactory factory() {
+    return JsonFactory.builder()
+        .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8) // earlier builds read bytes
+        .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+        .streamReadConstraints(
+            StreamReadConstraints.builder()
+                .maxNameLength(Integer.MAX_VALUE)
+                .maxStringLength(Integer.MAX_VALUE)
+                .build())
+        .build();
+  }
+
+  /** Reads the values in a collection's metadata as those of a payload are read. */
+  private static final class UserValue extends JsonDeserializer<Object> {
+    @Override
+    public @Nullable Object deserialize(JsonParser json, DeserializationContext context)
+        throws IOException {
+      return Payloads.valueFromJson(json);
+    }
   }
 
   /** Forms of ids, paths and refusals, for other mappers. */

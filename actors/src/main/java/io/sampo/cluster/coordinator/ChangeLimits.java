@@ -3,19 +3,35 @@ package io.sampo.cluster.coordinator;
 import io.sampo.cluster.catalog.CatalogChange;
 import io.sampo.cluster.catalog.CatalogCodec;
 import io.sampo.cluster.catalog.CatalogCommand;
+import io.sampo.cluster.catalog.CatalogMachine;
+import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.consensus.RaftGroup;
 import io.sampo.cluster.metadata.LogCodec;
 import io.sampo.cluster.wire.Protocol;
 import io.sampo.storage.model.Refusal;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 
-/** How large a change of the metadata may be: it travels to the coordinator, then into the log. */
+/**
+ * Rejects metadata changes that some peer could not read, apply or hold in memory. A command
+ * travels to the coordinator, and the resulting change into the Raft log, from which it cannot be
+ * removed.
+ */
 final class ChangeLimits {
   /** A command fits a frame between actor systems, with room for what stands around it. */
   static final int LARGEST_COMMAND_BYTES = 900 << 10;
 
   private static final int LARGEST_PACKED_BYTES =
       RaftGroup.MAX_OPERATION_BYTES - LogCodec.ROUND_CHANGE_BYTES;
+
+  /** Repeated updates grow a collection's metadata, and each change contains all of it. */
+  private static final int MAX_CHANGE_BYTES = 4 << 20;
+
+  /** Every peer holds all metadata on its heap; see {@link UserMetadataSize}. */
+  private static final long MAX_USER_METADATA_BYTES = 32L << 20;
+
+  /** The catalog stores the latest errors, and an error may quote the request. */
+  private static final int MAX_ERROR_CHARS = 4096;
 
   private ChangeLimits() {}
 
@@ -24,20 +40,87 @@ final class ChangeLimits {
    * is too large for it, so that is found out here.
    */
   static Optional<Refusal> refusal(CatalogCommand command, LogReaders readers) {
-    int bytes = CatalogCodec.write(command, CatalogCommand.class).length;
-    return bytes <= LARGEST_COMMAND_BYTES
-        ? unread(command, LogCodec.mayBePacked(bytes), readers)
-        : Optional.of(tooLarge(command, "%d bytes", bytes, LARGEST_COMMAND_BYTES));
+    var json = CatalogCodec.write(command, CatalogCommand.class);
+    if (json.length > LARGEST_COMMAND_BYTES) {
+      return Optional.of(tooLarge(command, "%d bytes", json.length, LARGEST_COMMAND_BYTES));
+    }
+    return unread(command, LogCodec.mayBePacked(json.length), readers)
+        .or(() -> unreadableValues(command, json, readers));
   }
 
   /** Why the log does not take what follows from the command. */
   static Optional<Refusal> refusal(
-      CatalogCommand command, CatalogChange change, LogReaders readers) {
+      CatalogState state, CatalogCommand command, CatalogChange change, LogReaders readers) {
+    var error = change.outcome().refusal();
+    if (error != null && error.text().codePoints().count() > MAX_ERROR_CHARS) {
+      var text = error.text();
+      return Optional.of(
+          new Refusal.BadRequest(
+              text.substring(0, text.offsetByCodePoints(0, MAX_ERROR_CHARS)) + "..."));
+    }
+    var json = LogCodec.json(change);
+    if (json.length > MAX_CHANGE_BYTES) {
+      return Optional.of(tooLarge(command, "%d bytes", json.length, MAX_CHANGE_BYTES));
+    }
     var size = LogCodec.size(change);
-    return size.bytes() <= LARGEST_PACKED_BYTES
-        ? unread(command, size.mayBePacked(), readers)
-        : Optional.of(
-            tooLarge(command, "%d bytes when packed", size.bytes(), LARGEST_PACKED_BYTES));
+    if (size.bytes() > LARGEST_PACKED_BYTES) {
+      return Optional.of(
+          tooLarge(command, "%d bytes when packed", size.bytes(), LARGEST_PACKED_BYTES));
+    }
+    return unread(command, size.mayBePacked(), readers)
+        .or(() -> unreadableValues(command, json, readers))
+        .or(() -> dryRun(state, command, json));
+  }
+
+  private static Optional<Refusal> unreadableValues(
+      CatalogCommand command, byte[] json, LogReaders readers) {
+    return MetadataJson.fault(json)
+        .map(fault -> invalid(command, fault))
+        .or(
+            () ->
+                readers
+                    .lacks(Protocol.ANY_METADATA)
+                    .filter(_ -> !MetadataJson.isReadByEarlierBuilds(json))
+                    .map(
+                        peer ->
+                            new Refusal.Precondition(
+                                ("%s not readable by peer %s, which runs an earlier version or has"
+                                        + " not been reached yet: it contains an integer above"
+                                        + " 2^63 - 1 or a very long key. Upgrade or start that"
+                                        + " peer, and try again")
+                                    .formatted(what(command), peer))));
+  }
+
+  /** Decodes and applies the change as every peer will. */
+  private static Optional<Refusal> dryRun(CatalogState state, CatalogCommand command, byte[] json) {
+    CatalogState next;
+    try {
+      next = CatalogMachine.evolve(state, LogCodec.readChange(json));
+    } catch (UncheckedIOException e) {
+      return Optional.of(invalid(command, String.valueOf(e.getMessage())));
+    }
+    if (!addsUserMetadata(command)) {
+      return Optional.empty();
+    }
+    long bytes = UserMetadataSize.bytes(next);
+    return bytes > MAX_USER_METADATA_BYTES && bytes > UserMetadataSize.bytes(state)
+        ? Optional.of(
+            new Refusal.BadRequest(
+                ("Aliases, cluster metadata keys and collection metadata would take about %d bytes"
+                        + " of memory; the limit is %d. Delete some of them")
+                    .formatted(bytes, MAX_USER_METADATA_BYTES)))
+        : Optional.empty();
+  }
+
+  private static boolean addsUserMetadata(CatalogCommand command) {
+    return command instanceof CatalogCommand.CreateCollection
+        || command instanceof CatalogCommand.UpdateCollection
+        || command instanceof CatalogCommand.ChangeAliases
+        || command instanceof CatalogCommand.SetKey;
+  }
+
+  private static Refusal invalid(CatalogCommand command, String fault) {
+    return new Refusal.BadRequest("%s invalid: %s".formatted(what(command), fault));
   }
 
   /** A peer that cannot read an entry of the log takes no part in consensus any more. */

@@ -217,7 +217,7 @@ public final class Coordinator
   private CatalogChange decide(CatalogState state, CoordinatorRequest request) {
     var change =
         CatalogMachine.decide(state, request.command(), maxCollections).change(request.id());
-    return ChangeLimits.refusal(request.command(), change, readers)
+    return ChangeLimits.refusal(state, request.command(), change, readers)
         .map(refusal -> new CatalogChange(request.id(), List.of(), new Outcome(false, refusal)))
         .orElse(change);
   }

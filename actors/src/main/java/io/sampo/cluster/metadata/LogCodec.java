@@ -58,6 +58,16 @@ public final class LogCodec {
     return new Size(PackedEntry.pack(bytes).length, mayBePacked(bytes.length));
   }
 
+  /** The JSON of a change, as an entry contains it. */
+  public static byte[] json(CatalogChange change) {
+    return bytes(change, CatalogChange.class);
+  }
+
+  /** Reads what {@link #json} wrote. */
+  public static CatalogChange readChange(byte[] json) {
+    return read(json, CatalogChange.class);
+  }
+
   /** Whether an entry about so many bytes may be packed, with what stands around them. */
   public static boolean mayBePacked(int bytes) {
     return bytes + ROUND_CHANGE_BYTES >= PackedEntry.LEAST_BYTES;

@@ -1,6 +1,7 @@
 package io.sampo.cluster.metadata;
 
 import io.sampo.cluster.catalog.Catalog;
+import io.sampo.cluster.catalog.Listeners;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -36,6 +37,6 @@ public final class Metadata {
   void publish(ClusterState next) {
     state = next;
     catalog.publish(next.catalog());
-    listeners.forEach(listener -> listener.accept(next));
+    Listeners.notifyEach(listeners, next);
   }
 }

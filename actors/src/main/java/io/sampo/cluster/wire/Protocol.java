@@ -36,8 +36,11 @@ public final class Protocol {
   /** Peers tell what a read took, and how they stand with the quotas. */
   public static final int USAGE = 9;
 
+  /** Raft entries may contain integers up to 2^64 - 1 and keys of any length. */
+  public static final int ANY_METADATA = 10;
+
   /** What this build understands. */
-  public static final int CURRENT = USAGE;
+  public static final int CURRENT = ANY_METADATA;
 
   private Protocol() {}
 }
