@@ -6,6 +6,7 @@ import io.sampo.grpc.error.BadCall;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.payload.CborReader;
 import io.sampo.storage.payload.CborWriter;
+import io.sampo.storage.payload.Payloads;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -72,11 +73,29 @@ public final class Values {
     }
     var reader = new CborReader(payload);
     for (int left = reader.beginMap(); left > 0; left--) {
-      put.accept(reader.string(), read(reader));
+      var name = reader.string();
+      var start = reader.copy();
+      try {
+        put.accept(name, read(reader, 1));
+      } catch (TooDeepException _) {
+        reader = start;
+        put.accept(name, Value.newBuilder().setStringValue(Payloads.toJsonText(reader)).build());
+      }
     }
   }
 
-  private static Value read(CborReader reader) {
+  /**
+   * A value that an earlier build stored is deeper than the limit. No protobuf library can parse
+   * such a message, so the value is sent as JSON text instead of failing the whole response.
+   */
+  private static final class TooDeepException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
+  private static Value read(CborReader reader, int depth) {
+    if (depth > Payloads.MAX_DEPTH) {
+      throw new TooDeepException();
+    }
     var value = Value.newBuilder();
     switch (reader.type()) {
       case NULL -> {
@@ -93,13 +112,13 @@ public final class Values {
       case ARRAY -> {
         var list = value.getListValueBuilder();
         for (int left = reader.beginArray(); left > 0; left--) {
-          list.addValues(read(reader));
+          list.addValues(read(reader, depth + 1));
         }
       }
       case MAP -> {
         var struct = value.getStructValueBuilder();
         for (int left = reader.beginMap(); left > 0; left--) {
-          struct.putFields(reader.string(), read(reader));
+          struct.putFields(reader.string(), read(reader, depth + 1));
         }
       }
     }

@@ -4,13 +4,14 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.CborReader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 
 /**
  * Hashes of 64 bits of what points consist of. Replicas compare them, so their values are part of
  * what peers say to each other. Meant against accidents, not against somebody who wants a
  * collision.
  */
-final class ContentHash {
+public final class ContentHash {
   // Odd constants of splitmix64 (Steele, Lea and Flood 2014) and MurmurHash3.
   private static final long STEP = 0x9E3779B97F4A7C15L;
   private static final long MIX_1 = 0xBF58476D1CE4E5B9L;
@@ -56,39 +57,70 @@ final class ContentHash {
     return hash;
   }
 
-  static long payload(Payload payload) {
-    return value(new CborReader(payload));
+  /** Equal for payloads that differ only in the order of members. Does not recurse. */
+  public static long payload(Payload payload) {
+    var reader = new CborReader(payload);
+    var outer = new ArrayDeque<Container>();
+    var open = new Container(true, reader.beginMap());
+    while (open.left > 0 || !outer.isEmpty()) {
+      if (open.left == 0) {
+        long hash = open.hash();
+        open = outer.pop();
+        open.add(hash);
+        continue;
+      }
+      if (open.isMap) {
+        open.name = text(reader.string());
+      }
+      switch (reader.type()) {
+        case NULL -> {
+          reader.nothing();
+          open.add(with(NULL, 0));
+        }
+        case BOOL -> open.add(with(BOOL, reader.bool() ? 1 : 0));
+        case INTEGER -> open.add(with(INTEGER, reader.integer()));
+        case UNSIGNED -> open.add(with(UNSIGNED, reader.integer()));
+        case REAL -> open.add(with(REAL, Double.doubleToRawLongBits(reader.real())));
+        case STRING -> open.add(text(reader.string()));
+        case ARRAY -> {
+          outer.push(open);
+          open = new Container(false, reader.beginArray());
+        }
+        case MAP -> {
+          outer.push(open);
+          open = new Container(true, reader.beginMap());
+        }
+      }
+    }
+    return open.hash();
   }
 
-  private static long value(CborReader reader) {
-    return switch (reader.type()) {
-      case NULL -> {
-        reader.nothing();
-        yield with(NULL, 0);
-      }
-      case BOOL -> with(BOOL, reader.bool() ? 1 : 0);
-      case INTEGER -> with(INTEGER, reader.integer());
-      case UNSIGNED -> with(UNSIGNED, reader.integer());
-      case REAL -> with(REAL, Double.doubleToRawLongBits(reader.real()));
-      case STRING -> text(reader.string());
-      case ARRAY -> {
-        int count = reader.beginArray();
-        var hash = with(ARRAY, count);
-        for (int i = 0; i < count; i++) {
-          hash = with(hash, value(reader));
-        }
-        yield hash;
-      }
-      case MAP -> {
-        int count = reader.beginMap();
-        long members = 0;
-        for (int i = 0; i < count; i++) {
-          // A sum, since members have no order.
-          members += with(text(reader.string()), value(reader));
-        }
-        yield with(with(MAP, count), members);
-      }
-    };
+  /** An object or array that is being hashed. */
+  private static final class Container {
+    private final boolean isMap;
+    private final int count;
+    private int left;
+    private long content;
+
+    /** Hash of the name of the member whose value comes next. */
+    private long name;
+
+    Container(boolean isMap, int count) {
+      this.isMap = isMap;
+      this.count = count;
+      this.left = count;
+      this.content = isMap ? 0 : with(ARRAY, count);
+    }
+
+    void add(long value) {
+      // A sum, since members have no order.
+      content = isMap ? content + with(name, value) : with(content, value);
+      left--;
+    }
+
+    long hash() {
+      return isMap ? with(with(MAP, count), content) : content;
+    }
   }
 
   static long vector(VectorValue vector) {

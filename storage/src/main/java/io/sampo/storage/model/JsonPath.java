@@ -12,6 +12,9 @@ import java.util.Optional;
  */
 public record JsonPath(String text, List<Step> steps) {
 
+  /** Bounds the recursion of everything that follows a path, and the memory of its steps. */
+  public static final int MAX_STEPS = 2048;
+
   /** One step down. */
   public sealed interface Step {
     /** Into an object's member. */
@@ -65,14 +68,16 @@ public record JsonPath(String text, List<Step> steps) {
     return new JsonPath(text + "[]", extended);
   }
 
-  /** The path, or empty where the text breaks the grammar. */
+  /** The path in a request; empty where the text breaks the grammar or has too many steps. */
   public static Optional<JsonPath> parse(String text) {
-    return new Parser(text).parse();
+    return new Parser(text).parse(MAX_STEPS);
   }
 
-  /** A path of which the caller knows that it is well-formed. */
+  /** A path of which the caller knows that it is well-formed, such as a stored one. */
   public static JsonPath of(String text) {
-    return parse(text).orElseThrow(() -> new IllegalArgumentException("not a path: " + text));
+    return new Parser(text)
+        .parse(Integer.MAX_VALUE)
+        .orElseThrow(() -> new IllegalArgumentException("not a path: " + text));
   }
 
   @Override
@@ -98,7 +103,7 @@ public record JsonPath(String text, List<Step> steps) {
       this.text = text;
     }
 
-    Optional<JsonPath> parse() {
+    Optional<JsonPath> parse(int maxSteps) {
       var steps = new ArrayList<Step>();
       if (!key(steps)) {
         return Optional.empty();
@@ -111,7 +116,7 @@ public record JsonPath(String text, List<Step> steps) {
               case '[' -> bracket(steps);
               default -> false;
             };
-        if (!wellFormed) {
+        if (!wellFormed || steps.size() > maxSteps) {
           return Optional.empty();
         }
       }

@@ -39,6 +39,11 @@ public final class CborReader {
     this.at = at;
   }
 
+  /** Another cursor at the same value. */
+  public CborReader copy() {
+    return new CborReader(bytes, at);
+  }
+
   byte[] bytes() {
     return bytes;
   }

@@ -211,6 +211,11 @@ public final class CborWriter {
     }
   }
 
+  /** The bytes written so far. */
+  int size() {
+    return size;
+  }
+
   /** What was written, which must be one object. */
   public Payload toPayload() {
     if ((bytes[0] & 0xE0) != MAP) {

@@ -3,12 +3,10 @@ package io.sampo.storage.payload;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What an edit inside the values of a payload comes to as a change of whole top-level keys. The
@@ -39,16 +37,24 @@ public record NestedEdit(Payload set, List<String> removed) {
 
   private static NestedEdit of(
       Payload before, Payload after, Set<String> edited, Set<String> removed) {
-    var old = Payloads.decode(before);
-    var left = Payloads.decode(after);
-    var set = new LinkedHashMap<String, @Nullable Object>();
-    for (var name : edited) {
-      if (left.containsKey(name)
-          && (!old.containsKey(name) || !Objects.equals(old.get(name), left.get(name)))) {
-        set.put(name, left.get(name));
-      }
-    }
-    return new NestedEdit(Payloads.encode(set), new ArrayList<>(removed));
+    var old = PayloadEdit.valuesByName(before, edited::contains);
+    var set = new CborWriter();
+    set.beginMap();
+    PayloadEdit.valuesByName(after, edited::contains)
+        .forEach(
+            (name, value) -> {
+              var oldValue = old.get(name);
+              if (oldValue == null || !isSame(before.cbor(), oldValue, after.cbor(), value)) {
+                set.key(name);
+                PayloadEdit.copy(after.cbor(), value, set);
+              }
+            });
+    set.end();
+    return new NestedEdit(set.toPayload(), new ArrayList<>(removed));
+  }
+
+  private static boolean isSame(byte[] one, int at, byte[] other, int otherAt) {
+    return Arrays.equals(one, at, Cbor.skip(one, at), other, otherAt, Cbor.skip(other, otherAt));
   }
 
   /** All keys that are written. */

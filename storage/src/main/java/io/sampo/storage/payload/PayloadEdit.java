@@ -1,9 +1,9 @@
 package io.sampo.storage.payload;
 
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.JsonPath.Step;
 import io.sampo.storage.model.Payload;
-import java.util.ArrayList;
+import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.RefusedException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,24 +24,40 @@ public final class PayloadEdit {
    * elements of arrays are never made.
    */
   public static Payload set(Payload payload, Payload changes, @Nullable JsonPath key) {
-    var members = Payloads.decode(payload);
-    var merged = Payloads.decode(changes);
-    if (key == null) {
-      merge(members, merged);
-    } else {
-      var root = ((Step.Key) key.steps().getFirst()).name();
-      members.put(root, setAt(members.get(root), rest(key.steps()), merged));
+    return new PayloadMerge(payload, changes, key == null ? List.of() : key.steps()).result();
+  }
+
+  /**
+   * Rejects changes that would be nested deeper at that key than the JSON of a request may be. An
+   * edit never moves a value down, so repeated edits stay within the limit too.
+   */
+  public static void checkDepth(Payload changes, JsonPath key) {
+    int depth = key.steps().size() + depth(new CborReader(changes));
+    if (depth > Payloads.MAX_DEPTH) {
+      throw new RefusedException(
+          new Refusal.BadInput(
+              "The key and the payload together are nested %d levels deep; the limit is %d"
+                  .formatted(depth, Payloads.MAX_DEPTH)));
     }
-    return Payloads.encode(members);
+  }
+
+  private static int depth(CborReader reader) {
+    var type = reader.type();
+    if (type != CborReader.Type.MAP && type != CborReader.Type.ARRAY) {
+      reader.skip();
+      return 0;
+    }
+    int deepest = 0;
+    int values = type == CborReader.Type.MAP ? 2 * reader.beginMap() : reader.beginArray();
+    for (int i = 0; i < values; i++) {
+      deepest = Math.max(deepest, depth(reader));
+    }
+    return 1 + deepest;
   }
 
   /** Removes the values at the paths; single elements of arrays stay. */
   public static Payload delete(Payload payload, List<JsonPath> keys) {
-    var members = Payloads.decode(payload);
-    for (var key : keys) {
-      deleteAt(members, key.steps());
-    }
-    return Payloads.encode(members);
+    return PayloadRemoval.apply(payload, keys);
   }
 
   /**
@@ -80,7 +96,7 @@ public final class PayloadEdit {
   }
 
   /** Where the values of the accepted members begin. */
-  private static Map<String, Integer> valuesByName(Payload payload, Predicate<String> accepted) {
+  static Map<String, Integer> valuesByName(Payload payload, Predicate<String> accepted) {
     var bytes = payload.cbor();
     var values = new LinkedHashMap<String, Integer>();
     int count = Cbor.count(bytes, 0);
@@ -101,95 +117,7 @@ public final class PayloadEdit {
     return valuesByName(payload, _ -> true).keySet();
   }
 
-  private static void copy(byte[] bytes, int at, CborWriter writer) {
+  static void copy(byte[] bytes, int at, CborWriter writer) {
     writer.raw(bytes, at, Cbor.skip(bytes, at) - at);
-  }
-
-  /** What becomes of the value at which the steps start. */
-  private static @Nullable Object setAt(
-      @Nullable Object value, List<Step> steps, Map<String, @Nullable Object> changes) {
-    if (steps.isEmpty()) {
-      var members = object(value);
-      merge(members, changes);
-      return members;
-    }
-    return switch (steps.getFirst()) {
-      case Step.Key(var name) -> {
-        var members = object(value);
-        members.put(name, setAt(members.get(name), rest(steps), changes));
-        yield members;
-      }
-      case Step.Index(var index) -> {
-        var elements = array(value);
-        if (index < elements.size()) {
-          elements.set(index, setAt(elements.get(index), rest(steps), changes));
-        }
-        yield elements;
-      }
-      case Step.Each _ -> {
-        var elements = array(value);
-        elements.replaceAll(element -> setAt(element, rest(steps), changes));
-        yield elements;
-      }
-    };
-  }
-
-  private static void merge(
-      Map<String, @Nullable Object> members, Map<String, @Nullable Object> changes) {
-    changes.forEach(
-        (name, value) -> {
-          if (value == null) {
-            members.remove(name);
-          } else {
-            members.put(name, value);
-          }
-        });
-  }
-
-  private static void deleteAt(@Nullable Object value, List<Step> steps) {
-    boolean last = steps.size() == 1;
-    switch (steps.getFirst()) {
-      case Step.Key(var name) -> {
-        if (!(value instanceof Map<?, ?> members)) {
-          return;
-        }
-        if (last) {
-          members.remove(name);
-        } else {
-          deleteAt(members.get(name), rest(steps));
-        }
-      }
-      case Step.Index(var index) -> {
-        if (!last && value instanceof List<?> elements && index < elements.size()) {
-          deleteAt(elements.get(index), rest(steps));
-        }
-      }
-      case Step.Each _ -> {
-        if (!(value instanceof List<?> elements)) {
-          return;
-        }
-        if (last) {
-          elements.clear();
-        } else {
-          elements.forEach(element -> deleteAt(element, rest(steps)));
-        }
-      }
-    }
-  }
-
-  private static List<Step> rest(List<Step> steps) {
-    return steps.subList(1, steps.size());
-  }
-
-  @SuppressWarnings("unchecked") // Objects of JSON have strings as keys.
-  private static Map<String, @Nullable Object> object(@Nullable Object value) {
-    return value instanceof Map<?, ?> map
-        ? (Map<String, @Nullable Object>) map
-        : new LinkedHashMap<>();
-  }
-
-  @SuppressWarnings("unchecked") // Arrays of JSON hold anything.
-  private static List<@Nullable Object> array(@Nullable Object value) {
-    return value instanceof List<?> list ? (List<@Nullable Object>) list : new ArrayList<>();
   }
 }

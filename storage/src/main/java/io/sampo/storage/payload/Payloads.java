@@ -7,14 +7,18 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.io.SerializedString;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.json.UTF8JsonGenerator;
 import io.sampo.storage.model.Payload;
 import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +31,12 @@ import org.jspecify.annotations.Nullable;
  * become doubles, of members with the same name the last wins.
  */
 public final class Payloads {
-  /** Containers in each other; also bounds the recursion over values. */
-  private static final int MAX_DEPTH = 128;
+  /**
+   * How deep a request may nest objects and arrays. Stored payloads can be thousands of levels
+   * deep, as earlier builds did not limit the key of an edit: code that reads them must not
+   * recurse.
+   */
+  public static final int MAX_DEPTH = 128;
 
   /** Digits of a number that are worth reading: past 10^308 it is out of range anyway. */
   private static final int MAX_NUMBER_CHARS = 10_000;
@@ -53,6 +61,8 @@ public final class Payloads {
                   .maxNameLength(Integer.MAX_VALUE)
                   .maxNumberLength(MAX_NUMBER_CHARS)
                   .build())
+          .streamWriteConstraints(
+              StreamWriteConstraints.builder().maxNestingDepth(Integer.MAX_VALUE).build())
           .build();
 
   private Payloads() {}
@@ -73,6 +83,17 @@ public final class Payloads {
   /** Writes the payload as one JSON object. */
   public static void toJson(Payload payload, JsonGenerator generator) throws IOException {
     copy(new CborReader(payload), generator, generator instanceof UTF8JsonGenerator);
+  }
+
+  /** The value at the cursor as JSON text; moves the cursor behind it. */
+  public static String toJsonText(CborReader from) {
+    var text = new StringWriter();
+    try (var generator = JSON.createGenerator(text)) {
+      copy(from, generator, false);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return text.toString();
   }
 
   /** A payload of Java values. */
@@ -165,6 +186,47 @@ public final class Payloads {
   }
 
   private static void copy(CborReader from, JsonGenerator to, boolean utf8) throws IOException {
+    var outer = new int[8]; // what is left of each enclosing container
+    int depth = 0;
+    int left = copyHead(from, to, utf8);
+    while (left >= 0) {
+      boolean inObject = to.getOutputContext().inObject();
+      if (left == 0) {
+        if (inObject) {
+          to.writeEndObject();
+        } else {
+          to.writeEndArray();
+        }
+        if (depth == 0) {
+          return;
+        }
+        left = outer[--depth];
+        continue;
+      }
+      left--;
+      if (inObject) {
+        copyName(from.string(), to, utf8);
+      }
+      int count = copyHead(from, to, utf8);
+      if (count >= 0) {
+        outer = depth < outer.length ? outer : Arrays.copyOf(outer, 2 * depth);
+        outer[depth++] = left;
+        left = count;
+      }
+    }
+  }
+
+  private static void copyName(String name, JsonGenerator to, boolean utf8) throws IOException {
+    if (utf8) {
+      // Written as a plain string, a name outside the basic plane comes out as two halves.
+      to.writeFieldName(new SerializedString(name));
+    } else {
+      to.writeFieldName(name);
+    }
+  }
+
+  /** Copies a scalar and returns -1, or opens a container and returns its size. */
+  private static int copyHead(CborReader from, JsonGenerator to, boolean utf8) throws IOException {
     switch (from.type()) {
       case NULL -> {
         from.nothing();
@@ -184,28 +246,14 @@ public final class Payloads {
         }
       }
       case ARRAY -> {
-        int count = from.beginArray();
         to.writeStartArray();
-        for (int i = 0; i < count; i++) {
-          copy(from, to, utf8);
-        }
-        to.writeEndArray();
+        return from.beginArray();
       }
       case MAP -> {
-        int count = from.beginMap();
         to.writeStartObject();
-        for (int i = 0; i < count; i++) {
-          var name = from.string();
-          if (utf8) {
-            // Written as a plain string, a name outside the basic plane comes out as two halves.
-            to.writeFieldName(new SerializedString(name));
-          } else {
-            to.writeFieldName(name);
-          }
-          copy(from, to, utf8);
-        }
-        to.writeEndObject();
+        return from.beginMap();
       }
     }
+    return -1;
   }
 }

@@ -9,6 +9,7 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.payload.NestedEdit;
+import io.sampo.storage.payload.PayloadEdit;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalView;
 import io.sampo.storage.shard.ShardRead;
@@ -42,6 +43,7 @@ public final class NestedPayloads {
   /** What merging into the object at {@code key} comes to for these points. */
   public static UpdateOperation set(
       LocalView view, List<PointId> ids, Payload payload, JsonPath key) {
+    PayloadEdit.checkDepth(payload, key); // a peer of an earlier build forwards without checking
     return resolved(view, ids, old -> NestedEdit.set(old, payload, key));
   }
 

@@ -4,6 +4,7 @@ import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.payload.PayloadEdit;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.segment.VectorWrites;
 
@@ -25,8 +26,12 @@ public final class VectorChecks {
         update.points().forEach(point -> writes.check(point.vectors()));
       }
       case UpdateRequest.DeleteVectors delete -> new VectorWrites(params).check(delete.names());
+      case UpdateRequest.SetPayload(var payload, _, var key, _) -> {
+        if (key != null) {
+          PayloadEdit.checkDepth(payload, key);
+        }
+      }
       case UpdateRequest.Delete _,
-          UpdateRequest.SetPayload _,
           UpdateRequest.OverwritePayload _,
           UpdateRequest.DeletePayload _,
           UpdateRequest.ClearPayload _ -> {}

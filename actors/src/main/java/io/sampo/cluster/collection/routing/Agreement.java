@@ -1,11 +1,11 @@
 package io.sampo.cluster.collection.routing;
 
+import io.sampo.storage.digest.ContentHash;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.shard.ShardRead;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -128,7 +128,7 @@ final class Agreement {
   private static boolean samePayload(@Nullable Payload one, @Nullable Payload other) {
     var left = one == null ? Payload.EMPTY : one;
     var right = other == null ? Payload.EMPTY : other;
-    return left.equals(right) || Payloads.decode(left).equals(Payloads.decode(right));
+    return left.equals(right) || ContentHash.payload(left) == ContentHash.payload(right);
   }
 
   private static boolean sameVectors(

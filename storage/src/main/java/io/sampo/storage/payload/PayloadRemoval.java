@@ -1,0 +1,78 @@
+package io.sampo.storage.payload;
+
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.JsonPath.Step;
+import io.sampo.storage.model.Payload;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The paths of one {@link PayloadEdit#delete}, as a tree. Copies everything beside the paths as it
+ * is encoded, so it recurses only as deep as they are.
+ */
+final class PayloadRemoval {
+  private final Map<Step, PayloadRemoval> below = new HashMap<>();
+
+  /** Whether a path ends here. */
+  private boolean removes;
+
+  private PayloadRemoval() {}
+
+  static Payload apply(Payload payload, List<JsonPath> paths) {
+    var root = new PayloadRemoval();
+    for (var path : paths) {
+      var node = root;
+      for (var step : path.steps()) {
+        node = node.below.computeIfAbsent(step, _ -> new PayloadRemoval());
+      }
+      node.removes = !(path.steps().getLast() instanceof Step.Index);
+    }
+    var writer = new CborWriter(payload.cbor().length);
+    write(payload.cbor(), 0, List.of(root), writer);
+    return writer.toPayload();
+  }
+
+  /** Writes what the nodes, whose paths all lead to this value, leave of it. */
+  private static void write(byte[] bytes, int at, List<PayloadRemoval> nodes, CborWriter writer) {
+    boolean isArray = Cbor.isArray(bytes, at);
+    if (nodes.isEmpty() || !(isArray || Cbor.isMap(bytes, at))) {
+      PayloadEdit.copy(bytes, at, writer);
+      return;
+    }
+    if (isArray) {
+      writer.beginArray();
+    } else {
+      writer.beginMap();
+    }
+    int count = Cbor.count(bytes, at);
+    int next = Cbor.content(bytes, at);
+    for (int i = 0; i < count; i++) {
+      int value = isArray ? next : Cbor.skip(bytes, next);
+      var inside =
+          isArray
+              ? following(nodes, new Step.Index(i), new Step.Each())
+              : following(nodes, new Step.Key(Cbor.string(bytes, next)));
+      if (inside.stream().noneMatch(node -> node.removes)) {
+        writer.rawKey(bytes, next, value - next);
+        write(bytes, value, inside, writer);
+      }
+      next = Cbor.skip(bytes, value);
+    }
+    writer.end();
+  }
+
+  private static List<PayloadRemoval> following(List<PayloadRemoval> nodes, Step... steps) {
+    var found = new ArrayList<PayloadRemoval>();
+    for (var node : nodes) {
+      for (var step : steps) {
+        var child = node.below.get(step);
+        if (child != null) {
+          found.add(child);
+        }
+      }
+    }
+    return found;
+  }
+}
