@@ -18,7 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens LevelDB, native or pure Java. They do not read each other's files, which have other names.
+ * Opens LevelDB, native or pure Java. The native library does not read the other's tables, which
+ * have other names.
  *
  * <p>The native library writes through growing mappings, and so ends the process when the disk is
  * full while it writes: whoever uses it keeps a reserve of free space. The pure-Java one is told to
@@ -71,7 +72,7 @@ public final class LevelDb {
     return e.toString().contains(DAMAGE);
   }
 
-  private static boolean cutTornBatches(Path folder) {
+  static boolean cutTornBatches(Path folder) {
     var disk = LocalDisk.INSTANCE;
     boolean any = false;
     for (var name : disk.list(folder)) {

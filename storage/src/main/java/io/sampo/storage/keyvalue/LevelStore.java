@@ -4,6 +4,7 @@ import io.sampo.storage.io.FreeSpace;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.WholeFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -20,10 +21,13 @@ import org.iq80.leveldb.DBIterator;
 import org.iq80.leveldb.ReadOptions;
 import org.iq80.leveldb.WriteOptions;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A store in LevelDB: native where that works, else pure Java; a folder stays with the one it began
- * with, because neither reads the other's files.
+ * A store in LevelDB: native where that works, else pure Java. The pure-Java library reads the
+ * files of the native one but not the other way round, so a native store is converted on a machine
+ * without the native library, and a pure-Java store stays one on every machine.
  *
  * <p>The native library ends the process when the disk is full while it writes, so a write that
  * would touch the reserve of free space is refused before; a refused write is a failed write.
@@ -50,6 +54,9 @@ public final class LevelStore implements KeyValueStore {
 
   private static final String NATIVE = "native";
   private static final String JAVA = "java";
+  private static final String CONVERTING = "java.new";
+
+  private static final Logger LOG = LoggerFactory.getLogger(LevelStore.class);
 
   private final Path folder;
   private final DB db;
@@ -85,15 +92,17 @@ public final class LevelStore implements KeyValueStore {
   static LevelStore open(
       Path folder, boolean nativeWorks, LongSupplier usableBytes, long reserveBytes) {
     var disk = LocalDisk.INSTANCE;
-    var isNative = disk.exists(folder.resolve(NATIVE));
-    var withNative = isNative || (nativeWorks && !disk.exists(folder.resolve(JAVA)));
-    if (withNative && !nativeWorks) {
-      throw new StorageException(
-          new StorageFailure.Lost(folder, "written by a native library that this machine lacks"));
-    }
     var free = usableBytes.getAsLong();
     if (free < reserveBytes / OPENING_SHARE_OF_RESERVE) {
       throw new StorageException(new StorageFailure.DiskFull(folder, free));
+    }
+    if (!nativeWorks && disk.exists(folder.resolve(NATIVE)) && !disk.exists(folder.resolve(JAVA))) {
+      convert(folder);
+    }
+    var withNative = nativeWorks && !disk.exists(folder.resolve(JAVA));
+    disk.delete(folder.resolve(CONVERTING));
+    if (!withNative) {
+      disk.delete(folder.resolve(NATIVE));
     }
     var data = folder.resolve(withNative ? NATIVE : JAVA);
     disk.createFolder(data);
@@ -107,6 +116,24 @@ public final class LevelStore implements KeyValueStore {
       store.close();
       throw e;
     }
+  }
+
+  /** Works on a copy, so that the native files stay intact until the result is durable. */
+  private static void convert(Path folder) {
+    var disk = LocalDisk.INSTANCE;
+    var copy = folder.resolve(CONVERTING);
+    disk.delete(copy);
+    disk.createFolder(copy);
+    for (var name : disk.list(folder.resolve(NATIVE))) {
+      disk.replace(copy.resolve(name), disk.read(folder.resolve(NATIVE).resolve(name)));
+    }
+    var _ = LevelDb.cutTornBatches(copy);
+    try (var store = new LevelStore(copy, openDb(copy, false), () -> 0, 0)) {
+      store.scan(new byte[0], (_, _) -> {}); // verifies every checksum
+    }
+    disk.forceFolder(copy);
+    WholeFiles.publish(copy, folder.resolve(JAVA));
+    LOG.info("Converted {} for the pure-Java LevelDB: this machine lacks the native one", folder);
   }
 
   private static DB openDb(Path data, boolean withNative) {

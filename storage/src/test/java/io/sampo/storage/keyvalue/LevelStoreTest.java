@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -149,12 +150,35 @@ class LevelStoreTest {
   }
 
   @Test
-  void aNativeFolderIsNotTakenForAnEmptyOne() {
-    open(true).close();
+  void aNativeStoreOfAKilledProcessMovesToAMachineWithoutTheLibraryAndBack() throws IOException {
+    try (var store = open(true)) {
+      store.write(new Changes().put(bytes("a"), bytes("in a table")), true);
+    }
+    var moved = temp.resolve("moved");
+    var files = Files.createDirectories(moved.resolve("native"));
+    try (var store = open(true);
+        var open = Files.list(temp.resolve("store/native"))) {
+      store.write(new Changes().put(bytes("b"), bytes("in the log")), true);
+      store.write(new Changes().put(bytes("torn"), new byte[100_000]), true);
+      for (var file : open.toList()) {
+        var content = Files.readAllBytes(file);
+        if (file.toString().endsWith(".log")) {
+          Arrays.fill(content, 50_000, content.length, (byte) 0);
+        }
+        Files.write(files.resolve(file.getFileName()), content);
+      }
+    }
+    Files.writeString(
+        Files.createDirectories(moved.resolve("java.new")).resolve("CURRENT"), "interrupted");
 
-    assertThatThrownBy(() -> open(false))
-        .isInstanceOf(StorageException.class)
-        .hasMessageContaining("native library");
+    try (var store = LevelStore.open(moved, false, usable::get, RESERVE)) {
+      store.write(new Changes().put(bytes("c"), bytes("on ARM")), true);
+    }
+
+    try (var store = LevelStore.open(moved, true, usable::get, RESERVE)) {
+      assertThat(scanned(store, "")).containsExactly("a=in a table", "b=in the log", "c=on ARM");
+    }
+    assertThat(moved.toFile().list()).containsExactly("java");
   }
 
   @Test
