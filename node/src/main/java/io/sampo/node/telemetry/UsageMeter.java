@@ -4,6 +4,8 @@ import io.sampo.cluster.upkeep.ResourceUsage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -14,6 +16,11 @@ import java.util.stream.LongStream;
  */
 public final class UsageMeter implements Supplier<ResourceUsage> {
   private static final long BYTES_PER_KIB = 1024;
+
+  private static final String V2_ROOT = "sys/fs/cgroup";
+  private static final String V2_LIMIT = "/memory.max";
+  private static final String V1_ROOT = "sys/fs/cgroup/memory";
+  private static final String V1_LIMIT = "/memory.limit_in_bytes";
 
   private final SystemFiles files;
   private final Path storage;
@@ -48,10 +55,29 @@ public final class UsageMeter implements Supplier<ResourceUsage> {
   private long memoryThere() {
     var machine =
         files.number("proc/meminfo", "MemTotal", ":").stream().map(kib -> kib * BYTES_PER_KIB);
-    var container =
-        files.lines("sys/fs/cgroup/memory.max").stream()
-            .flatMapToLong(line -> SystemFiles.number(line).stream());
-    return LongStream.concat(machine, container).min().orElse(0);
+    return LongStream.concat(machine, cgroupLimits()).min().orElse(0);
+  }
+
+  /**
+   * The limits of this process's cgroup and of all groups above it, under cgroup v1 and v2. A
+   * container may see its group under the host's name while its files are at the top.
+   */
+  private LongStream cgroupLimits() {
+    var limitFiles = new ArrayList<>(List.of(V2_ROOT + V2_LIMIT, V1_ROOT + V1_LIMIT));
+    for (var line : files.lines("proc/self/cgroup")) {
+      var fields = line.split(":", 3); // number, controllers, group
+      boolean isV2 = line.startsWith("0::");
+      if (isV2 || (fields.length == 3 && ("," + fields[1] + ",").contains(",memory,"))) {
+        var group = fields[2];
+        while (group.startsWith("/")) {
+          limitFiles.add(isV2 ? V2_ROOT + group + V2_LIMIT : V1_ROOT + group + V1_LIMIT);
+          group = group.substring(0, group.lastIndexOf('/'));
+        }
+      }
+    }
+    return limitFiles.stream()
+        .flatMap(file -> files.lines(file).stream())
+        .flatMapToLong(line -> SystemFiles.number(line).stream());
   }
 
   private OptionalInt disk() {
