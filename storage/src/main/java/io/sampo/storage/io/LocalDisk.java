@@ -98,7 +98,7 @@ public final class LocalDisk implements Disk {
   }
 
   private void put(Path file, byte[] content, boolean force) {
-    var temporary = file.resolveSibling(file.getFileName() + ".new");
+    var temporary = FileNames.resolve(file.resolveSibling(""), FileNames.name(file) + ".new");
     try (var to = create(temporary)) {
       to.write(ByteBuffer.wrap(content), 0);
       if (force) {
@@ -161,11 +161,7 @@ public final class LocalDisk implements Disk {
 
   @Override
   public List<String> list(Path folder) {
-    try (var entries = Files.list(folder)) {
-      return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
-    } catch (IOException e) {
-      throw StorageException.of(folder, e);
-    }
+    return FileNames.children(folder).stream().map(FileNames::name).sorted().toList();
   }
 
   private static final class Deleting extends SimpleFileVisitor<Path> {
