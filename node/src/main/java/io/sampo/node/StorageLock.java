@@ -23,8 +23,9 @@ final class StorageLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Takes it, and makes the folder if it is not there. */
+  /** Takes it, and makes the folder if it is not there. Writes nothing to a folder of Qdrant. */
   static StorageLock take(Path folder) throws StartFailure {
+    QdrantStorage.reject(folder);
     try {
       LocalDisk.INSTANCE.createFolder(folder);
       var channel =
@@ -45,6 +46,7 @@ final class StorageLock implements AutoCloseable {
           ByteBuffer.wrap(
               Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII)),
           0);
+      FileSystemCheck.warnIfUnfit(folder);
       return new StorageLock(channel);
     } catch (StorageException e) {
       throw unusable(folder, e.getCause() == null ? e : e.getCause());
