@@ -68,7 +68,8 @@ final class BestScoreSearch implements Searcher {
   @Override
   public void search(int from, int to, TopHits hits, Tally tally) {
     int wanted = Math.min(query.limit(), view.live());
-    for (long most = wanted; most <= graph.linked() / GROWTH; most *= GROWTH) {
+    int widest = ef > Breadth.MAX_EF ? 0 : Math.min(graph.linked() / GROWTH, Breadth.MAX_EF);
+    for (long most = Math.max(1, wanted); most <= widest; most *= GROWTH) {
       query.deadline().check();
       var round = new Round((int) most, tally);
       if (round.isComplete(wanted)) {
@@ -96,6 +97,7 @@ final class BestScoreSearch implements Searcher {
       var matching = new MatchingRows(view, plan, tally);
       var positives = query.score().vectors().subList(0, query.score().positives());
       for (var positive : positives) {
+        query.deadline().check();
         var last = new float[1];
         var found = new int[1];
         graph.search(

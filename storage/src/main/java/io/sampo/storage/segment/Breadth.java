@@ -10,6 +10,12 @@ package io.sampo.storage.segment;
  * @param share of all points that may match, those of this segment
  */
 record Breadth(int ef, int whole, double share) {
+  /**
+   * The widest graph search; wider ones scan. A walk keeps its candidates in a sorted array, so its
+   * cost grows with the square of the width, and it does not check the timeout.
+   */
+  static final int MAX_EF = 1 << 15;
+
   /** Standard deviations by which chance hardly ever has more hits in a segment. */
   private static final int DEVIATIONS = 3;
 

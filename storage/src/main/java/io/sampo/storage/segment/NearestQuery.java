@@ -61,6 +61,13 @@ record NearestQuery(
     return new NearestQuery(field, search, weights, atLeast, deadline);
   }
 
+  /** The same query with its limit cut to {@code rows}, so that it can size an allocation. */
+  NearestQuery limitedTo(int rows) {
+    return search.limit() <= rows
+        ? this
+        : new NearestQuery(field, search.withLimit(rows), vector, atLeast, deadline);
+  }
+
   /** The vector of a dense field. */
   float[] dense() {
     return VectorField.dense(vector);

@@ -2,13 +2,16 @@ package io.sampo.storage.segment;
 
 /** Rows with the best estimates, at most so many, best first. One thread. */
 final class Promising {
+  /** Insertion is linear. Scans reach the remaining rows in their second pass. */
+  private static final int MAX_ROWS = 1024;
+
   private final int[] rows;
   private final float[] estimates;
   private int size;
 
   Promising(int most) {
-    rows = new int[most];
-    estimates = new float[most];
+    rows = new int[Math.min(most, MAX_ROWS)];
+    estimates = new float[rows.length];
   }
 
   int size() {

@@ -56,7 +56,7 @@ final class SearchPlan {
       var view = views.get(i);
       var slot = view.slot(query.field());
       if (slot >= 0 && view.bound() > 0 && query.search().limit() > 0) {
-        plans.add(new SearchPlan(query, view, i, slot));
+        plans.add(new SearchPlan(query.limitedTo(view.bound()), view, i, slot));
       }
     }
     double all = plans.stream().mapToDouble(SearchPlan::expected).sum();
@@ -128,7 +128,8 @@ final class SearchPlan {
       return cheapest(dense, limit, new Steering.Vectors(), scan(rows, dense, matching));
     }
     boolean isRescored = CompactVectors.areRescored(compact.bits(), params);
-    int wanted = CompactVectors.oversampled(isRescored ? widened() : limit, params);
+    int wanted =
+        Math.min(view.bound(), CompactVectors.oversampled(isRescored ? widened() : limit, params));
     var estimating = cheapest(dense, wanted, new Steering.Quantized(), scan(compact));
     return isRescored
         ? new Rescoring(estimating, wanted, dense, query.vector(), segment)
@@ -177,7 +178,7 @@ final class SearchPlan {
     return along != null && (along.skips() || along.costNanos() < scan.costNanos()) ? along : scan;
   }
 
-  /** A walk, {@code null} where the links do not lead to all that match. */
+  /** A walk, {@code null} where the links do not lead to all that match or it is too wide. */
   private @Nullable GraphSearch along(
       @Nullable GraphIndex graph, int wanted, Steering steering, Searcher scan) {
     int key = graph == null ? 0 : graph.settings().group();
@@ -193,6 +194,9 @@ final class SearchPlan {
     var breadth =
         Breadth.of(given == null ? graph.settings().ef() : given, wanted, share)
             .among(skips ? 1 : accepted, graph.linked());
+    if (breadth.whole() > Breadth.MAX_EF) {
+      return null;
+    }
     var way = new GraphSearch.Way(breadth, wanted, steering, skips, group);
     return new GraphSearch(query, view, segment, filter, graph, way, scan);
   }

@@ -23,4 +23,9 @@ public record VectorSearch(
   public VectorSearch among(Filter others) {
     return new VectorSearch(using, query, filter.and(others), params, scoreThreshold, limit);
   }
+
+  /** The same search with another limit. */
+  public VectorSearch withLimit(int other) {
+    return new VectorSearch(using, query, filter, params, scoreThreshold, other);
+  }
 }

@@ -29,6 +29,7 @@ import io.sampo.storage.shard.ShardRead;
 import io.sampo.storage.shard.VectorSearch;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -124,6 +125,26 @@ class QuantizedSearchTest {
             new ShardRead.Search(search, PayloadSelector.NONE, VectorSelector.NONE), EngineRig.LATE)
         .toCompletableFuture()
         .join();
+  }
+
+  @Test
+  void limitsBeyondThePointsReturnAllPoints() {
+    var widest =
+        new SearchParams(
+            Long.MAX_VALUE,
+            false,
+            false,
+            new SearchParams.Quantization(false, true, 1e300),
+            null,
+            null);
+    for (var quantization :
+        Arrays.asList(null, new QuantizationConfig.Binary(null, null, null, null))) {
+      quantize(quantization);
+      for (var params : List.of(SearchParams.DEFAULT, widest)) {
+        var search = new VectorSearch("", vector(), Filter.ALL, params, null, Integer.MAX_VALUE);
+        assertThat(rig.searching(search).join()).hasSize(POINTS);
+      }
+    }
   }
 
   /** The share of the nearest that is found, and how far the scores are off at most. */
