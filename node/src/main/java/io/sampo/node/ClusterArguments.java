@@ -35,7 +35,7 @@ record ClusterArguments(
     record Joining(PeerUri bootstrap, Optional<PeerUri> uri) implements Beginning {}
 
     /**
-     * As the member it was; nobody is asked to let it in.
+     * As the member it was. It joins again only if it was removed and has a bootstrap peer.
      *
      * @param uri empty: the stored one
      */

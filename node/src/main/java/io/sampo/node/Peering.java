@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * Where this peer is, and whom it asks to be let in.
  *
- * @param bootstrap empty = nobody: it begins a cluster, or goes on with its own
+ * @param bootstrap the peer to join if this one is not a member, or was removed
  * @param reinit whether what consensus holds is dropped
  */
 record Peering(PeerUri self, Optional<PeerUri> bootstrap, boolean reinit) {
@@ -26,7 +26,8 @@ record Peering(PeerUri self, Optional<PeerUri> bootstrap, boolean reinit) {
               uri.isPresent() ? uri.get() : OwnAddress.towards(bootstrap, settings),
               Optional.of(bootstrap),
               arguments.reinit());
-      case Beginning.Returning(var uri) -> new Peering(known(uri, held), Optional.empty(), false);
+      case Beginning.Returning(var uri) ->
+          new Peering(known(uri, held), arguments.bootstrap(), false);
       case Beginning.Alone(var uri) -> new Peering(known(uri, held), Optional.empty(), true);
     };
   }

@@ -130,7 +130,7 @@ class MembershipClusterTest {
     going.kill();
     assertThat(asked.send("DELETE", path, Optional.empty(), LIMIT)).matches(Answer::isOk);
     assertThat(collection.upsert(asked, 1, 2, "weak")).matches(Answer::isOk);
-    going.launch();
+    going.launchWithoutBootstrap();
     cluster.awaitTrue(
         "refusals", READY_LIMIT, () -> collection.count(going).toString().contains("was removed"));
     assertThat(collection.number(going, 1)).isEmpty();

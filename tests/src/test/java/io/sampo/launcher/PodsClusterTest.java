@@ -38,8 +38,9 @@ class PodsClusterTest {
                   1,
                   "PUT",
                   "/collections/c",
-                  "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}"))
+                  "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}, \"shard_number\": 6}"))
           .matches(Answer::isOk);
+      assertThat(upsert(pods, 1, 1)).matches(Answer::isOk);
 
       pods.kill(1);
       pods.start(1);
@@ -61,7 +62,25 @@ class PodsClusterTest {
 
       pods.start(2);
       await(() -> pods.areOne(3));
+      await(() -> hasActiveReplicas(pods, 2));
+      assertThat(upsert(pods, 2, 2)).matches(Answer::isOk);
+      assertThat(pods.ask(2, "POST", "/collections/c/points/count", "{}").toString())
+          .contains("\"count\":2");
     }
+  }
+
+  private static Answer upsert(Pods pods, int pod, int point) {
+    return pods.ask(
+        pod,
+        "PUT",
+        "/collections/c/points?wait=true",
+        "{\"points\": [{\"id\": %d, \"vector\": [1, 2]}]}".formatted(point));
+  }
+
+  private static boolean hasActiveReplicas(Pods pods, int pod) {
+    return pods.ask(pod, "GET", "/collections/c/cluster", "") instanceof Answer.Given given
+        && given.result().path("shard_transfers").isEmpty()
+        && given.result().path("local_shards").findValuesAsText("state").contains("Active");
   }
 
   private static PodNetwork network() {

@@ -101,6 +101,11 @@ public final class Peer implements AutoCloseable {
     launch(first, List.of("--reinit"));
   }
 
+  /** Starts it without waiting and without a bootstrap peer, so that it cannot join again. */
+  public void launchWithoutBootstrap() {
+    launch(Optional.empty(), List.of());
+  }
+
   /** Starts it without waiting; if it has no files, it asks that peer to let it in. */
   public void launchJoining(Peer member) {
     launch(Optional.of(member.uri()), List.of());

@@ -364,7 +364,12 @@ public final class Balancer {
 
   /** Lets a peer keep what it has, and gives it replicas again. */
   public CompletionStage<Boolean> keep(PeerId peer) {
-    return dependencies.propose().apply(Agreed.drain(peer, false));
+    return dependencies.propose().apply(endOfDrain(peer));
+  }
+
+  /** The command that takes a peer off the list of those being drained. */
+  public static CatalogCommand endOfDrain(PeerId peer) {
+    return Agreed.drain(peer, false);
   }
 
   /**

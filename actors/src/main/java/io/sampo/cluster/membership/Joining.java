@@ -3,6 +3,8 @@ package io.sampo.cluster.membership;
 import io.sampo.cluster.consensus.MemberId;
 import io.sampo.cluster.membership.PeerForms.JoinReply;
 import io.sampo.cluster.membership.PeerForms.JoinRequest;
+import io.sampo.cluster.membership.PeerForms.StatusQuestion;
+import io.sampo.cluster.membership.PeerForms.StatusReport;
 import io.sampo.cluster.metadata.Peers;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
@@ -10,7 +12,10 @@ import io.sampo.cluster.wire.Service;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,11 +35,19 @@ public final class Joining {
    */
   private static final Duration LONGEST_ASK = Duration.ofSeconds(1);
 
+  /** Delays a start only where every other peer accepts connections and stays silent. */
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
+
   private final PeerNetwork network;
   private final LongSupplier nanoTime;
 
-  /** What a peer was let in as. */
-  public record Admitted(MemberId member, MemberId leader, UUID cluster, Peers peers) {}
+  /**
+   * What a peer was let in as.
+   *
+   * @param hasReplicas whether the catalog lists a replica on it; empty if the leader does not say
+   */
+  public record Admitted(
+      MemberId member, MemberId leader, UUID cluster, Peers peers, Optional<Boolean> hasReplicas) {}
 
   /** Why a peer was not let in. */
   public static final class RefusedJoin extends Exception {
@@ -86,7 +99,8 @@ public final class Joining {
               new MemberId(reply.member()),
               new MemberId(reply.leader()),
               reply.cluster(),
-              reply.peers());
+              reply.peers(),
+              Optional.ofNullable(reply.hasReplicas()));
         } catch (ExecutionException | TimeoutException e) {
           var reason = e.getCause() == null ? null : e.getCause().getMessage();
           if (reason != null) {
@@ -101,6 +115,33 @@ public final class Joining {
       pause();
     }
     throw new RefusedJoin("no peer let this one in within " + limit.toSeconds() + " s: " + last);
+  }
+
+  /**
+   * Asks the peers at these addresses whether the member was removed while it was down. Returns
+   * false as soon as one with a leader knows the member, and if none responds.
+   */
+  public boolean wasRemoved(MemberId member, Collection<PeerAddress> at) {
+    var body = PeerForms.write(new StatusQuestion(member.value(), 0));
+    var removed = new CompletableFuture<Boolean>();
+    var asked =
+        at.stream()
+            .map(address -> network.ask(address, Service.STATUS, body, STATUS_TIMEOUT))
+            .map(
+                response ->
+                    response.thenAccept(
+                        bytes -> {
+                          var report = PeerForms.read(bytes, StatusReport.class);
+                          if (report.showsRemovalOf(member)) {
+                            removed.complete(true);
+                          } else if (report.knowsAsker() && report.leader() != null) {
+                            removed.complete(false);
+                          }
+                        }))
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.allOf(asked).whenComplete((_, _) -> removed.complete(false));
+    return removed.join();
   }
 
   private JoinReply ask(PeerAddress address, byte[] body, Duration limit)

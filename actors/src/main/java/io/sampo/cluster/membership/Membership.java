@@ -1,5 +1,6 @@
 package io.sampo.cluster.membership;
 
+import io.sampo.cluster.balance.Balancer;
 import io.sampo.cluster.catalog.CatalogCommand;
 import io.sampo.cluster.consensus.MemberId;
 import io.sampo.cluster.consensus.RaftGroup;
@@ -179,6 +180,11 @@ public final class Membership implements AutoCloseable {
     if (member == null) {
       return JoinReply.refuse("peer " + peer + " was removed from this cluster");
     }
+    if (peers.of(peer).isEmpty()
+        && Balancer.draining(dependencies.metadata().catalog().state()).contains(peer)) {
+      // It returns before the balancer has cleaned up, and would be drained a second time.
+      await(dependencies.gateway().execute(Balancer.endOfDrain(peer), LONGEST_STEP), LONGEST_STEP);
+    }
     await(
         dependencies
             .log()
@@ -194,7 +200,8 @@ public final class Membership implements AutoCloseable {
         member.value(),
         dependencies.group().view().self().value(),
         dependencies.cluster(),
-        dependencies.metadata().state().peers());
+        dependencies.metadata().state().peers(),
+        MembershipRule.holds(dependencies.metadata().catalog().state(), peer));
   }
 
   /** Its number as before, that of a repeated request, or a new one; null = it was removed. */

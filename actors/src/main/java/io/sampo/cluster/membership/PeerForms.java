@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.catalog.CatalogCodec;
+import io.sampo.cluster.consensus.MemberId;
 import io.sampo.cluster.metadata.Peers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,10 +33,17 @@ final class PeerForms {
    * @param refusal why it may not; null = it may, and the rest says how
    * @param member as whom it is to take part
    * @param leader a member from which its log comes
+   * @param hasReplicas whether the catalog lists a replica on it; null from earlier builds
    */
-  record JoinReply(@Nullable String refusal, long member, long leader, UUID cluster, Peers peers) {
+  record JoinReply(
+      @Nullable String refusal,
+      long member,
+      long leader,
+      UUID cluster,
+      Peers peers,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean hasReplicas) {
     static JoinReply refuse(String why) {
-      return new JoinReply(why, 0, 0, new UUID(0, 0), Peers.NONE);
+      return new JoinReply(why, 0, 0, new UUID(0, 0), Peers.NONE, null);
     }
   }
 
@@ -66,7 +74,12 @@ final class PeerForms {
       @Nullable String error,
       boolean stopped,
       String lastUpdate,
-      Map<String, List<ReplicaReport>> replicas) {}
+      Map<String, List<ReplicaReport>> replicas) {
+    /** Whether the reporting peer knows that the member which asked has been removed. */
+    boolean showsRemovalOf(MemberId asker) {
+      return !knowsAsker && newestLife >= asker.life();
+    }
+  }
 
   /**
    * One of its replicas.

@@ -97,7 +97,7 @@ public final class RemovalWatch {
             .ask(PeerAddress.of(peer.uri()), 0, LONGEST_ASK)
             .thenAccept(
                 report -> {
-                  if (!report.knowsAsker() && report.newestLife() >= self.life()) {
+                  if (report.showsRemovalOf(self)) {
                     removed(peer.memberId() + " says so");
                   }
                 })
@@ -108,7 +108,9 @@ public final class RemovalWatch {
 
   private void removed(String why) {
     if (removed.compareAndSet(false, true)) {
-      LOG.warn("this peer was removed from its cluster: {}", why);
+      LOG.warn(
+          "this peer was removed from its cluster: {}. A start with --bootstrap has it join again",
+          why);
       onRemoval.run();
     }
   }

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The metadata behind the log: each entry is applied, stored with its index, and published. Only
@@ -14,6 +15,7 @@ import java.util.List;
 public final class MetadataState implements ReplicatedState {
   private final MetadataStore store;
   private final Metadata metadata;
+  private final Optional<Admission> admission;
   private ClusterState state;
   private long applied;
 
@@ -27,7 +29,8 @@ public final class MetadataState implements ReplicatedState {
     var stored = this.store.load();
     this.state = stored.state();
     this.applied = stored.applied();
-    metadata.publish(state);
+    this.admission = this.store.admission();
+    publish();
   }
 
   @Override
@@ -75,6 +78,10 @@ public final class MetadataState implements ReplicatedState {
     store.save(state, next, index);
     state = next;
     applied = index;
-    metadata.publish(next);
+    publish();
+  }
+
+  private void publish() {
+    metadata.publish(admission.map(joined -> joined.visible(state)).orElse(state));
   }
 }

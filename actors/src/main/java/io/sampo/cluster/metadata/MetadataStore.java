@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -23,6 +24,7 @@ import java.util.function.Function;
  *
  * <pre>
  * c c name  → collection     c a alias → collection's name     c k key → JSON     c h → the rest
+ * c j → the {@link Admission} of a peer that joined
  * </pre>
  */
 public final class MetadataStore {
@@ -31,6 +33,7 @@ public final class MetadataStore {
   private static final byte ALIAS = 'a';
   private static final byte KEY = 'k';
   private static final byte[] HEAD = {PREFIX, 'h'};
+  private static final byte[] ADMISSION = {PREFIX, 'j'};
 
   private final KeyValueStore store;
 
@@ -89,7 +92,21 @@ public final class MetadataStore {
   /** The peers of what was saved last, for which no collection is read. */
   public Peers peers() {
     var bytes = store.get(HEAD);
-    return bytes == null ? ClusterState.EMPTY.peers() : LogCodec.read(bytes, Head.class).peers();
+    var peers = bytes == null ? Peers.NONE : LogCodec.read(bytes, Head.class).peers();
+    return admission().map(joined -> joined.visible(ClusterState.of(peers)).peers()).orElse(peers);
+  }
+
+  /** Replaces everything by what a joining peer starts with. Durable on return. */
+  public void admit(Admission admission) {
+    var changes = new Changes();
+    store.scan(new byte[] {PREFIX}, (key, _) -> changes.delete(key));
+    store.write(changes.put(ADMISSION, LogCodec.bytes(admission, Admission.class)), true);
+  }
+
+  /** Empty for a peer that began the cluster. */
+  Optional<Admission> admission() {
+    return Optional.ofNullable(store.get(ADMISSION))
+        .map(bytes -> LogCodec.read(bytes, Admission.class));
   }
 
   /** Replaces what was saved; survives the end of the process on return. */
@@ -130,13 +147,6 @@ public final class MetadataStore {
       latest.add(json);
     }
     return new WrittenOutcomes(latest);
-  }
-
-  /** Removes everything. */
-  public void clear() {
-    var changes = new Changes();
-    store.scan(new byte[] {PREFIX}, (key, _) -> changes.delete(key));
-    store.write(changes, true);
   }
 
   private static <T> void differences(

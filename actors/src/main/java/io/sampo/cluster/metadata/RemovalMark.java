@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /** Remembers, over restarts, that the other peers have removed this one. */
 public final class RemovalMark {
   private static final byte[] TEXT =
-      "This peer was removed from its cluster; start it with --reinit to have it join again.\n"
+      "This peer was removed from its cluster; start it with --bootstrap to have it join again.\n"
           .getBytes(StandardCharsets.UTF_8);
 
   private final Disk disk;

@@ -11,7 +11,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * How a node takes part in a cluster.
  *
  * @param uri where other peers reach this one, without a slash at its end
- * @param bootstrap URI of a peer to join; empty = this peer begins a cluster
+ * @param bootstrap URI of a peer to join if this one is not a member; empty = this peer begins a
+ *     cluster, or continues in its own
  * @param reinit whether what consensus holds is dropped: with a bootstrap peer to join again,
  *     without to go on as the only member
  * @param silenceLimit after which a peer counts as lost

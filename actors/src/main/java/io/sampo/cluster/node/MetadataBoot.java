@@ -7,6 +7,7 @@ import io.sampo.cluster.consensus.RaftStart;
 import io.sampo.cluster.consensus.RaftTransport;
 import io.sampo.cluster.formation.Liveness;
 import io.sampo.cluster.membership.Joining;
+import io.sampo.cluster.metadata.Admission;
 import io.sampo.cluster.metadata.ClusterState;
 import io.sampo.cluster.metadata.Groups;
 import io.sampo.cluster.metadata.Metadata;
@@ -27,6 +28,7 @@ import io.sampo.storage.model.PeerId;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -53,6 +55,7 @@ final class MetadataBoot {
   private final Path folder;
   private final Disk disk;
   private final RemovalMark removal;
+  private final FormerData formerData;
   private final Metadata metadata = new Metadata(ClusterState.EMPTY);
 
   private MetadataBoot(ActorSystem<?> system, LocalNode.Settings settings, PeerId self, Disk disk) {
@@ -62,6 +65,7 @@ final class MetadataBoot {
     this.folder = folder(settings.storagePath());
     this.disk = disk;
     this.removal = new RemovalMark(disk, settings.storagePath().resolve("removed"));
+    this.formerData = new FormerData(disk, settings.storagePath());
   }
 
   private static Path folder(Path storagePath) {
@@ -129,12 +133,14 @@ final class MetadataBoot {
 
   private MetadataPlane clustered(ClusterSetup setup, PeerNetwork network, Executor joins) {
     var liveness = new Liveness(setup.silenceLimit());
-    if (setup.reinit()) {
-      reinit(setup);
+    var admitted =
+        setup.bootstrap().flatMap(at -> joinIfNeeded(setup, PeerAddress.of(at), network));
+    var joined = admitted.isPresent();
+    if (!joined && setup.reinit()) {
+      reinit();
     }
-    var held = held();
-    var joined = held.isEmpty() && setup.bootstrap().isPresent();
-    RaftStart start = held.isPresent() ? held.get() : joined ? join(setup, network) : first();
+    formerData.warn();
+    RaftStart start = admitted.or(this::held).orElseGet(this::first);
     stored();
     var transport =
         new PeerTransport(network, metadata, liveness, settings.clock(), settings.nanoTime());
@@ -192,14 +198,10 @@ final class MetadataBoot {
     return new RaftStart.First(MemberId.of(self, 0), settings.uuids().get());
   }
 
-  private void reinit(ClusterSetup setup) {
+  private void reinit() {
     removal.clear();
     try (var store = LevelStore.open(folder)) {
-      if (setup.bootstrap().isPresent()) {
-        LOG.warn("drops what consensus holds here, and joins again");
-        RaftBoot.forget(store);
-        new MetadataStore(store).clear();
-      } else if (RaftBoot.held(store).isPresent()) {
+      if (RaftBoot.held(store).isPresent()) {
         LOG.warn("goes on as the only peer, with the metadata it has");
         var state = new MetadataState(store, metadata);
         beginAnew(store, state, metadata.state().peers());
@@ -207,31 +209,72 @@ final class MetadataBoot {
     }
   }
 
-  private RaftStart join(ClusterSetup setup, PeerNetwork network) {
-    var bootstrap = PeerAddress.of(setup.bootstrap().orElseThrow());
+  /**
+   * Joins as a new member, unless this peer is a member already and was not told to drop its log.
+   * The disk is changed only after the admission.
+   */
+  private Optional<RaftStart> joinIfNeeded(
+      ClusterSetup setup, PeerAddress bootstrap, PeerNetwork network) {
+    var joining = new Joining(network, settings.nanoTime());
+    var held = held();
+    var removed = held.filter(before -> wasRemoved(before.self(), bootstrap, joining));
+    if (removed.isPresent()) {
+      LOG.warn("this peer was removed from its cluster, and joins again as a new member");
+    } else if (held.isPresent() && setup.reinit()) {
+      LOG.warn("drops what consensus holds here, and joins again");
+    } else if (held.isPresent()) {
+      return Optional.empty();
+    }
+    var admitted = join(setup, bootstrap, joining);
+    // A removal takes all replicas off the peer; --reinit of another peer changes the cluster's id.
+    boolean lostReplicas =
+        removed.filter(before -> before.cluster().equals(admitted.cluster())).isPresent();
+    if (!admitted.hasReplicas().orElse(!lostReplicas)) {
+      formerData.setAside();
+    }
+    try (var store = LevelStore.open(folder)) {
+      RaftBoot.forget(store);
+      new MetadataStore(store).admit(new Admission(admitted.member().value(), admitted.peers()));
+    }
+    removal.clear();
+    return Optional.of(
+        new RaftStart.Joiner(admitted.member(), admitted.cluster(), admitted.leader()));
+  }
+
+  private boolean wasRemoved(MemberId member, PeerAddress bootstrap, Joining joining) {
+    Peers peers;
+    try (var store = LevelStore.open(folder)) {
+      peers = new MetadataStore(store).peers();
+    }
+    var asked = new LinkedHashSet<>(others(peers));
+    asked.add(bootstrap);
+    return removal.isSet() || peers.wasRemoved(member) || joining.wasRemoved(member, asked);
+  }
+
+  private Joining.Admitted join(ClusterSetup setup, PeerAddress bootstrap, Joining joining) {
     LOG.info(
         "asks the bootstrap peer {} to be let in, for {} s at most",
         bootstrap,
         setup.bootstrapTimeout().toSeconds());
     try {
-      var admitted =
-          new Joining(network, settings.nanoTime())
-              .join(
-                  self,
-                  setup.uri(),
-                  setup.version(),
-                  null,
-                  settings.uuids().get(),
-                  List.of(bootstrap),
-                  setup.bootstrapTimeout());
-      try (var store = LevelStore.open(folder)) {
-        // Who is where, so that the log can come; the log itself then says the same.
-        new MetadataStore(store).save(ClusterState.EMPTY, ClusterState.of(admitted.peers()), 0);
-      }
-      return new RaftStart.Joiner(admitted.member(), admitted.cluster(), admitted.leader());
+      return joining.join(
+          self,
+          setup.uri(),
+          setup.version(),
+          null,
+          settings.uuids().get(),
+          List.of(bootstrap),
+          setup.bootstrapTimeout());
     } catch (Joining.RefusedJoin e) {
       throw new JoinFailure(String.valueOf(e.getMessage()));
     }
+  }
+
+  private List<PeerAddress> others(Peers peers) {
+    return peers.known().values().stream()
+        .filter(peer -> !peer.memberId().peer().equals(self))
+        .map(peer -> PeerAddress.of(peer.uri()))
+        .toList();
   }
 
   /** Tells the others where this peer is now, if they believe it elsewhere. */
@@ -244,11 +287,7 @@ final class MetadataBoot {
             .isPresent()) {
       return;
     }
-    var others =
-        peers.known().values().stream()
-            .filter(peer -> !peer.memberId().peer().equals(self))
-            .map(peer -> PeerAddress.of(peer.uri()))
-            .toList();
+    var others = others(peers);
     if (others.isEmpty()) {
       plane.announce(
           new Peers.Peer(member.value(), setup.uri(), setup.version(), settings.uuids().get()));

@@ -19,9 +19,11 @@ import io.sampo.cluster.metadata.LogOperation.Announce;
 import io.sampo.cluster.metadata.LogOperation.Append;
 import io.sampo.cluster.metadata.LogOperation.Form;
 import io.sampo.storage.model.AliasAction;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class MetadataStateTest {
@@ -216,11 +218,47 @@ class MetadataStateTest {
   }
 
   @Test
-  void aClearedStoreHoldsNothing() {
+  void anAdmissionReplacesWhatWasStored() {
     fill();
+    var book = Peers.NONE.with(peer(5, 0)).with(peer(7, 1));
 
-    new MetadataStore(store).clear();
+    new MetadataStore(store).admit(new Admission(member(7, 1).value(), book));
 
-    assertThat(store.size()).isZero();
+    assertThat(new MetadataStore(store).load())
+        .isEqualTo(new MetadataStore.Stored(0, ClusterState.EMPTY));
+    assertThat(new MetadataStore(store).peers()).isEqualTo(book);
+  }
+
+  @Test
+  void aReturningPeerPublishesNothingOfItsEarlierLifeEvenAfterARestart() {
+    var book = Peers.NONE.with(peer(5, 0)).with(peer(6, 1));
+    var joinerStore = new MemoryStore();
+    new MetadataStore(joinerStore).admit(new Admission(member(6, 1).value(), book));
+    var joiner = new Metadata(ClusterState.EMPTY);
+    List<Supplier<LogOperation>> history =
+        List.of(
+            () -> new Acquire(null, id(1)),
+            () -> new Announce(peer(5, 0)),
+            () -> new Announce(peer(6, 0)),
+            () -> appending(States.collection("c", null)),
+            () -> appending(new CatalogCommand.RemovePeer(new PeerId(6), true)));
+
+    for (var entry : history) {
+      var operation = entry.get();
+      apply(operation);
+      new MetadataState(joinerStore, joiner).apply(index, LogCodec.write(operation));
+      assertThat(joiner.state()).isEqualTo(ClusterState.of(book));
+    }
+    var admission = new Announce(peer(6, 1));
+    apply(admission);
+    new MetadataState(joinerStore, joiner).apply(index, LogCodec.write(admission));
+
+    assertThat(joiner.state()).isEqualTo(metadata.state());
+    assertThat(joiner.catalog().state().collections()).containsOnlyKeys("c");
+  }
+
+  private Append appending(CatalogCommand command) {
+    var head = metadata.state().journal();
+    return new Append(head.epoch(), id(9), head.sequence(), List.of(decided(command)));
   }
 }

@@ -1,0 +1,79 @@
+package io.sampo.cluster.node;
+
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.WholeFiles;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shards on the disk of a joining peer to which the cluster assigns no replica.
+ *
+ * <p>They must not be opened again: they may hold points that were deleted since. They must not be
+ * deleted either: after a forced removal they may be the only copy. So they move to {@code
+ * former/<n>}, with the WAL and the metadata that make that a complete storage folder.
+ */
+final class FormerData {
+  private static final Logger LOG = LoggerFactory.getLogger(FormerData.class);
+
+  /** The metadata move last, so that a start after a crash joins again and finishes the move. */
+  private static final List<String> MOVED = List.of("collections", "journal", "raft");
+
+  private static final String PEER_ID = "peer_id";
+
+  private final Disk disk;
+  private final Path storage;
+  private final Path former;
+  private final Path unfinished;
+
+  FormerData(Disk disk, Path storage) {
+    this.disk = disk;
+    this.storage = storage;
+    this.former = storage.resolve("former");
+    this.unfinished = former.resolve("unfinished");
+  }
+
+  /** Leaves the storage folder without shards and WAL. Idempotent; the WAL must not be open. */
+  void setAside() {
+    if (!hasShards() && !disk.exists(unfinished)) {
+      disk.delete(storage.resolve("journal"));
+      return;
+    }
+    disk.createFolder(unfinished);
+    disk.replace(unfinished.resolve(PEER_ID), disk.read(storage.resolve(PEER_ID)));
+    for (var name : MOVED) {
+      if (disk.exists(storage.resolve(name)) && !disk.exists(unfinished.resolve(name))) {
+        WholeFiles.publish(storage.resolve(name), unfinished.resolve(name));
+        disk.forceFolder(storage);
+      }
+    }
+    int number = 1;
+    while (disk.exists(former.resolve(Integer.toString(number)))) {
+      number++;
+    }
+    WholeFiles.publish(unfinished, former.resolve(Integer.toString(number)));
+  }
+
+  /** Logs a warning for each folder that was set aside and is still there. */
+  void warn() {
+    for (var folder : folders(former)) {
+      LOG.warn(
+          "{} holds the shards that this peer had before it joined the cluster again. They are not"
+              + " in use. To read them, start a node without cluster.enabled on that folder;"
+              + " otherwise delete it",
+          folder);
+    }
+  }
+
+  private boolean hasShards() {
+    return folders(storage.resolve("collections")).stream()
+        .anyMatch(collection -> !folders(collection).isEmpty());
+  }
+
+  private List<Path> folders(Path parent) {
+    return WholeFiles.isFolder(parent)
+        ? disk.list(parent).stream().map(parent::resolve).filter(WholeFiles::isFolder).toList()
+        : List.of();
+  }
+}
