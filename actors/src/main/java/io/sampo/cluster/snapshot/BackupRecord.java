@@ -3,13 +3,17 @@ package io.sampo.cluster.snapshot;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.catalog.CatalogCodec;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.segment.ShardFile;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What a backup consists of, as it is kept.
@@ -35,16 +39,33 @@ record BackupRecord(
    * @param manifests of its shards, which tell the files of each
    */
   record Part(SnapshotHeader.Content content, Map<Integer, String> manifests) {
+    private boolean isComplete() {
+      return content != null
+          && content.name() != null
+          && content.shards() != null
+          && manifests != null
+          && !manifests.containsValue(null)
+          && manifests.keySet().equals(new HashSet<>(content.shards()));
+    }
+
     static byte[] bytes(String manifest) {
       return manifest.getBytes(StandardCharsets.UTF_8);
     }
   }
 
-  /** All that it needs; equal ones as often as they are needed. */
-  Stream<ShardFile> files() {
-    return collections.stream()
-        .flatMap(part -> part.manifests().values().stream())
-        .flatMap(manifest -> ShardFile.of(Part.bytes(manifest)).stream());
+  /** The keys of the files of {@code owner} that it needs; empty if a manifest is unreadable. */
+  Optional<Set<String>> keysOf(long owner) {
+    try {
+      return Optional.of(
+          collections.stream()
+              .filter(_ -> peer == owner)
+              .flatMap(part -> part.manifests().values().stream())
+              .flatMap(manifest -> ShardFile.of(Part.bytes(manifest)).stream())
+              .map(ShardFile::key)
+              .collect(Collectors.toSet()));
+    } catch (StorageException _) {
+      return Optional.empty();
+    }
   }
 
   byte[] toBytes() {
@@ -63,9 +84,20 @@ record BackupRecord(
         throw new BadSnapshotException(
             "it has format %d, and this version of Sampo reads up to %d".formatted(format, FORMAT));
       }
-      return JSON.treeToValue(json, BackupRecord.class);
+      var record = JSON.treeToValue(json, BackupRecord.class);
+      if (!record.isComplete()) {
+        throw new BadSnapshotException("its record is incomplete");
+      }
+      return record;
     } catch (IOException | IllegalArgumentException e) {
       throw new BadSnapshotException("its record cannot be read: " + e.getMessage());
     }
+  }
+
+  /** Enough to list the backup. Settings and manifests are validated when it is restored. */
+  private boolean isComplete() {
+    return collections != null
+        && aliases != null
+        && collections.stream().allMatch(part -> part != null && part.isComplete());
   }
 }

@@ -96,7 +96,7 @@ final class Backups implements BackupsApi {
         () ->
             dependencies.store().list(RECORDS).stream()
                 .filter(file -> file.name().endsWith(SUFFIX))
-                .map(file -> describe(file, read(file)))
+                .flatMap(file -> readIfValid(file).map(record -> describe(file, record)).stream())
                 .sorted(Comparator.comparing(Backup::created).thenComparing(Backup::name))
                 .toList(),
         dependencies.looks());
@@ -247,6 +247,19 @@ final class Backups implements BackupsApi {
     }
   }
 
+  /** One invalid record must not block listing and deleting. */
+  private Optional<BackupRecord> readIfValid(Kept file) {
+    try {
+      return Optional.of(read(file));
+    } catch (RefusedException e) {
+      if (!(e.refusal() instanceof Refusal.BadInput)) {
+        throw e;
+      }
+      LOG.warn("{}", e.refusal().text());
+      return Optional.empty();
+    }
+  }
+
   private static RefusedException broken(String backup, BadSnapshotException why) {
     return new RefusedException(
         new Refusal.BadInput("The backup " + backup + " cannot be used: " + why.getMessage()));
@@ -269,14 +282,19 @@ final class Backups implements BackupsApi {
 
   private void deleteNow(String backup) {
     var file = find(backup);
-    long peer = read(file).peer();
+    long peer = readIfValid(file).map(BackupRecord::peer).orElse(dependencies.self().value());
     dependencies.store().remove(file.name());
     var unneeded = keys(peer);
-    dependencies.store().list(RECORDS).stream()
-        .filter(other -> other.name().endsWith(SUFFIX))
-        .map(this::read)
-        .filter(other -> other.peer() == peer)
-        .forEach(other -> other.files().map(ShardFile::key).forEach(unneeded::remove));
+    for (var other : dependencies.store().list(RECORDS)) {
+      if (other.name().endsWith(SUFFIX)) {
+        var needed = readIfValid(other).flatMap(record -> record.keysOf(peer));
+        if (needed.isEmpty()) {
+          LOG.warn("no files are deleted while the backup {} is unreadable", shortName(other));
+          return;
+        }
+        unneeded.removeAll(needed.get());
+      }
+    }
     unneeded.forEach(key -> dependencies.store().remove(place(peer, key)));
   }
 
@@ -297,10 +315,12 @@ final class Backups implements BackupsApi {
             aliases);
     var folder = dependencies.temporary().get();
     try {
+      HeaderRules.check(header);
       var fits =
           SnapshotFit.check(
               new SnapshotScope.OfNode(), header, dependencies.catalog().state(), true);
       fetch(record.peer(), wanted, folder);
+      new ExtractedShards(folder).validate(fits);
       dependencies.restorer().restore(fits, aliases, folder, AS_IT_WAS);
     } catch (BadSnapshotException e) {
       throw broken(backup, e);
@@ -333,12 +353,13 @@ final class Backups implements BackupsApi {
     for (int place = 0; place < wanted.size(); place++) {
       for (var shard : wanted.get(place).manifests().entrySet()) {
         var manifest = BackupRecord.Part.bytes(shard.getValue());
-        var files = ShardFile.of(manifest);
+        var files = new ExtractedShards(folder).read(() -> ShardFile.of(manifest));
         long size = files.stream().mapToLong(file -> file.extent().lengthBytes()).sum();
         if (size > space.usableBytes() - space.totalBytes() / RESERVED_SHARE) {
           throw new RefusedException(new Refusal.InsufficientStorage("the backup does not fit"));
         }
         var to = folder.resolve(SnapshotHeader.folder(place, shard.getKey()));
+        DISK.createFolder(to);
         for (var file : files) {
           if (!known.contains(file.key())) {
             throw new BadSnapshotException("its file " + file.key() + " lacks");

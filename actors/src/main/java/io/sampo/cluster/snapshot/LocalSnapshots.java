@@ -292,16 +292,22 @@ public final class LocalSnapshots implements SnapshotsApi {
                           .whenComplete((_, _) -> DISK.delete(file)));
       case SnapshotSource.Given(var file) -> restored(scope, file, recovery);
       case SnapshotSource.Location(var uri) ->
-          copying(() -> restore(scope, content(uri, recovery), recovery));
+          restoreInto(scope, () -> restore(scope, content(uri, recovery), recovery));
     };
   }
 
   private CompletionStage<Boolean> restored(SnapshotScope scope, Path file, Recovery recovery) {
-    return copying(() -> restore(scope, UnpackedSnapshot.open(file), recovery));
+    return restoreInto(scope, () -> restore(scope, UnpackedSnapshot.open(file), recovery));
   }
 
-  private CompletionStage<Boolean> copying(Runnable work) {
-    return CompletableFuture.runAsync(work, dependencies.copies()).thenApply(_ -> true);
+  private CompletionStage<Boolean> restoreInto(SnapshotScope scope, Runnable work) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          SnapshotFit.checkTarget(scope, dependencies.catalog().state());
+          work.run();
+          return true;
+        },
+        dependencies.copies());
   }
 
   /** Of a snapshot elsewhere, read as it comes. */

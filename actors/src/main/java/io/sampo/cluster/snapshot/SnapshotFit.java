@@ -10,8 +10,10 @@ import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 
 /**
@@ -22,6 +24,8 @@ import java.util.List;
  * @param shards of the snapshot, by the numbers that they have there
  */
 record SnapshotFit(String collection, Content content, int place, List<Integer> shards) {
+  /** As for a request that creates a collection. */
+  private static final int MAX_SHARDS = 1024;
 
   /** Refuses what does not fit to what is here. */
   static List<SnapshotFit> check(
@@ -49,7 +53,12 @@ record SnapshotFit(String collection, Content content, int place, List<Integer> 
                 one(SnapshotPlaces.entry(state, name), shard, content, place);
           });
     }
+    var targets = new HashSet<String>();
     for (var fit : fits) {
+      if (!targets.add(fit.collection())) {
+        throw new BadSnapshotException(
+            "two of its collections would be restored into `" + fit.collection() + "`");
+      }
       if (!overwrites && state.resolve(fit.collection()).isPresent()) {
         throw new RefusedException(
             new Refusal.AlreadyExists(
@@ -57,19 +66,47 @@ record SnapshotFit(String collection, Content content, int place, List<Integer> 
                     .formatted(fit.collection())));
       }
     }
+    for (var alias : header.aliases().entrySet()) {
+      if (targets.contains(alias.getKey()) || state.collections().containsKey(alias.getKey())) {
+        throw new BadSnapshotException(
+            "its alias `" + alias.getKey() + "` is the name of a collection");
+      }
+      if (!targets.contains(alias.getValue())) {
+        throw new BadSnapshotException(
+            "its collection `" + alias.getValue() + "` is the name of an alias");
+      }
+    }
     return fits;
   }
 
   private static SnapshotFit whole(String name, Content content, int place, CatalogState state) {
     var known = state.resolve(name);
-    known.ifPresentOrElse(entry -> compare(entry, content), () -> requireNewName(name));
+    known.ifPresentOrElse(entry -> compare(entry, content), () -> requireCreatable(name, content));
     return new SnapshotFit(
         known.map(CollectionEntry::name).orElse(name), content, place, content.shards());
   }
 
-  private static void requireNewName(String name) {
+  /** Rejects a target that no snapshot can be restored into, before one is read. */
+  static void checkTarget(SnapshotScope scope, CatalogState state) {
+    if (scope instanceof SnapshotScope.OfCollection(var name) && state.resolve(name).isEmpty()) {
+      var violations = new Violations();
+      violations.newCollectionName("collection_name", name);
+      enforce(violations);
+    } else {
+      SnapshotPlaces.known(state, scope);
+    }
+  }
+
+  private static void requireCreatable(String name, Content content) {
     var violations = new Violations();
     violations.newCollectionName("collection_name", name);
+    if (content.config().params().shardingMethod() != ShardingMethod.CUSTOM) {
+      violations.atMost("shard_number", Integer.toUnsignedLong(content.shardCount()), MAX_SHARDS);
+    }
+    enforce(violations);
+  }
+
+  private static void enforce(Violations violations) {
     if (!violations.isEmpty()) {
       throw new RefusedException(new Refusal.BadInput(violations.toString()));
     }

@@ -79,7 +79,9 @@ record SnapshotHeader(
         throw new BadSnapshotException(
             "it has format %d, and this version of Sampo reads up to %d".formatted(format, FORMAT));
       }
-      return JSON.treeToValue(json, SnapshotHeader.class);
+      var header = JSON.treeToValue(json, SnapshotHeader.class);
+      HeaderRules.check(header);
+      return header;
     } catch (IOException | IllegalArgumentException e) {
       throw new BadSnapshotException("its header cannot be read: " + e.getMessage());
     }

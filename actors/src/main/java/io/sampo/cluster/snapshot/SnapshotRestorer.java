@@ -20,7 +20,6 @@ import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.segment.ShardAdoption;
-import io.sampo.storage.segment.ShardFile;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import io.sampo.storage.snapshot.Sha256;
@@ -35,17 +34,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Restores snapshots in two steps. The first reads an archive once and changes nothing: its header
- * is held against what is here, all that it holds against its checksums, and the whole against the
- * one that was given. The second makes what lacks and fills the shards. One whose only replica is
- * here gets the files of the snapshot with all their indexes; to others the points are written, so
- * that all replicas take them. Blocks.
+ * is validated and held against what is here, all that it holds against its checksums, and the
+ * whole against the one that was given; then every shard is opened and validated. The second makes
+ * what lacks and fills the shards. One whose only replica is here gets the files of the snapshot
+ * with all their indexes; to others the points are written, so that all replicas take them. Blocks.
  */
 record SnapshotRestorer(
     PeerId self,
@@ -78,33 +76,15 @@ record SnapshotRestorer(
       var wanted = fits(scope, header, recovery, in);
       reader.extract(folder);
       compareChecksum(in, recovery.checksum());
+      var extracted = new ExtractedShards(folder);
       if (header.kind() == SnapshotHeader.Kind.PARTIAL) {
-        for (var one : wanted) {
-          complete(
-              folder.resolve(SnapshotHeader.folder(one.place(), one.shards().getFirst())), own);
-        }
+        extracted.complete(wanted.getFirst(), own);
       }
-      for (var one : wanted) {
-        for (int shard : one.shards()) {
-          verify(folder.resolve(SnapshotHeader.folder(one.place(), shard)));
-        }
-      }
+      extracted.validate(wanted);
       return header;
     } catch (BadSnapshotException e) {
       compareChecksum(in, recovery.checksum());
       throw broken(e);
-    }
-  }
-
-  /** The archive's own sums do not tell of a file that was damaged before it was packed. */
-  private static void verify(Path shard) throws BadSnapshotException {
-    var damaged =
-        ShardFile.of(DISK.read(shard.resolve(ShardFile.MANIFEST))).parallelStream()
-            .filter(file -> !file.isAt(shard.resolve(file.path())))
-            .findFirst();
-    if (damaged.isPresent()) {
-      throw new BadSnapshotException(
-          "%s of shard %s in it is damaged".formatted(damaged.get().path(), shard.getFileName()));
     }
   }
 
@@ -140,28 +120,6 @@ record SnapshotRestorer(
       List<SnapshotFit> wanted, Map<String, String> aliases, Path folder, Recovery recovery) {
     wanted.forEach(one -> restore(one, folder, recovery));
     restoreAliases(aliases);
-  }
-
-  /** Adds to a copy of a shard the files that it shares with the one here. */
-  private static void complete(Path copy, Supplier<HeldReplica> own) throws BadSnapshotException {
-    try (var here = own.get()) {
-      var known =
-          ShardFile.of(here.manifest()).stream()
-              .collect(Collectors.toMap(ShardFile::key, file -> file, (one, _) -> one));
-      for (var file : ShardFile.of(DISK.read(copy.resolve(ShardFile.MANIFEST)))) {
-        var to = copy.resolve(file.path());
-        if (!DISK.exists(to)) {
-          var same = known.get(file.key());
-          if (same == null) {
-            throw new BadSnapshotException(
-                "it lacks files that this shard does not have, or not any more; have one made for"
-                    + " the shard as it is now");
-          }
-          DISK.createFolder(to.resolveSibling(""));
-          here.fetch(same, to);
-        }
-      }
-    }
   }
 
   /** Reads what is left of the archive. */

@@ -278,8 +278,10 @@ public final class FileCopy {
 
     private Adopting adopt(IncomingShard shard) {
       progress.remove(id); // what cannot be finished begins anew
-      shard.finish();
-      var adopted = files.adopt(id, incoming(), () -> files.isFilled(id)).toCompletableFuture();
+      // Validation reads the whole shard, which may take longer than a step.
+      var adopted =
+          CompletableFuture.runAsync(shard::finish, executor)
+              .thenCompose(_ -> files.adopt(id, incoming(), () -> files.isFilled(id)));
       var adopting = new Adopting(transfer, adopted);
       progress.put(id, adopting);
       return adopting;

@@ -30,6 +30,8 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
+import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
@@ -461,6 +463,117 @@ class LocalSnapshotsTest {
     assertThat(node().collections().list()).containsExactly("c", "other", "single");
     assertThat(folder.resolve("snapshots/tmp/unfinished")).isEmptyDirectory();
     assertThat(folder.resolve("storage/frozen")).isEmptyDirectory();
+  }
+
+  @Test
+  void invalidSettingsAreRejectedBeforeACollectionIsCreated() throws IOException {
+    var snapshot = file(await(node().snapshots().create(C)));
+    var vector = "/collections/0/config/params/vectors/byName//";
+    var faults =
+        new String[][] {
+          {vector + "size", "0", "must be from 1 to 65536"},
+          {vector + "size", "3", "differ from the settings"},
+          {vector + "distance", "null", "distance: is missing"},
+          {"/collections/0/config", "null", "config: is missing"},
+          {"/collections/0/config/params/shardNumber", "0", "shard_number: value 0"},
+          {"/collections/0/config/params/replicationFactor", "0", "replication_factor: value 0"},
+          {"/collections/0/config/hnsw", "{}", "hnsw_config: is incomplete"},
+          {"/collections/0/config/optimizers/deletedThreshold", "2", "deleted_threshold"},
+          {"/collections/0/config/strictMode", "{\"readRateLimit\":0}", "read_rate_limit"},
+          {"/collections/0/indexes", "{\"a[\":{\"type\":\"BOOL\",\"params\":{}}}", "not a path"},
+          {"/collections/0/indexes", "{\"a\":{}}", "type: is missing"},
+          {"/collections/0/shards", "[0,0]", "shard 0 is listed twice"},
+          {"/collections/0/shards", "[2]", "does not belong"},
+          {"/collections/0/keys", "null", "keys: is missing"},
+          {"/collections", "[]", "must be exactly one"},
+          {"/aliases", "{\"production\":\"c\"}", "full snapshots only"},
+          {"/kind", "null", "kind: is missing"}
+        };
+    for (var fault : faults) {
+      var tampered = new TamperedSnapshot(snapshot).header(fault[0], fault[1]);
+      assertRejected(new SnapshotScope.OfCollection("new"), tampered, fault[2]);
+    }
+    for (var name : List.of(".", "..")) {
+      assertRejected(
+          new SnapshotScope.OfCollection(name), new TamperedSnapshot(snapshot), "cannot be named");
+    }
+    assertThat(node().collections().list()).containsExactly("c");
+    assertThat(node().collections().aliases()).isEmpty();
+  }
+
+  @Test
+  void oneInvalidShardLeavesAllShardsAsTheyWere() throws IOException {
+    var snapshot = file(await(node().snapshots().create(C)));
+    write("c", LongStream.range(0, POINTS).mapToObj(id -> point(id, 2)).toList());
+    var before = points("c");
+    var empty = "{\"length\":0,\"crc32c\":[]}";
+    var faults =
+        new String[][] {
+          {"/segments/0/files/rows", null, "does not list `rows`"},
+          {"/segments/0/files/..~1..~1..~1..~1planted", empty, "not a valid file name"},
+          {"/segments/0/files/vectors-0", empty, "`vectors-0` has 0 records"},
+          {"/segments/0/files/absent", empty, "missing or too short"},
+          {"/segments/0/number", "4294967296", "manifest.json in it is damaged"},
+          {"/replica_state", "\"AAAA\"", "replica state of shard 1"}
+        };
+    for (var fault : faults) {
+      assertRejected(C, new TamperedSnapshot(snapshot).manifest(1, fault[0], fault[1]), fault[2]);
+    }
+    var manifest = "collections/0/1/manifest.json";
+    assertRejected(C, new TamperedSnapshot(snapshot).file(manifest, null), "is missing");
+    assertRejected(C, new TamperedSnapshot(snapshot).file(manifest, "garbled"), "is damaged");
+
+    assertThat(points("c")).isEqualTo(before);
+    write("c", List.of(point(1, 3)));
+  }
+
+  @Test
+  void anInvalidBackupIsRejectedAndCanBeDeleted() throws IOException {
+    var backups = node().snapshots().backups();
+    var backup = await(backups.create(List.of()));
+    var record = folder.resolve("snapshots/backups/" + backup.name() + ".json");
+    var intact = Files.readString(record);
+    await(node().collections().delete("c", null));
+    var faults =
+        new String[][] {
+          {"\"name\":\"c\"", "\"name\":\"..\"", "cannot be named"},
+          {"\"size\":2", "\"size\":3", "differ from the settings"},
+          {"\"replicationFactor\":1", "\"replicationFactor\":0", "replication_factor"},
+          {"rows", "../rows", "manifest.json in it is damaged"},
+          {"\"manifests\"", "\"other\"", "its record is incomplete"}
+        };
+    for (var fault : faults) {
+      Files.writeString(record, intact.replace(fault[0], fault[1]));
+      assertBadInput(() -> await(backups.restore(backup.name(), List.of())), fault[2]);
+    }
+
+    assertThat(node().collections().list()).isEmpty();
+    assertThat(await(backups.list())).isEmpty();
+    await(backups.delete(backup.name()));
+    assertThat(record).doesNotExist();
+  }
+
+  @Test
+  void aMissingCollectionIsReportedBeforeTheSnapshotOfAShardIsRead() {
+    var shard = new SnapshotScope.OfShard("absent", new ShardId(0));
+
+    assertThatThrownBy(() -> recover(shard, folder.resolve("snapshots/none"), null))
+        .hasMessageContaining("Collection `absent` doesn't exist");
+  }
+
+  private void assertRejected(SnapshotScope scope, TamperedSnapshot snapshot, String message)
+      throws IOException {
+    var file = snapshot.writeTo(folder.resolve("snapshots/tampered"));
+    assertBadInput(() -> recover(scope, file, null), message);
+  }
+
+  private static void assertBadInput(Runnable action, String message) {
+    assertThatThrownBy(action::run)
+        .cause()
+        .hasMessageContaining(message)
+        .isInstanceOfSatisfying(
+            RefusedException.class,
+            e -> assertThat(e.refusal()).isInstanceOf(Refusal.BadInput.class));
   }
 
   private void recover(SnapshotScope scope, Path file, @Nullable String checksum) {

@@ -38,15 +38,15 @@ public final class SnapshotRoutes {
     all.addAll(routes.recoveries(COLLECTION, SnapshotRoutes::collection));
     all.addAll(routes.below(SHARD, SnapshotRoutes::shard));
     all.addAll(routes.recoveries(SHARD, SnapshotRoutes::shard));
-    all.add(Route.bare(Access.INSPECT, "GET", SHARD + "/snapshot", routes::pass));
+    all.add(Route.bare(Access.CHANGE_COLLECTION, "GET", SHARD + "/snapshot", routes::pass));
     all.addAll(routes.partial(SHARD + "/snapshot/partial"));
     return all;
   }
 
   private List<Route> partial(String path) {
     return List.of(
-        Route.bare(Access.INSPECT, "GET", path + "/manifest", this::manifest),
-        Route.withBody(Access.INSPECT, "POST", path + "/create", this::passOthers),
+        Route.bare(Access.READ_ALL, "GET", path + "/manifest", this::manifest),
+        Route.withBody(Access.CHANGE_COLLECTION, "POST", path + "/create", this::passOthers),
         Route.withForm(Access.MANAGE, "POST", path + "/recover", call -> upload(shard(call), call)),
         Route.withBody(Access.MANAGE, "POST", path + "/recover_from", this::follow));
   }

@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 
 /** Binary form of a {@link Replica}, kept by the engine with every flush. */
-final class ReplicaBytes {
+public final class ReplicaBytes {
   private static final byte VERSION = 2;
 
   /** Knew the newest tick of each clock only. */
@@ -49,6 +49,16 @@ final class ReplicaBytes {
       VersionVectorBytes.put(buffer, mark.versionVector());
     }
     return buffer.array();
+  }
+
+  /** Whether a replica can adopt the state that came with a copy of a shard. */
+  public static boolean isValid(byte[] bytes) {
+    try {
+      adopted(new byte[0], bytes);
+      return true;
+    } catch (RuntimeException _) {
+      return false;
+    }
   }
 
   /** Of the first replica with the points of the second one. */

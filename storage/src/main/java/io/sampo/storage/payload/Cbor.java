@@ -118,7 +118,7 @@ public final class Cbor {
     return at;
   }
 
-  private static long argument(byte[] bytes, int at) {
+  static long argument(byte[] bytes, int at) {
     int low = bytes[at] & 0x1F;
     if (low <= MAX_INLINE) {
       return low;

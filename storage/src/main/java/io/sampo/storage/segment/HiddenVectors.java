@@ -55,7 +55,7 @@ final class HiddenVectors {
     return switch (kind) {
       case NONE -> null;
       case SPARSE -> {
-        var indices = new int[in.getInt()];
+        var indices = new int[fitting(in.getInt(), Integer.BYTES, in)];
         in.asIntBuffer().get(indices);
         in.position(in.position() + indices.length * Integer.BYTES);
         yield new VectorValue.Sparse(indices, floats(indices.length, in));
@@ -68,8 +68,16 @@ final class HiddenVectors {
     };
   }
 
+  /** A stored count, checked against the remaining bytes before an array is sized by it. */
+  static int fitting(int count, int elementBytes, ByteBuffer in) {
+    if (count < 0 || count > in.remaining() / elementBytes) {
+      throw new IllegalArgumentException("the cells of a row are cut short");
+    }
+    return count;
+  }
+
   private static float[] floats(int count, ByteBuffer in) {
-    var values = new float[count];
+    var values = new float[fitting(count, Float.BYTES, in)];
     in.asFloatBuffer().get(values);
     in.position(in.position() + count * Float.BYTES);
     return values;

@@ -70,7 +70,7 @@ public final class IncomingShard implements AutoCloseable {
    */
   public static IncomingShard open(Path folder, byte[] manifest, Path own) {
     var incoming = new IncomingShard(folder, manifest);
-    var named = ManifestCodec.decode(folder.resolve(Manifest.NAME), manifest);
+    var named = ManifestCodec.decodeCopy(folder.resolve(Manifest.NAME), manifest);
     DISK.createFolder(folder);
     incoming.removeOthers(named);
     var known = ownSegments(own);
@@ -203,16 +203,20 @@ public final class IncomingShard implements AutoCloseable {
   }
 
   /**
-   * Makes the folder that of a frozen shard, when nothing lacks; see {@link ShardAdoption}.
+   * Makes the folder that of a frozen shard, when nothing lacks; see {@link ShardAdoption}. Reads
+   * all files to validate them.
    *
    * @throws IllegalStateException where something does
+   * @throws StorageException {@code Corrupt} if the files do not form a valid shard
    */
   public void finish() {
     if (!lacking.isEmpty()) {
       throw new IllegalStateException("not all has come: " + new ArrayList<>(lacking.keySet()));
     }
     durably(behind::await);
-    DISK.replace(folder.resolve(Manifest.NAME), manifest);
+    var file = folder.resolve(Manifest.NAME);
+    ShardCheck.of(folder, ManifestCodec.decodeCopy(file, manifest));
+    DISK.replace(file, manifest);
   }
 
   /** What has come stays. */

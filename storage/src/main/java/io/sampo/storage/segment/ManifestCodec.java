@@ -6,7 +6,6 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.operation.OperationCodec;
-import io.sampo.storage.operation.OperationFormatException;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
@@ -173,12 +172,20 @@ final class ManifestCodec {
     try (var parser = Payloads.JSON.createParser(body)) {
       parser.nextToken();
       return manifest(Members.of(Payloads.valueFromJson(parser)));
-    } catch (IOException
-        | ClassCastException
-        | IllegalArgumentException
-        | OperationFormatException e) {
+    } catch (IOException | RuntimeException e) {
       throw corrupt(file, BODY_AT, e.toString());
     }
+  }
+
+  /** Reads a manifest that was written elsewhere, and enforces the {@link ManifestRules}. */
+  static Manifest decodeCopy(Path file, byte[] content) {
+    var manifest = decode(file, content);
+    try {
+      ManifestRules.check(manifest);
+    } catch (IllegalArgumentException e) {
+      throw corrupt(file, BODY_AT, String.valueOf(e.getMessage()));
+    }
+    return manifest;
   }
 
   private static StorageException corrupt(Path file, long offset, String detail) {

@@ -105,7 +105,7 @@ record RowCells(PointStamps stamps, Map<String, VectorValue> vectors) {
     var whole = in.get() == 0 ? null : stamp(in);
     var keys = new HashMap<String, Stamp>();
     for (int i = in.getInt(); i > 0; i--) {
-      var name = new byte[in.getInt()];
+      var name = new byte[HiddenVectors.fitting(in.getInt(), 1, in)];
       in.get(name);
       keys.put(new String(name, StandardCharsets.UTF_8), stamp(in));
     }

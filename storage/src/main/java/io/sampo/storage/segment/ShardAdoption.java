@@ -6,8 +6,11 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.WholeFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BinaryOperator;
+import java.util.function.IntUnaryOperator;
 
 /** Gives a shard the frozen files of another one, with all indexes, in the place of its own. */
 public final class ShardAdoption {
@@ -20,7 +23,7 @@ public final class ShardAdoption {
    * shard with the old data or with the new ones.
    *
    * @param folder of a shard that is closed
-   * @param frozen of the other one; not needed any more afterwards
+   * @param frozen of the other one, validated by {@link ShardCheck}; not needed any more afterwards
    * @param replicaState what is to be kept, from what the shard keeps and what the other one kept
    * @throws StorageException where a file cannot be read or written; then nothing has changed
    */
@@ -28,23 +31,29 @@ public final class ShardAdoption {
     var file = folder.resolve(Manifest.NAME);
     var own = ManifestCodec.decode(file, DISK.read(file));
     var from = frozen.resolve(Manifest.NAME);
-    var other = ManifestCodec.decode(from, DISK.read(from));
-    int ahead = own.nextSegment();
+    var other = ManifestCodec.decodeCopy(from, DISK.read(from));
+    // Dense numbers: adding the other's to its own would double them with every restore.
+    var numbers = new HashMap<Integer, Integer>();
+    other.allSegments().stream()
+        .map(Manifest.SegmentEntry::number)
+        .sorted()
+        .forEach(number -> numbers.put(number, own.nextSegment() + numbers.size()));
+    IntUnaryOperator renumber = number -> Objects.requireNonNull(numbers.get(number));
     long operation = Math.max(own.operation(), other.operation());
     var adopted =
         new Manifest(
             operation,
             operation - own.logged(),
             replicaState.apply(own.replicaState(), other.replicaState()),
-            ahead + other.nextSegment(),
+            own.nextSegment() + numbers.size(),
             other.schema(),
             other.indexes(),
-            renumbered(other.segments(), ahead),
-            renumbered(other.tombstones(), ahead));
+            renumbered(other.segments(), renumber),
+            renumbered(other.tombstones(), renumber));
     for (var segment : other.allSegments()) {
       link(
           SegmentFiles.folder(frozen, segment.number()),
-          SegmentFiles.folder(folder, ahead + segment.number()),
+          SegmentFiles.folder(folder, renumber.applyAsInt(segment.number())),
           segment.files());
     }
     DISK.replace(file, ManifestCodec.encode(adopted));
@@ -60,12 +69,12 @@ public final class ShardAdoption {
   }
 
   private static List<Manifest.SegmentEntry> renumbered(
-      List<Manifest.SegmentEntry> segments, int ahead) {
+      List<Manifest.SegmentEntry> segments, IntUnaryOperator renumber) {
     var renumbered = new ArrayList<Manifest.SegmentEntry>();
     for (var segment : segments) {
       renumbered.add(
           new Manifest.SegmentEntry(
-              ahead + segment.number(),
+              renumber.applyAsInt(segment.number()),
               segment.sealed(),
               segment.sorted(),
               segment.vectors(),

@@ -26,7 +26,7 @@ public record ShardFile(String path, String key, Extent extent, boolean settled)
   /** All but the manifest itself. */
   public static List<ShardFile> of(byte[] manifest) {
     var files = new ArrayList<ShardFile>();
-    for (var segment : ManifestCodec.decode(Path.of(Manifest.NAME), manifest).allSegments()) {
+    for (var segment : ManifestCodec.decodeCopy(Path.of(Manifest.NAME), manifest).allSegments()) {
       var folder = SegmentFiles.folder(Path.of(""), segment.number()) + "/";
       var points = segment.files().extent(SegmentFiles.ROWS);
       new TreeMap<>(segment.files().extents())

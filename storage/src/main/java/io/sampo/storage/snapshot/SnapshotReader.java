@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,12 +25,17 @@ public final class SnapshotReader {
   /** Far above what describes any collection, far below what fills a heap. */
   private static final int MAX_SMALL_BYTES = 64 << 20;
 
+  /** Relative, and without elements that begin with a dot. */
+  private static final Pattern NAME = Pattern.compile("\\w[\\w.-]*(/\\w[\\w.-]*)*");
+
   private final InputStream in;
   private final Pieces pieces = new Pieces();
   private final WriteBehind behind = new WriteBehind(LocalDisk.INSTANCE);
 
   /** Checksums of the files that have come, by name. */
   private final Map<String, String> found = new LinkedHashMap<>();
+
+  private final Set<String> folders = new HashSet<>();
 
   /** At the beginning of an archive. */
   public SnapshotReader(InputStream in) {
@@ -39,7 +45,9 @@ public final class SnapshotReader {
   /** The first file of the archive, which must have this name; compared with the others' later. */
   public byte[] first(String name) throws BadSnapshotException {
     try {
-      var entry = next();
+      var block = in.readNBytes(Tar.BLOCK);
+      ForeignArchives.reject(block, in);
+      var entry = entry(block);
       if (entry == null || !entry.name().equals(name)) {
         throw new BadSnapshotException("it does not begin with " + name);
       }
@@ -58,7 +66,6 @@ public final class SnapshotReader {
    *     then is worth nothing
    */
   public void extract(Path folder) throws BadSnapshotException {
-    Set<Path> folders = new HashSet<>();
     try {
       for (var entry = next(); entry != null; entry = next()) {
         if (entry.name().equals(SnapshotWriter.SUMS)) {
@@ -66,12 +73,7 @@ public final class SnapshotReader {
           behind.await();
           return;
         }
-        var to = below(folder, entry.name());
-        var parent = to.resolveSibling("");
-        if (folders.add(parent)) {
-          LocalDisk.INSTANCE.createFolder(parent);
-        }
-        try (var out = behind.write(to)) {
+        try (var out = behind.write(place(folder, entry.name()))) {
           found.put(entry.name(), copy(entry, out));
         }
       }
@@ -99,13 +101,26 @@ public final class SnapshotReader {
     throw new BadSnapshotException("files lack in it");
   }
 
-  /** Nobody else's archive writes anywhere else. */
-  private static Path below(Path folder, String name) throws BadSnapshotException {
-    var path = folder.resolve(name).normalize();
-    if (name.isEmpty() || !path.startsWith(folder) || path.equals(folder)) {
+  /** Validates the name of a file, and creates its folder. */
+  private Path place(Path root, String name) throws BadSnapshotException {
+    if (!NAME.matcher(name).matches()) {
       throw new BadSnapshotException("a file in it is named `" + name + "`");
     }
-    return path;
+    boolean taken = found.containsKey(name) || folders.contains(name);
+    boolean newFolder = folders.isEmpty();
+    for (int end = name.indexOf('/'); end >= 0; end = name.indexOf('/', end + 1)) {
+      var parent = name.substring(0, end);
+      taken |= found.containsKey(parent);
+      newFolder |= folders.add(parent);
+    }
+    if (taken) {
+      throw new BadSnapshotException("the name of `" + name + "` is used twice in it");
+    }
+    var file = root.resolve(name);
+    if (newFolder) {
+      LocalDisk.INSTANCE.createFolder(file.resolveSibling(""));
+    }
+    return file;
   }
 
   private byte[] small(Tar.Entry entry) throws IOException, BadSnapshotException {
@@ -129,7 +144,10 @@ public final class SnapshotReader {
 
   /** {@code null} at the end. */
   private Tar.@Nullable Entry next() throws IOException, BadSnapshotException {
-    var header = in.readNBytes(Tar.BLOCK);
+    return entry(in.readNBytes(Tar.BLOCK));
+  }
+
+  private static Tar.@Nullable Entry entry(byte[] header) throws BadSnapshotException {
     if (header.length < Tar.BLOCK) {
       throw cutShort();
     }

@@ -100,7 +100,11 @@ final class Tar {
     if (header[TYPE_AT] != '0' && header[TYPE_AT] != 0) {
       throw new BadHeader("it holds something else than files");
     }
-    return new Entry(text(header, 0, NAME_BYTES), size(header));
+    return new Entry(name(header), size(header));
+  }
+
+  static String name(byte[] header) {
+    return text(header, 0, NAME_BYTES);
   }
 
   private static long size(byte[] header) throws BadHeader {

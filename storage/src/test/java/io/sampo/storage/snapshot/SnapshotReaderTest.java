@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.io.WholeFiles;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotReaderTest {
@@ -117,6 +121,31 @@ class SnapshotReaderTest {
         .isInstanceOf(BadSnapshotException.class)
         .hasMessageContaining("is named");
     assertThat(folder.resolve("outside")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, a", "a, a/b", "a/b/c, a/b"})
+  void rejectsANameThatIsUsedTwice(String first, String second) {
+    write(first, second);
+
+    assertThatThrownBy(() -> extract())
+        .isInstanceOf(BadSnapshotException.class)
+        .hasMessageContaining("used twice");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0/segments/342d8945.tar", "segments/", "config.json", "c-1.snapshot"})
+  void recognisesASnapshotOfQdrantAlsoWhenItIsCompressed(String firstEntry) throws IOException {
+    write(firstEntry);
+    var compressed = new ByteArrayOutputStream();
+    try (var out = new GZIPOutputStream(compressed)) {
+      Files.copy(file, out);
+    }
+
+    for (var bytes : List.of(Files.readAllBytes(file), compressed.toByteArray())) {
+      assertThatThrownBy(() -> new SnapshotReader(new ByteArrayInputStream(bytes)).first("a"))
+          .hasMessageStartingWith("it is a snapshot of Qdrant");
+    }
   }
 
   @Test

@@ -79,6 +79,12 @@ public final class Violations {
   /** Name of a collection that is to be created. */
   public void newCollectionName(String path, String name) {
     collectionName(path, name, FORBIDDEN_IN_NEW);
+    if (name.equals(".") || name.equals("..")) {
+      add(path, "a collection cannot be named `" + name + "`");
+    }
+    if (name.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
+      add(path, "collection name must be valid Unicode");
+    }
   }
 
   /** Name of a collection that may be older than today's rules. */

@@ -1,0 +1,89 @@
+package io.sampo.cluster.snapshot;
+
+import io.sampo.shard.actor.ReplicaBytes;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.segment.ShardCheck;
+import io.sampo.storage.segment.ShardFile;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The shards of a snapshot or backup in a temporary folder, before they are restored. Blocks. */
+record ExtractedShards(Path folder) {
+  private static final Disk DISK = LocalDisk.INSTANCE;
+
+  /** Opens and validates every shard that is to be restored. */
+  void validate(List<SnapshotFit> wanted) throws BadSnapshotException {
+    for (var fit : wanted) {
+      for (int shard : fit.shards()) {
+        var copy = copy(fit, shard);
+        manifest(copy);
+        var checked = read(() -> ShardCheck.of(copy));
+        if (!checked.matches(NewVector.of(fit.content().config().params()))) {
+          throw new BadSnapshotException(
+              "the vectors of shard " + shard + " differ from the settings of its collection");
+        }
+        if (!ReplicaBytes.isValid(checked.replicaState())) {
+          throw new BadSnapshotException("the replica state of shard " + shard + " is invalid");
+        }
+      }
+    }
+  }
+
+  /** Adds to the shard of a partial snapshot the files that it shares with the local replica. */
+  void complete(SnapshotFit fit, Supplier<HeldReplica> own) throws BadSnapshotException {
+    var copy = copy(fit, fit.shards().getFirst());
+    var manifest = manifest(copy);
+    var files = read(() -> ShardFile.of(DISK.read(manifest)));
+    try (var here = own.get()) {
+      var known =
+          ShardFile.of(here.manifest()).stream()
+              .collect(Collectors.toMap(ShardFile::key, file -> file, (one, _) -> one));
+      for (var file : files) {
+        var to = copy.resolve(file.path());
+        if (!DISK.exists(to)) {
+          var same = known.get(file.key());
+          if (same == null || WholeFiles.isFile(to.resolveSibling(""))) {
+            throw new BadSnapshotException(
+                "it lacks files that this shard does not have, or not any more; have one made for"
+                    + " the shard as it is now");
+          }
+          DISK.createFolder(to.resolveSibling(""));
+          here.fetch(same, to);
+        }
+      }
+    }
+  }
+
+  private Path copy(SnapshotFit fit, int shard) {
+    return folder.resolve(SnapshotHeader.folder(fit.place(), shard));
+  }
+
+  private Path manifest(Path copy) throws BadSnapshotException {
+    var file = copy.resolve(ShardFile.MANIFEST);
+    if (!WholeFiles.isFile(file)) {
+      throw new BadSnapshotException(folder.relativize(file) + " is missing in it");
+    }
+    return file;
+  }
+
+  /** Invalid content is a fault of the snapshot; other storage failures are this node's. */
+  <T> T read(Supplier<T> reader) throws BadSnapshotException {
+    try {
+      return reader.get();
+    } catch (StorageException e) {
+      if (e.failure() instanceof StorageFailure.Corrupt(var file, _, var detail)) {
+        var name = file.startsWith(folder) ? folder.relativize(file) : file;
+        throw new BadSnapshotException(name + " in it is damaged: " + detail);
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.segment.SegmentFiles.Layout;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * A copy of a shard from a snapshot, a backup or another peer that has been validated. Checksums
+ * only prove that files arrived as they were sent; this check proves that they can be served.
+ */
+public final class ShardCheck {
+  private final Manifest manifest;
+
+  private ShardCheck(Manifest manifest) {
+    this.manifest = manifest;
+  }
+
+  /**
+   * Opens each segment of a frozen shard in turn and reads all of it. Blocks.
+   *
+   * @throws StorageException {@code Corrupt} if the copy is invalid; any other failure is that of
+   *     the local disk
+   */
+  public static ShardCheck of(Path frozen) {
+    var file = frozen.resolve(Manifest.NAME);
+    if (!WholeFiles.isFile(file)) {
+      throw corrupt(file, "the file is missing");
+    }
+    return of(frozen, ManifestCodec.decodeCopy(file, LocalDisk.INSTANCE.read(file)));
+  }
+
+  /** The same for files whose manifest is not written yet. */
+  static ShardCheck of(Path frozen, Manifest manifest) {
+    attempt(
+        frozen.resolve(Manifest.NAME),
+        () -> IndexBuild.empty(IndexBuild.schemas(manifest.indexes())));
+    for (var entry : manifest.allSegments()) {
+      var folder = SegmentFiles.folder(frozen, entry.number());
+      var layout =
+          manifest.tombstones().contains(entry)
+              ? Layout.TOMBSTONES
+              : Layout.points(entry.vectors());
+      attempt(folder, () -> new SegmentCheck(folder, entry, layout, manifest.schema()).run());
+    }
+    return new ShardCheck(manifest);
+  }
+
+  /** The readers of the files trust them, so bad content surfaces as any runtime exception. */
+  private static void attempt(Path subject, Runnable check) {
+    try {
+      check.run();
+    } catch (StorageException | RefusedException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      throw new StorageException(
+          new StorageFailure.Corrupt(
+              subject, 0, Objects.requireNonNullElse(e.getMessage(), e.toString())),
+          e);
+    }
+  }
+
+  static StorageException corrupt(Path file, String detail) {
+    return new StorageException(new StorageFailure.Corrupt(file, 0, detail));
+  }
+
+  /** What the replica stored with the files; empty in snapshots of the first release. */
+  public byte[] replicaState() {
+    return manifest.replicaState();
+  }
+
+  /**
+   * Whether the shard has the vectors of a collection. Either side may have additional ones: a
+   * vector is added or dropped in the catalog first and in the shards afterwards.
+   */
+  public boolean matches(Map<String, NewVector> vectors) {
+    var fields = manifest.schema().fields();
+    int shared = 0;
+    for (var field : fields) {
+      var wanted = vectors.get(field.name());
+      if (wanted != null) {
+        if (!ManifestRules.isStoredAlike(wanted, field.definition())) {
+          return false;
+        }
+        shared++;
+      }
+    }
+    return shared == Math.min(fields.size(), vectors.size());
+  }
+}
