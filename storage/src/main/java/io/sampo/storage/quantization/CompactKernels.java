@@ -95,7 +95,9 @@ interface CompactKernels {
   /** Made at first use. */
   final class Holder {
     private static final CompactKernels BEST =
-        VectorModule.load() ? new VectorApiCompactKernels() : new ScalarCompactKernels();
+        VectorModule.loadForConversions()
+            ? new VectorApiCompactKernels()
+            : new ScalarCompactKernels();
 
     private Holder() {}
   }

@@ -108,9 +108,7 @@ public final class CompactQuery {
           case 8 -> kernels.bytes(numbers, memory, levels);
           default -> kernels.fields(rows.bits(), numbers, memory, levels);
         };
-    return Math.fma(
-        memory.get(CompactCodes.FLOAT, at + CompactCodes.TIMES),
-        step * (2 * sum - excess),
-        memory.get(CompactCodes.FLOAT, at + CompactCodes.ADD) + middle);
+    return memory.get(CompactCodes.FLOAT, at + CompactCodes.TIMES) * (step * (2 * sum - excess))
+        + (memory.get(CompactCodes.FLOAT, at + CompactCodes.ADD) + middle);
   }
 }

@@ -34,7 +34,7 @@ final class ScalarCompactKernels implements CompactKernels {
       float[] middle, float times, MemorySegment levels, long offset, float[] vector) {
     for (int i = 0; i < middle.length; i++) {
       int odd = 2 * levels.get(ValueLayout.JAVA_BYTE, offset + i) + 1;
-      vector[i] = Math.fma(times, odd, middle[i]);
+      vector[i] = times * odd + middle[i];
     }
   }
 }

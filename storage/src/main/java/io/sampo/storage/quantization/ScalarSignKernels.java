@@ -14,8 +14,9 @@ public final class ScalarSignKernels implements SignKernels {
       SignQuery query, MemorySegment block, long offset, float middle, float floor) {
     // An array is read many times as fast as a segment until the JVM has optimised this.
     var tables = query.tables;
-    var signs =
-        block.asSlice(offset + SignCodes.BITS, tables.length).toArray(ValueLayout.JAVA_BYTE);
+    var signs = query.signs();
+    MemorySegment.copy(
+        block, ValueLayout.JAVA_BYTE, offset + SignCodes.BITS, signs, 0, signs.length);
     int above = 0;
     for (int place = 0; place < SignCodes.BLOCK; place++) {
       int sum = 0;
@@ -26,10 +27,8 @@ public final class ScalarSignKernels implements SignKernels {
       }
       float signed = sum * query.step + query.offset;
       var estimate =
-          Math.fma(
-              block.get(FLOAT, offset + SignCodes.TIMES + 4L * place),
-              signed,
-              block.get(FLOAT, offset + 4L * place) + middle);
+          block.get(FLOAT, offset + SignCodes.TIMES + 4L * place) * signed
+              + (block.get(FLOAT, offset + 4L * place) + middle);
       query.estimates[place] = estimate;
       if (estimate > floor) {
         above |= 1 << place;
@@ -44,7 +43,7 @@ public final class ScalarSignKernels implements SignKernels {
     float highest = Float.NEGATIVE_INFINITY;
     for (int place = 0; place < SignCodes.BLOCK; place++) {
       var error = errors.get(FLOAT, offset + 4L * place);
-      bounds[to + place] = Math.fma(error, slack, query.estimates[place]);
+      bounds[to + place] = error * slack + query.estimates[place];
       highest = Math.max(highest, bounds[to + place]);
     }
     return highest;

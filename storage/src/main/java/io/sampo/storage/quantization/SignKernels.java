@@ -55,7 +55,7 @@ public interface SignKernels {
   /** Made at first use. */
   final class Holder {
     private static final SignKernels BEST =
-        VectorModule.load() ? new VectorApiSignKernels() : new ScalarSignKernels();
+        VectorModule.loadForConversions() ? new VectorApiSignKernels() : new ScalarSignKernels();
     private static final WarmingSignKernels WARMING =
         new WarmingSignKernels(BEST, System::nanoTime);
 

@@ -20,6 +20,7 @@ public final class SignQuery {
 
   final float[] estimates = new float[SignCodes.BLOCK];
   private final float[] spare;
+  private byte[] signs = new byte[0];
 
   /** What one step of an entry stands for, and what the sum of all entries lacks. */
   float step;
@@ -36,6 +37,14 @@ public final class SignQuery {
   /** The similarities that the last call of {@link SignKernels#estimate} came to. */
   public float[] estimates() {
     return estimates;
+  }
+
+  /** Scratch space for the signs of one block. Only the scalar kernels use it. */
+  byte[] signs() {
+    if (signs.length == 0) {
+      signs = new byte[tables.length];
+    }
+    return signs;
   }
 
   /** How far the query is from a rotated vector. */

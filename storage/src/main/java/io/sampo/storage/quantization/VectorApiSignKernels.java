@@ -57,7 +57,8 @@ public final class VectorApiSignKernels implements SignKernels {
       var at = offset + 4L * place;
       var estimate =
           FloatVector.fromMemorySegment(FLOATS, block, at + SignCodes.TIMES, ORDER)
-              .fma(signed, FloatVector.fromMemorySegment(FLOATS, block, at, ORDER).add(middle));
+              .mul(signed)
+              .add(FloatVector.fromMemorySegment(FLOATS, block, at, ORDER).add(middle));
       estimate.intoArray(query.estimates, place);
       above |= (int) estimate.compare(VectorOperators.GT, floor).toLong() << place;
     }
@@ -71,9 +72,8 @@ public final class VectorApiSignKernels implements SignKernels {
     for (int place = 0; place != SignCodes.BLOCK; place += LANES) {
       var bound =
           FloatVector.fromMemorySegment(FLOATS, errors, offset + 4L * place, ORDER)
-              .fma(
-                  FloatVector.broadcast(FLOATS, slack),
-                  FloatVector.fromArray(FLOATS, query.estimates, place));
+              .mul(slack)
+              .add(FloatVector.fromArray(FLOATS, query.estimates, place));
       bound.intoArray(bounds, to + place);
       highest = highest.max(ordered(bound.reinterpretAsInts()));
     }
@@ -170,9 +170,9 @@ public final class VectorApiSignKernels implements SignKernels {
       var centre = FloatVector.fromArray(FLOATS, middle, i);
       var gap = FloatVector.fromArray(FLOATS, vector, i).sub(centre);
       var positive = gap.compare(VectorOperators.GE, zero);
-      squares = gap.fma(gap, squares);
+      squares = squares.add(gap.mul(gap));
       absolutes = absolutes.add(gap.abs());
-      product = gap.fma(centre, product);
+      product = product.add(gap.mul(centre));
       signed = signed.add(centre.neg().blend(centre, positive));
       var signs = positive.toLong();
       for (int four = 0; four < LANES; four += 4, at += 16) {

@@ -57,13 +57,13 @@ final class LaneSums {
     switch (distance) {
       case COSINE, DOT -> {
         for (int i = 0; i < count; i++) {
-          sums[into + i] = Math.fma(query[from + i], row[from + i], sums[into + i]);
+          sums[into + i] = Processor.multiplyAdd(query[from + i], row[from + i], sums[into + i]);
         }
       }
       case EUCLID -> {
         for (int i = 0; i < count; i++) {
           float gap = query[from + i] - row[from + i];
-          sums[into + i] = Math.fma(gap, gap, sums[into + i]);
+          sums[into + i] = Processor.multiplyAdd(gap, gap, sums[into + i]);
         }
       }
       case MANHATTAN -> {

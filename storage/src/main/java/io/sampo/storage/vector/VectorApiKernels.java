@@ -5,7 +5,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import jdk.incubator.vector.FloatVector;
-import jdk.incubator.vector.VectorMask;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorShuffle;
 import jdk.incubator.vector.VectorSpecies;
@@ -23,6 +22,10 @@ import jdk.incubator.vector.VectorSpecies;
 public final class VectorApiKernels implements Kernels {
   private static final VectorSpecies<Float> SPECIES = FloatVector.SPECIES_PREFERRED;
   static final int LANES = SPECIES.length();
+
+  /** Lanes of a 128-bit register. */
+  private static final int NARROW_LANES = 4;
+
   private static final int STEP = 4 * LANES;
   private static final long LANE_BYTES = (long) LANES * Float.BYTES;
   private static final ValueLayout.OfFloat FLOAT =
@@ -127,10 +130,10 @@ public final class VectorApiKernels implements Kernels {
     int whole = a.length - a.length % LANES;
     while (i != whole) {
       var part = row(rows, at);
-      sum0 = part.fma(query(a, i), sum0);
-      sum1 = part.fma(query(b, i), sum1);
-      sum2 = part.fma(query(c, i), sum2);
-      sum3 = part.fma(query(d, i), sum3);
+      sum0 = multiplyAdd(part, query(a, i), sum0);
+      sum1 = multiplyAdd(part, query(b, i), sum1);
+      sum2 = multiplyAdd(part, query(c, i), sum2);
+      sum3 = multiplyAdd(part, query(d, i), sum3);
       i += LANES;
       at += LANE_BYTES;
     }
@@ -181,20 +184,20 @@ public final class VectorApiKernels implements Kernels {
     int whole = query.length - query.length % LANES;
     while (i != whole) {
       var part = query(query, i);
-      sum0 = part.fma(row(rows, a + at), sum0);
-      sum1 = part.fma(row(rows, b + at), sum1);
-      sum2 = part.fma(row(rows, c + at), sum2);
-      sum3 = part.fma(row(rows, d + at), sum3);
+      sum0 = multiplyAdd(part, row(rows, a + at), sum0);
+      sum1 = multiplyAdd(part, row(rows, b + at), sum1);
+      sum2 = multiplyAdd(part, row(rows, c + at), sum2);
+      sum3 = multiplyAdd(part, row(rows, d + at), sum3);
       i += LANES;
       at += LANE_BYTES;
     }
     if (i != query.length) {
-      var rest = SPECIES.indexInRange(i, query.length);
+      int rest = query.length - i;
       var part = queryRest(query, i, rest);
-      sum0 = part.fma(rowRest(rows, a + at, rest), sum0);
-      sum1 = part.fma(rowRest(rows, b + at, rest), sum1);
-      sum2 = part.fma(rowRest(rows, c + at, rest), sum2);
-      sum3 = part.fma(rowRest(rows, d + at, rest), sum3);
+      sum0 = multiplyAdd(part, rowRest(rows, a + at, rest), sum0);
+      sum1 = multiplyAdd(part, rowRest(rows, b + at, rest), sum1);
+      sum2 = multiplyAdd(part, rowRest(rows, c + at, rest), sum2);
+      sum3 = multiplyAdd(part, rowRest(rows, d + at, rest), sum3);
     }
     scores[to] = sum0.reduceLanes(VectorOperators.ADD);
     scores[to + 1] = sum1.reduceLanes(VectorOperators.ADD);
@@ -218,13 +221,13 @@ public final class VectorApiKernels implements Kernels {
     long at = 0;
     long pairs = (long) (dimension - dimension % (2 * LANES)) * Float.BYTES;
     while (at != pairs) {
-      sum0 = row(rows, a + at).fma(row(rows, b + at), sum0);
-      sum1 = row(rows, a + at + LANE_BYTES).fma(row(rows, b + at + LANE_BYTES), sum1);
+      sum0 = multiplyAdd(row(rows, a + at), row(rows, b + at), sum0);
+      sum1 = multiplyAdd(row(rows, a + at + LANE_BYTES), row(rows, b + at + LANE_BYTES), sum1);
       at += 2 * LANE_BYTES;
     }
     for (int left = dimension % (2 * LANES); left > 0; left -= LANES, at += LANE_BYTES) {
-      var rest = SPECIES.indexInRange(0, left);
-      sum0 = rowRest(rows, a + at, rest).fma(rowRest(rows, b + at, rest), sum0);
+      int rest = Math.min(left, LANES);
+      sum0 = multiplyAdd(rowRest(rows, a + at, rest), rowRest(rows, b + at, rest), sum0);
     }
     return sum0.add(sum1).reduceLanes(VectorOperators.ADD);
   }
@@ -237,14 +240,14 @@ public final class VectorApiKernels implements Kernels {
     while (at != pairs) {
       var gap0 = row(rows, a + at).sub(row(rows, b + at));
       var gap1 = row(rows, a + at + LANE_BYTES).sub(row(rows, b + at + LANE_BYTES));
-      sum0 = gap0.fma(gap0, sum0);
-      sum1 = gap1.fma(gap1, sum1);
+      sum0 = multiplyAdd(gap0, gap0, sum0);
+      sum1 = multiplyAdd(gap1, gap1, sum1);
       at += 2 * LANE_BYTES;
     }
     for (int left = dimension % (2 * LANES); left > 0; left -= LANES, at += LANE_BYTES) {
-      var rest = SPECIES.indexInRange(0, left);
+      int rest = Math.min(left, LANES);
       var gap = rowRest(rows, a + at, rest).sub(rowRest(rows, b + at, rest));
-      sum0 = gap.fma(gap, sum0);
+      sum0 = multiplyAdd(gap, gap, sum0);
     }
     return sum0.add(sum1).reduceLanes(VectorOperators.ADD);
   }
@@ -258,7 +261,7 @@ public final class VectorApiKernels implements Kernels {
       at += LANE_BYTES;
     }
     if (dimension % LANES != 0) {
-      var rest = SPECIES.indexInRange(0, dimension % LANES);
+      int rest = dimension % LANES;
       sum = sum.add(rowRest(rows, a + at, rest).sub(rowRest(rows, b + at, rest)).abs());
     }
     return sum.reduceLanes(VectorOperators.ADD);
@@ -281,22 +284,22 @@ public final class VectorApiKernels implements Kernels {
     int i = 0;
     int steps = query.length - query.length % STEP;
     while (i != steps) {
-      sum0 = query(query, i).fma(row(rows, at), sum0);
-      sum1 = query(query, i + LANES).fma(row(rows, at + LANE_BYTES), sum1);
-      sum2 = query(query, i + 2 * LANES).fma(row(rows, at + 2 * LANE_BYTES), sum2);
-      sum3 = query(query, i + 3 * LANES).fma(row(rows, at + 3 * LANE_BYTES), sum3);
+      sum0 = multiplyAdd(query(query, i), row(rows, at), sum0);
+      sum1 = multiplyAdd(query(query, i + LANES), row(rows, at + LANE_BYTES), sum1);
+      sum2 = multiplyAdd(query(query, i + 2 * LANES), row(rows, at + 2 * LANE_BYTES), sum2);
+      sum3 = multiplyAdd(query(query, i + 3 * LANES), row(rows, at + 3 * LANE_BYTES), sum3);
       i += STEP;
       at += 4 * LANE_BYTES;
     }
     int whole = query.length - query.length % LANES;
     while (i != whole) {
-      sum0 = query(query, i).fma(row(rows, at), sum0);
+      sum0 = multiplyAdd(query(query, i), row(rows, at), sum0);
       i += LANES;
       at += LANE_BYTES;
     }
     if (i != query.length) {
-      var rest = SPECIES.indexInRange(i, query.length);
-      sum1 = queryRest(query, i, rest).fma(rowRest(rows, at, rest), sum1);
+      int rest = query.length - i;
+      sum1 = multiplyAdd(queryRest(query, i, rest), rowRest(rows, at, rest), sum1);
     }
     return sum(sum0, sum1, sum2, sum3);
   }
@@ -314,24 +317,24 @@ public final class VectorApiKernels implements Kernels {
       var gap1 = query(query, i + LANES).sub(row(rows, at + LANE_BYTES));
       var gap2 = query(query, i + 2 * LANES).sub(row(rows, at + 2 * LANE_BYTES));
       var gap3 = query(query, i + 3 * LANES).sub(row(rows, at + 3 * LANE_BYTES));
-      sum0 = gap0.fma(gap0, sum0);
-      sum1 = gap1.fma(gap1, sum1);
-      sum2 = gap2.fma(gap2, sum2);
-      sum3 = gap3.fma(gap3, sum3);
+      sum0 = multiplyAdd(gap0, gap0, sum0);
+      sum1 = multiplyAdd(gap1, gap1, sum1);
+      sum2 = multiplyAdd(gap2, gap2, sum2);
+      sum3 = multiplyAdd(gap3, gap3, sum3);
       i += STEP;
       at += 4 * LANE_BYTES;
     }
     int whole = query.length - query.length % LANES;
     while (i != whole) {
       var gap = query(query, i).sub(row(rows, at));
-      sum0 = gap.fma(gap, sum0);
+      sum0 = multiplyAdd(gap, gap, sum0);
       i += LANES;
       at += LANE_BYTES;
     }
     if (i != query.length) {
-      var rest = SPECIES.indexInRange(i, query.length);
+      int rest = query.length - i;
       var gap = queryRest(query, i, rest).sub(rowRest(rows, at, rest));
-      sum1 = gap.fma(gap, sum1);
+      sum1 = multiplyAdd(gap, gap, sum1);
     }
     return sum(sum0, sum1, sum2, sum3);
   }
@@ -359,18 +362,39 @@ public final class VectorApiKernels implements Kernels {
       at += LANE_BYTES;
     }
     if (i != query.length) {
-      var rest = SPECIES.indexInRange(i, query.length);
+      int rest = query.length - i;
       sum1 = sum1.add(queryRest(query, i, rest).sub(rowRest(rows, at, rest)).abs());
     }
     return sum(sum0, sum1, sum2, sum3);
   }
 
-  private static FloatVector queryRest(float[] query, int index, VectorMask<Float> rest) {
-    return FloatVector.fromArray(SPECIES, query, index, rest);
+  private static FloatVector multiplyAdd(FloatVector a, FloatVector b, FloatVector c) {
+    return Processor.HAS_FMA ? a.fma(b, c) : a.mul(b).add(c);
   }
 
-  private static FloatVector rowRest(MemorySegment rows, long offset, VectorMask<Float> rest) {
-    return FloatVector.fromMemorySegment(SPECIES, rows, offset, ByteOrder.LITTLE_ENDIAN, rest);
+  /** The last {@code count} numbers, then zeros. NEON and SSE have no masked loads. */
+  private static FloatVector queryRest(float[] query, int index, int count) {
+    if (LANES != NARROW_LANES) {
+      return FloatVector.fromArray(SPECIES, query, index, SPECIES.indexInRange(0, count));
+    }
+    return lanes(
+        query[index], count > 1 ? query[index + 1] : 0, count > 2 ? query[index + 2] : 0, 0);
+  }
+
+  private static FloatVector rowRest(MemorySegment rows, long offset, int count) {
+    if (LANES != NARROW_LANES) {
+      return FloatVector.fromMemorySegment(
+          SPECIES, rows, offset, ByteOrder.LITTLE_ENDIAN, SPECIES.indexInRange(0, count));
+    }
+    return lanes(
+        rows.get(FLOAT, offset),
+        count > 1 ? rows.get(FLOAT, offset + Float.BYTES) : 0,
+        count > 2 ? rows.get(FLOAT, offset + 2 * Float.BYTES) : 0,
+        count > 3 ? rows.get(FLOAT, offset + 3 * Float.BYTES) : 0);
+  }
+
+  private static FloatVector lanes(float a, float b, float c, float d) {
+    return FloatVector.broadcast(SPECIES, a).withLane(1, b).withLane(2, c).withLane(3, d);
   }
 
   private static float sum(FloatVector a, FloatVector b, FloatVector c, FloatVector d) {

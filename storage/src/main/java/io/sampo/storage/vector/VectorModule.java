@@ -19,8 +19,17 @@ public final class VectorModule {
 
   private VectorModule() {}
 
+  /** Like {@link #load}, for kernels that convert lanes from one type to another. */
+  public static boolean loadForConversions() {
+    return Processor.CONVERTS_LANES && load();
+  }
+
   /** Loads it where it is not there yet; says so where that fails, because all is slower then. */
   public static boolean load() {
+    if (!Processor.HAS_SIMD) {
+      LOG.warn("the processor lacks SSE4, so vectors are compared many times slower");
+      return false;
+    }
     if (ModuleLayer.boot().findModule(NAME).isPresent()) {
       return true;
     }

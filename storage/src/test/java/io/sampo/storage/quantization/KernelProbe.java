@@ -1,0 +1,162 @@
+package io.sampo.storage.quantization;
+
+import com.sun.management.ThreadMXBean;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.vector.Cosine;
+import io.sampo.storage.vector.Kernels;
+import io.sampo.storage.vector.ScalarKernels;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.management.ManagementFactory;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.function.DoubleSupplier;
+
+/** Runs every kernel in a JVM with other processor flags, for {@link ProcessorFlagsTest}. */
+final class KernelProbe {
+  /** Not a multiple of any register width, so that the tail is read too. */
+  private static final int DIMENSION = 39;
+
+  private static final int SIZE = 64;
+  private static final int CALLS = 200;
+
+  /** With {@code -Xbatch}, compilation depends on the number of calls and not on time. */
+  private static final int MAX_ROUNDS = 100;
+
+  /** Normalisation allocates one array of eight sums. */
+  private static final int COSINE_SCRATCH_BYTES = 48;
+
+  private static final Random RANDOM = new Random(1);
+
+  private KernelProbe() {}
+
+  /** Prints the kernels in use, a hash of normalised vectors, and each kernel that fails. */
+  public static void main(String[] arguments) {
+    for (var kernels : List.of(Kernels.best(), SignKernels.best(), CompactKernels.best())) {
+      System.out.println("uses " + kernels.getClass().getSimpleName());
+    }
+    System.out.println("cosine " + normalisedHash());
+    var memory = Arena.global().allocateFrom(ValueLayout.JAVA_FLOAT, vector(1024));
+    probeFloats(memory);
+    probeSigns(memory);
+    probeLevels(memory);
+  }
+
+  static int normalisedHash() {
+    var random = new Random(2);
+    int hash = 0;
+    for (int dimension = 1; dimension < 200; dimension++) {
+      var vector = new float[dimension];
+      for (int i = 0; i < dimension; i++) {
+        vector[i] = (float) random.nextGaussian();
+      }
+      hash = 31 * hash + Arrays.hashCode(Cosine.normalised(vector));
+    }
+    return hash;
+  }
+
+  private static void probeFloats(MemorySegment rows) {
+    var best = Kernels.best();
+    var scalar = new ScalarKernels();
+    var query = vector(DIMENSION);
+    for (var distance : List.of(Distance.DOT, Distance.EUCLID)) {
+      probe(
+          "score " + distance,
+          scalar.score(distance, query, rows, 0),
+          () -> best.score(distance, query, rows, 0));
+    }
+    probe(
+        "between",
+        scalar.between(Distance.DOT, rows, 0, 400, DIMENSION),
+        () -> best.between(Distance.DOT, rows, 0, 400, DIMENSION));
+    var unit = Cosine.normalised(query);
+    probe("normalised", unit[0], COSINE_SCRATCH_BYTES, () -> Cosine.normalised(unit)[0]);
+  }
+
+  private static void probeSigns(MemorySegment block) {
+    var query = new SignQuery(new Rotation(SIZE));
+    query.set(vector(SIZE));
+    var scalar = new ScalarSignKernels();
+    var best = SignKernels.best();
+    probe(
+        "estimate",
+        scalar.estimate(query, block, 0, 1, 0),
+        () -> best.estimate(query, block, 0, 1, 0));
+    var bounds = new float[SignCodes.BLOCK];
+    probe(
+        "bound",
+        scalar.bound(query, block, 0, 1, bounds, 0),
+        () -> best.bound(query, block, 0, 1, bounds, 0));
+    var middle = vector(SIZE);
+    var vector = vector(SIZE);
+    var sums = new float[4];
+    var codes = Arena.global().allocate(SignCodes.bytes(SIZE));
+    scalar.encode(middle, vector, codes, 0, 0, sums);
+    probe(
+        "encode",
+        sums[3],
+        () -> {
+          best.encode(middle, vector, codes, 0, 0, sums);
+          return sums[3];
+        });
+  }
+
+  private static void probeLevels(MemorySegment levels) {
+    var scalar = new ScalarCompactKernels();
+    var best = CompactKernels.best();
+    var numbers = new short[SIZE];
+    for (int i = 0; i < SIZE; i++) {
+      numbers[i] = (short) RANDOM.nextInt(-127, 128);
+    }
+    probe("bytes", scalar.bytes(numbers, levels, 0), () -> best.bytes(numbers, levels, 0));
+    for (int bits : new int[] {2, 4}) {
+      probe(
+          "fields " + bits,
+          scalar.fields(bits, numbers, levels, 0),
+          () -> best.fields(bits, numbers, levels, 0));
+    }
+    var middle = vector(SIZE);
+    var decoded = new float[SIZE];
+    var row = levels.asSlice(0, SIZE);
+    scalar.decode(middle, 0.01f, row, 0, decoded);
+    probe(
+        "decode",
+        decoded[5] + decoded[SIZE - 1],
+        () -> {
+          best.decode(middle, 0.01f, row, 0, decoded);
+          return decoded[5] + decoded[SIZE - 1];
+        });
+  }
+
+  private static void probe(String name, double expected, DoubleSupplier kernel) {
+    probe(name, expected, 0, kernel);
+  }
+
+  /** An emulated vector operation or a {@code BigDecimal} allocates on every call. */
+  private static void probe(String name, double expected, int maxBytes, DoubleSupplier kernel) {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long bytesPerCall = Long.MAX_VALUE;
+    for (int round = 0; round < MAX_ROUNDS && bytesPerCall > maxBytes; round++) {
+      long before = threads.getCurrentThreadAllocatedBytes();
+      for (int call = 0; call < CALLS; call++) {
+        var _ = kernel.getAsDouble();
+      }
+      bytesPerCall = (threads.getCurrentThreadAllocatedBytes() - before) / CALLS;
+    }
+    double result = kernel.getAsDouble();
+    if (bytesPerCall > maxBytes || !(Math.abs(result - expected) < 1e-3)) {
+      System.out.printf(
+          "fails %s: %s, expected %s, %d bytes per call%n", name, result, expected, bytesPerCall);
+    }
+  }
+
+  private static float[] vector(int dimension) {
+    var vector = new float[dimension];
+    for (int i = 0; i < dimension; i++) {
+      vector[i] = (float) RANDOM.nextGaussian();
+    }
+    return vector;
+  }
+}

@@ -1,0 +1,76 @@
+package io.sampo.storage.quantization;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** JVM flags stand in for other processors. The kernels run with the launcher's options. */
+class ProcessorFlagsTest {
+  private static final String JDK = System.getProperty("java.home");
+
+  /** As on Graviton, Ampere and Apple processors. */
+  @Test
+  void simdKernelsServeWith128BitsAndAllocateNothing() throws Exception {
+    assertThat(probe("-XX:MaxVectorSize=16"))
+        .containsExactly(
+            "uses WarmingKernels",
+            "uses VectorApiSignKernels",
+            "uses VectorApiCompactKernels",
+            "cosine " + KernelProbe.normalisedHash());
+  }
+
+  /** The virtual processors {@code x86-64-v2} and {@code kvm64}. Neither has FMA. */
+  @ParameterizedTest
+  @CsvSource({"-XX:UseAVX=0, WarmingKernels", "-XX:UseAVX=0 -XX:UseSSE=3, ScalarKernels"})
+  @EnabledOnOs(architectures = {"amd64", "x86_64"})
+  void kernelsWithoutAvxAllocateNothing(String flags, String floatKernels) throws Exception {
+    assertThat(probe(flags))
+        .containsExactly(
+            "uses " + floatKernels,
+            "uses ScalarSignKernels",
+            "uses ScalarCompactKernels",
+            "cosine " + KernelProbe.normalisedHash());
+  }
+
+  @Test
+  void theAotCacheHoldsNoMachineCode() throws Exception {
+    assertThat(java(List.of("-XX:+PrintFlagsFinal", "-version")))
+        .filteredOn(line -> line.matches(".* AOT(Adapter|Stub)Caching .*"))
+        .hasSize(2)
+        .allMatch(line -> line.contains("= false") && line.contains("command line"));
+  }
+
+  private static List<String> probe(String flags) throws IOException, InterruptedException {
+    var arguments =
+        new ArrayList<>(
+            List.of(
+                "-Xbatch",
+                "-XX:Tier4InvocationThreshold=2000",
+                "-XX:Tier4MinInvocationThreshold=600",
+                "-XX:Tier4CompileThreshold=5000"));
+    arguments.addAll(List.of(flags.split(" ", -1)));
+    arguments.addAll(
+        List.of("-cp", System.getProperty("java.class.path"), KernelProbe.class.getName()));
+    return java(arguments).stream().filter(line -> line.matches("(uses|cosine|fails) .*")).toList();
+  }
+
+  private static List<String> java(List<String> arguments)
+      throws IOException, InterruptedException {
+    // The script also reads the list of the distribution's jars, which does not exist yet.
+    var script =
+        "jdk=$1 lib=none; . $0 2>/dev/null; shift; exec \"$jdk/bin/java\" \"${jvm_options[@]}\" \"$@\"";
+    var command = new ArrayList<>(List.of("bash", "-c", script, "../bin/jvm", JDK));
+    command.addAll(arguments);
+    var process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output.lines().toList();
+  }
+}
