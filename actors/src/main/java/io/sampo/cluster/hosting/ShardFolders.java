@@ -1,19 +1,21 @@
 package io.sampo.cluster.hosting;
 
 import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.storage.io.FileNames;
 import io.sampo.storage.model.ShardId;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Where a node keeps its shards: {@code collections/<name>/<shard>}. */
+/**
+ * Where a node stores its shards: {@code collections/<folder>/<shard>}, where the folder is the
+ * {@linkplain FileNames#portable portable form} of the collection's name.
+ */
 public record ShardFolders(Path storage) {
-  /** File names end at 255 bytes; longer collection names are replaced by their identity. */
-  private static final int LONGEST_NAME_BYTES = 200;
+  Path collections() {
+    return storage.resolve("collections");
+  }
 
   Path of(CollectionEntry entry) {
-    var name = entry.name();
-    boolean tooLong = name.getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME_BYTES;
-    return storage.resolve("collections").resolve(tooLong ? entry.uuid().toString() : name);
+    return collections().resolve(FileNames.portable(entry.name()));
   }
 
   Path of(CollectionEntry entry, ShardId shard) {

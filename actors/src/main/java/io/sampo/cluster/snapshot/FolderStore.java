@@ -1,31 +1,88 @@
 package io.sampo.cluster.snapshot;
 
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileNames;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.WholeFiles;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
-/** A folder of this peer. An {@link UnpackedSnapshot} in it counts as a file. */
+/**
+ * A folder of this peer. An {@link UnpackedSnapshot} in it counts as a file.
+ *
+ * <p>The first part of a name with several parts is a collection, whose folder has the {@linkplain
+ * FileNames#portable portable form} of its name. Files in a folder with exactly the collection's
+ * name, where earlier builds wrote and operators may copy them, are found too.
+ */
 record FolderStore(Path folder) implements SnapshotStore {
   private static final Disk DISK = LocalDisk.INSTANCE;
 
+  /**
+   * The store in that folder. Where the file system ignores case, a folder {@code Books} would also
+   * serve the collection {@code books}, so it gets its portable name.
+   */
+  static FolderStore open(Path folder) {
+    for (var child : DISK.exists(folder) ? FileNames.children(folder) : List.<Path>of()) {
+      var name = FileNames.name(child);
+      var lowerCase = FileNames.resolve(folder, name.toLowerCase(Locale.ROOT));
+      var portable = folder.resolve(FileNames.portable(name));
+      if (!lowerCase.equals(child)
+          && WholeFiles.isFolder(child)
+          && !name.endsWith(SnapshotNames.SUFFIX)
+          && DISK.exists(lowerCase)
+          && FileNames.isSameFile(child, lowerCase)
+          && !DISK.exists(portable)) {
+        WholeFiles.publish(child, portable);
+      }
+    }
+    return new FolderStore(folder);
+  }
+
   @Override
   public List<Kept> list(String below) {
-    var place = folder.resolve(below);
-    return DISK.exists(place)
-        ? DISK.list(place).stream()
-            .flatMap(name -> find(below.isEmpty() ? name : below + "/" + name).stream())
-            .toList()
-        : List.of();
+    var prefix = below.isEmpty() ? "" : below + "/";
+    return places(prefix).stream()
+        .filter(DISK::exists)
+        .flatMap(place -> DISK.list(place).stream())
+        .distinct()
+        .sorted()
+        .flatMap(name -> find(prefix + name).stream())
+        .toList();
+  }
+
+  /** Where a file or folder of that name may be; new files go to the first place. */
+  private List<Path> places(String name) {
+    int slash = name.indexOf('/');
+    var collection = slash < 0 ? "" : name.substring(0, slash);
+    var portable = collection.isEmpty() ? "" : FileNames.portable(collection);
+    var current = FileNames.resolve(folder, portable + name.substring(collection.length()));
+    return portable.equals(collection) || !hasFolder(collection)
+        ? List.of(current)
+        : List.of(current, FileNames.resolve(folder, name));
+  }
+
+  /** Reads the listing, as a look-up may also find the folder of a name that is spelled alike. */
+  private boolean hasFolder(String collection) {
+    return !FileNames.isHashed(collection)
+        && DISK.exists(FileNames.resolve(folder, collection))
+        && DISK.list(folder).contains(collection);
+  }
+
+  /** Where the file of that name is, if there is one. */
+  Path locate(String name) {
+    var places = places(name);
+    return places.size() == 1 || DISK.exists(places.getFirst())
+        ? places.getFirst()
+        : places.getLast();
   }
 
   @Override
   public Optional<Kept> find(String name) {
-    var file = folder.resolve(name);
+    var file = locate(name);
     return WholeFiles.isFile(file)
         ? Optional.of(new Kept(name, WholeFiles.size(file), WholeFiles.modified(file)))
         : UnpackedSnapshot.at(file)
@@ -34,7 +91,7 @@ record FolderStore(Path folder) implements SnapshotStore {
 
   @Override
   public InputStream read(String name) {
-    return UnpackedSnapshot.open(folder.resolve(name));
+    return UnpackedSnapshot.open(locate(name));
   }
 
   @Override
@@ -48,14 +105,15 @@ record FolderStore(Path folder) implements SnapshotStore {
   }
 
   private Path place(String name) {
-    var file = folder.resolve(name);
+    var file = places(name).getFirst();
     DISK.createFolder(file.resolveSibling(""));
     return file;
   }
 
   @Override
   public void remove(String name) {
-    var file = folder.resolve(name);
-    UnpackedSnapshot.at(file).ifPresentOrElse(UnpackedSnapshot::delete, () -> DISK.delete(file));
+    for (var file : places(name)) {
+      UnpackedSnapshot.at(file).ifPresentOrElse(UnpackedSnapshot::delete, () -> DISK.delete(file));
+    }
   }
 }

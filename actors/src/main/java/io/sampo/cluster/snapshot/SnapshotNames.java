@@ -15,8 +15,11 @@ import java.util.UUID;
 record SnapshotNames(PeerId self, boolean shared) {
   static final String SUFFIX = ".snapshot";
 
-  /** With all that is added, a file's name ends at 255 bytes. */
+  /** The folder of a longer collection name is named by a hash. */
   private static final int LONGEST_NAME_BYTES = 200;
+
+  /** A file name has at most 255 bytes, also that of the checksum while it is written. */
+  private static final int MAX_FILE_NAME_BYTES = 255 - ".checksum.new".length();
 
   private static final DateTimeFormatter SECOND =
       DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss", Locale.ROOT);
@@ -32,22 +35,30 @@ record SnapshotNames(PeerId self, boolean shared) {
 
   String name(SnapshotScope scope, LocalDateTime time) {
     var own = shared ? self + "-" : "";
+    var end = SECOND.format(time) + SUFFIX;
     return switch (scope) {
-          case SnapshotScope.OfCollection(var collection) ->
-              shortened(collection) + "-" + self + "-";
-          case SnapshotScope.OfShard(var collection, var shard) ->
-              shortened(collection) + "-shard-" + shard + "-" + own;
-          case SnapshotScope.OfNode() -> "full-snapshot-" + own;
-        }
-        + SECOND.format(time)
-        + SUFFIX;
+      case SnapshotScope.OfCollection(var collection) -> fitted(collection, "-" + self + "-" + end);
+      case SnapshotScope.OfShard(var collection, var shard) ->
+          fitted(collection, "-shard-" + shard + "-" + own + end);
+      case SnapshotScope.OfNode() -> "full-snapshot-" + own + end;
+    };
+  }
+
+  private static String fitted(String collection, String end) {
+    var name = shortened(collection) + end;
+    return name.getBytes(StandardCharsets.UTF_8).length > MAX_FILE_NAME_BYTES
+        ? hashed(collection) + end
+        : name;
   }
 
   /** A name that is too long for a file gives way to one that is made of it. */
   private static String shortened(String collection) {
-    var bytes = collection.getBytes(StandardCharsets.UTF_8);
-    return bytes.length > LONGEST_NAME_BYTES
-        ? UUID.nameUUIDFromBytes(bytes).toString()
+    return collection.getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME_BYTES
+        ? hashed(collection)
         : collection;
+  }
+
+  private static String hashed(String collection) {
+    return UUID.nameUUIDFromBytes(collection.getBytes(StandardCharsets.UTF_8)).toString();
   }
 }
