@@ -19,13 +19,15 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Whether this peer can serve: it has the metadata that a majority of the others had when it
- * started, and its own replicas are healthy. Once it is ready it stays so.
+ * started, and its own replicas are healthy. After that it stays ready for as long as it is a
+ * member and applies the Raft log.
  */
 public final class Readiness {
   private static final Duration PERIOD = Duration.ofMillis(100);
   private static final Duration LONGEST_ASK = Duration.ofSeconds(1);
 
   private final Dependencies dependencies;
+  private final ConsensusHealth consensus;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
   /**
@@ -51,13 +53,23 @@ public final class Readiness {
 
   private Readiness(Dependencies dependencies) {
     this.dependencies = dependencies;
+    this.consensus = ConsensusHealth.of(dependencies.group());
   }
 
   /** Whether it is, as soon as it is or after that time. */
   CompletionStage<Boolean> within(Duration longest) {
+    if (!takesPart()) {
+      return CompletableFuture.completedFuture(false);
+    }
     return ready
-        .thenApply(_ -> true)
+        .thenApply(_ -> takesPart())
         .completeOnTimeout(false, longest.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** A peer that was removed, or whose consensus has stopped or failed, serves stale metadata. */
+  private boolean takesPart() {
+    return consensus.isHealthy()
+        && !dependencies.metadata().state().peers().wasRemoved(dependencies.group().view().self());
   }
 
   private void look() {
@@ -77,7 +89,7 @@ public final class Readiness {
     var state = dependencies.metadata().state();
     var known = state.peers().known();
     if (dependencies.group().view().condition() instanceof Condition.Stopped) {
-      return CompletableFuture.completedFuture(true); // removed: its own data can be read
+      return CompletableFuture.completedFuture(true); // ends the polling; it stays unready
     }
     if (!known.containsKey(dependencies.self().value())
         || (dependencies.joined() && known.size() < 2)) {

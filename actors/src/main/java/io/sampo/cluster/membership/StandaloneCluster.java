@@ -13,19 +13,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A server without a cluster: all that needs one is refused. */
 public final class StandaloneCluster implements ClusterApi {
   private final CollectionReport report;
   private final CompletionStage<Void> loaded;
+  private final BooleanSupplier appliesMetadata;
 
   /**
    * Around what the node has anyway.
    *
    * @param loaded completes when every shard serves
+   * @param appliesMetadata whether the Raft log works, whose only member this node is
    */
-  public StandaloneCluster(CollectionReport report, CompletionStage<Void> loaded) {
+  public StandaloneCluster(
+      CollectionReport report, CompletionStage<Void> loaded, BooleanSupplier appliesMetadata) {
+    this.appliesMetadata = appliesMetadata;
     this.report = report;
     this.loaded = loaded;
   }
@@ -101,7 +106,7 @@ public final class StandaloneCluster implements ClusterApi {
   @Override
   public CompletionStage<Boolean> ready(Duration longest) {
     return loaded
-        .handle((_, failure) -> failure == null)
+        .handle((_, failure) -> failure == null && appliesMetadata.getAsBoolean())
         .toCompletableFuture()
         .completeOnTimeout(false, longest.toMillis(), TimeUnit.MILLISECONDS);
   }

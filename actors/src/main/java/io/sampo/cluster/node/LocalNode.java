@@ -9,6 +9,7 @@ import io.sampo.cluster.collection.change.CollectionDefaults;
 import io.sampo.cluster.hosting.CopiedShards;
 import io.sampo.cluster.hosting.DepartingReplicas;
 import io.sampo.cluster.hosting.DesiredReplicas;
+import io.sampo.cluster.hosting.FolderMigration;
 import io.sampo.cluster.hosting.HostedFiles;
 import io.sampo.cluster.hosting.JournalHistory;
 import io.sampo.cluster.hosting.JournalTruncation;
@@ -20,6 +21,7 @@ import io.sampo.cluster.hosting.SchemaKeeper;
 import io.sampo.cluster.hosting.ShardFolders;
 import io.sampo.cluster.membership.ClusterApi;
 import io.sampo.cluster.membership.CollectionReport;
+import io.sampo.cluster.membership.ConsensusHealth;
 import io.sampo.cluster.membership.StandaloneCluster;
 import io.sampo.cluster.snapshot.LocalSnapshots;
 import io.sampo.cluster.snapshot.LostShards;
@@ -170,6 +172,7 @@ public final class LocalNode {
     var truncation = new JournalTruncation(system);
     var registry = new ReplicaRegistry();
     var folders = new ShardFolders(settings.storagePath());
+    FolderMigration.run(folders, catalog.state());
     var copies =
         new ReadableCopies(
             disk, folders, self, settings.configJson(), catalog::state, executors.chores());
@@ -316,7 +319,10 @@ public final class LocalNode {
     var cluster =
         plane
             .operations(report, registry, loaded, executors.management())
-            .orElseGet(() -> new StandaloneCluster(report, loaded));
+            .orElseGet(
+                () ->
+                    new StandaloneCluster(
+                        report, loaded, ConsensusHealth.of(plane.group())::isHealthy));
     var openings = new OpeningTimes(settings.nanoTime());
     var counts = new SnapshotCounts();
     var telemetry =

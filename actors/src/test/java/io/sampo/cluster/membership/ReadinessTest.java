@@ -90,10 +90,22 @@ class ReadinessTest {
   }
 
   @Test
-  void whoWasRemovedLetsItsOwnDataBeRead() {
-    self.see(OnePeer.at(self.view(), 1, 1, new Condition.Stopped()));
+  void aPeerIsUnreadyWhileItsConsensusDoesNotWork() {
+    self.knowsItself();
+    var readiness = Readiness.start(self.readiness(false));
+    assertThat(within(readiness, PATIENCE)).isTrue();
 
-    assertThat(within(Readiness.start(self.readiness(false)), PATIENCE)).isTrue();
+    self.see(OnePeer.at(self.view(), 1, 1, new Condition.Failed("cannot apply entry 2")));
+    assertThat(within(readiness, PATIENCE)).isFalse();
+
+    self.see(OnePeer.at(self.view(), 2, 1, new Condition.Working())); // tries the entry again
+    assertThat(within(readiness, PATIENCE)).isFalse();
+
+    self.see(OnePeer.at(self.view(), 2, 2, new Condition.Working()));
+    assertThat(within(readiness, PATIENCE)).isTrue();
+
+    self.see(OnePeer.at(self.view(), 2, 2, new Condition.Stopped()));
+    assertThat(within(readiness, PATIENCE)).isFalse();
   }
 
   @Test

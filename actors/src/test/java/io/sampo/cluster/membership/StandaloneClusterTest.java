@@ -33,11 +33,13 @@ class StandaloneClusterTest {
   private static final PeerId SELF = new PeerId(5);
 
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+  private boolean applies = true;
   private final StandaloneCluster cluster =
       new StandaloneCluster(
           new CollectionReport(
               catalog(), new ReplicaRegistry(), SELF, Runnable::run, Runnable::run),
-          loaded.minimalCompletionStage());
+          loaded.minimalCompletionStage(),
+          () -> applies);
 
   @Test
   void refusesWhatNeedsACluster() {
@@ -83,8 +85,18 @@ class StandaloneClusterTest {
         new StandaloneCluster(
             new CollectionReport(
                 catalog(), new ReplicaRegistry(), SELF, Runnable::run, Runnable::run),
-            CompletableFuture.failedStage(new IllegalStateException("damaged")));
+            CompletableFuture.failedStage(new IllegalStateException("damaged")),
+            () -> applies);
     assertThat(broken.ready(Duration.ofMinutes(1)).toCompletableFuture().join()).isFalse();
+  }
+
+  @Test
+  void isUnreadyWhileMetadataCannotBeApplied() {
+    loaded.complete(null);
+
+    applies = false;
+
+    assertThat(ready()).isFalse();
   }
 
   private boolean ready() {
