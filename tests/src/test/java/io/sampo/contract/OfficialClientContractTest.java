@@ -17,6 +17,7 @@ import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.WithPayloadSelectorFactory;
 import io.qdrant.client.WithVectorsSelectorFactory;
 import io.qdrant.client.grpc.Collections.Distance;
+import io.qdrant.client.grpc.Collections.HnswConfigDiff;
 import io.qdrant.client.grpc.Collections.PayloadSchemaType;
 import io.qdrant.client.grpc.Collections.VectorParams;
 import io.qdrant.client.grpc.Common.Filter;
@@ -28,10 +29,12 @@ import io.qdrant.client.grpc.Points.RetrievedPoint;
 import io.qdrant.client.grpc.Points.ScoredPoint;
 import io.qdrant.client.grpc.Points.ScrollPoints;
 import io.qdrant.client.grpc.Points.UpdateStatus;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -197,6 +200,28 @@ class OfficialClientContractTest {
     assertThat(info.getPointsCount()).isEqualTo(4);
     done(client.deletePayloadIndexAsync(ANIMALS, "kind", true, null, null));
     assertThat(done(client.getCollectionInfoAsync(ANIMALS)).getPayloadSchemaCount()).isZero();
+  }
+
+  @Test
+  void collectionInfoWarnsOfIgnoredSettings() throws IOException {
+    done(
+        client.createCollectionAsync(
+            "warned",
+            VectorParams.newBuilder()
+                .setSize(2)
+                .setDistance(Distance.Dot)
+                .setHnswConfig(HnswConfigDiff.newBuilder().setInlineStorage(true))
+                .build()));
+
+    var warnings = done(client.getCollectionInfoAsync("warned")).getWarningsList();
+    assertThat(warnings).hasSize(1);
+    var message = warnings.getFirst().getMessage();
+    assertThat(message).contains("requires quantization");
+    try (var http = new WireHttp(server.url())) {
+      assertThat(http.send("GET", "/collections/warned", Map.of(), Optional.empty()).text())
+          .contains("\"warnings\":[{\"message\":\"" + message + "\"}]");
+    }
+    done(client.deleteCollectionAsync("warned"));
   }
 
   @Test

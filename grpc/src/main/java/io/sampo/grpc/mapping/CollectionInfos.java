@@ -30,6 +30,7 @@ public final class CollectionInfos {
     } else {
       optimizer.setError(info.optimizerError());
     }
+    info.warnings().forEach(message -> result.addWarningsBuilder().setMessage(message));
     info.payloadSchema()
         .forEach((path, index) -> result.putPayloadSchema(path.text(), index(index)));
     var queue = result.getUpdateQueueBuilder().setLength(info.updateQueueLength());

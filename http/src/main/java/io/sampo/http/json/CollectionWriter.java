@@ -74,6 +74,7 @@ public final class CollectionWriter {
           } else {
             all.object("optimizer_status", error -> error.always("error", info.optimizerError()));
           }
+          warnings(info.warnings(), out);
           all.always("indexed_vectors_count", info.indexedVectorsCount())
               .always("points_count", info.pointsCount())
               .always("segments_count", info.segmentsCount());
@@ -97,6 +98,19 @@ public final class CollectionWriter {
             all.always("created_at", Instant.EPOCH.plus(created, ChronoUnit.MICROS).toString());
           }
         });
+  }
+
+  private static void warnings(List<String> messages, JsonGenerator out) throws IOException {
+    if (messages.isEmpty()) {
+      return;
+    }
+    out.writeArrayFieldStart("warnings");
+    for (var message : messages) {
+      out.writeStartObject();
+      out.writeStringField("message", message);
+      out.writeEndObject();
+    }
+    out.writeEndArray();
   }
 
   private static void index(IndexInfo index, Members members) throws IOException {

@@ -1,7 +1,9 @@
 package io.sampo.storage.model;
 
 import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.ConfigWarnings;
 import io.sampo.storage.schema.FieldSchema;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,11 @@ public record CollectionInfo(
   /** Whether points may be deferred, so that clients are told how many are. */
   public boolean defers() {
     return Objects.equals(config.optimizers().preventUnoptimized(), true);
+  }
+
+  /** Messages about settings that have no effect. */
+  public List<String> warnings() {
+    return ConfigWarnings.of(config);
   }
 
   /** A payload index and how many points have a value in it. */

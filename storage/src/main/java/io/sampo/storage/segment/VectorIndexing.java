@@ -94,13 +94,14 @@ record VectorIndexing(CollectionConfig config, long mostCodedBytes, FieldIndexes
   /**
    * Where nobody has said, codes lie beside the links unless the graph is to stay on the disk or
    * vectors are to take little memory: they make it as large as the vectors, and searches several
-   * times faster as long as it is in memory.
+   * times faster as long as it is in memory. As in Qdrant, {@code inline_storage: true} is ignored
+   * without quantization.
    */
   private boolean isCoded(VectorField field, HnswConfig hnsw) {
     if (!field.isPlain() || !SignCodes.supports(field.distance())) {
       return false;
     }
-    if (hnsw.inlineStorage() != null) {
+    if (hnsw.inlineStorage() != null && (!hnsw.inlineStorage() || quantization(field) != null)) {
       return hnsw.inlineStorage();
     }
     var isCold =

@@ -1,0 +1,59 @@
+package io.sampo.storage.schema;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ConfigWarningsTest {
+  private static final QuantizationConfig BINARY =
+      new QuantizationConfig.Binary(null, null, null, null);
+
+  private static HnswConfig inline(@Nullable Boolean inline) {
+    return new HnswConfig(null, null, null, null, null, null, inline, null);
+  }
+
+  /** Of a collection with {@code inline_storage: true} and one vector. */
+  private static List<String> warnings(
+      Distance distance,
+      boolean multivector,
+      @Nullable Boolean ownInline,
+      @Nullable QuantizationConfig quantization) {
+    var vector =
+        new VectorParams(2, distance, inline(ownInline), null, null, null, null, multivector);
+    var vectors = new VectorsConfig(false, Map.of("v", vector));
+    return ConfigWarnings.of(
+        new CollectionConfig(
+            new CollectionParams(vectors, Map.of(), 1, null, 1, 1, null, null, true, null),
+            inline(true).over(HnswConfig.DEFAULTS),
+            OptimizersConfig.DEFAULTS,
+            WalConfig.DEFAULTS,
+            quantization,
+            null,
+            null));
+  }
+
+  @Test
+  void warnsWhereInlineStorageIsIgnored() {
+    assertThat(warnings(Distance.DOT, false, null, null))
+        .singleElement()
+        .asString()
+        .contains("vector 'v' requires quantization");
+    assertThat(warnings(Distance.DOT, true, null, BINARY))
+        .singleElement()
+        .asString()
+        .contains("multivectors");
+    assertThat(warnings(Distance.MANHATTAN, false, null, BINARY))
+        .singleElement()
+        .asString()
+        .contains("Manhattan");
+  }
+
+  @Test
+  void isSilentWhereInlineStorageWorksOrIsOffForTheVector() {
+    assertThat(warnings(Distance.DOT, false, null, BINARY)).isEmpty();
+    assertThat(warnings(Distance.DOT, false, false, null)).isEmpty();
+  }
+}
