@@ -42,7 +42,6 @@ storage:
   shard_transfer_method: null # stream_records, snapshot or wal_delta; null: the log for a Dead replica, files for a new one
   node_type: Normal # Listener: replicas here follow the others' writes and answer nobody
   recovery_mode: null # a text: no shard is opened, and who asks for points is told this text
-  handle_collection_load_errors: false # true: a shard that cannot be opened is left out, and brought back from another peer
 
   wal:
     wal_capacity_mb: 32

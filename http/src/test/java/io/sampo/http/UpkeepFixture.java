@@ -39,6 +39,10 @@ final class UpkeepFixture {
     return new Upkeep(
         quotas,
         new PeerQuotas(quotas, () -> CompletableFuture.completedFuture(Map.of()), System::nanoTime),
-        new Issues(() -> CatalogState.EMPTY, InstantSource.system(), Duration.ofSeconds(1)));
+        new Issues(
+            () -> CatalogState.EMPTY,
+            _ -> Optional.empty(),
+            InstantSource.system(),
+            Duration.ofSeconds(1)));
   }
 }

@@ -78,7 +78,6 @@ final class Wiring {
         new NodeMode(
             storage.listener(),
             storage.recoveryMode(),
-            storage.startsDamaged(),
             storage.updatesAtOnce(),
             settings.cluster().resharding(),
             storage.transfers(),

@@ -68,7 +68,6 @@ class NodeModeClusterTest {
 
     second.terminate();
     damage(second, collection);
-    second.set("storage.handle_collection_load_errors", "true");
     second.start(START);
     collection.awaitActive();
     collection.awaitEqual();

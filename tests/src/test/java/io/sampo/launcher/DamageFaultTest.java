@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -21,8 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A server alone does not start on damaged data: it would answer with less than was acknowledged.
- * One line tells which file it is, and the exit code is 1.
+ * A shard with damaged files is set aside and the other collections serve. Damaged metadata stop
+ * the start with exit code 1 and one line that names the file.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class DamageFaultTest {
@@ -36,62 +37,71 @@ class DamageFaultTest {
     storage = folder.resolve("storage");
     try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"));
         var http = new WireHttp(server.url())) {
-      send(http, "/collections/kept", "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}");
-      var points =
-          IntStream.range(0, POINTS)
-              .mapToObj("{\"id\": %1$d, \"vector\": [%1$d, 1]}"::formatted)
-              .collect(Collectors.joining(", ", "{\"points\": [", "]}"));
-      send(http, "/collections/kept/points?wait=true", points);
+      fill(http, "kept");
       assertThat(server.stop()).isZero();
     }
   }
 
-  @Test
-  void vectorsThatEndTooEarlyEndTheStart() throws IOException {
-    var vectors = vectors();
-    Files.write(vectors, new byte[] {1, 2, 3});
-
-    startFails(vectors);
+  private static void fill(WireHttp http, String collection) throws IOException {
+    var path = "/collections/" + collection;
+    send(http, path, "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}");
+    var points =
+        IntStream.range(0, POINTS)
+            .mapToObj("{\"id\": %1$d, \"vector\": [%1$d, 1]}"::formatted)
+            .collect(Collectors.joining(", ", "{\"points\": [", "]}"));
+    send(http, path + "/points?wait=true", points);
   }
 
   @Test
-  void vectorsWithAFlippedBitEndTheStart() throws IOException {
-    var vectors = vectors();
-    var content = Files.readAllBytes(vectors);
-    content[POINTS] ^= 0x10;
-    Files.write(vectors, content);
-
-    startFails(vectors);
-  }
-
-  @Test
-  void aDamagedShardThatWasLeftOutComesBackFromItsSnapshot() throws IOException {
-    var tolerant =
-        Map.of("SAMPO_BUILD", "never", "QDRANT__STORAGE__HANDLE_COLLECTION_LOAD_ERRORS", "true");
-    try (var server = SampoProcess.start(folder, tolerant)) {
-      var made = new ObjectMapper().readTree(post(server, "/snapshots"));
+  void damagedCollectionsAreSetAsideAndCanBeRestoredOrDeleted() throws IOException {
+    try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
+      try (var http = new WireHttp(server.url())) {
+        for (var name : List.of("flipped", "no_manifest", "healthy")) {
+          fill(http, name);
+        }
+      }
+      var made = new ObjectMapper().readTree(call(server, "POST", "/collections/kept/snapshots"));
       var file = folder.resolve("snapshots/kept").resolve(made.at("/result/name").asText());
       server.stop();
-      Files.write(vectors(), new byte[] {1, 2, 3});
-      server.start();
-      assertThat(post(server, "/points/count")).contains("error");
+      Files.write(vectors("kept"), new byte[] {1, 2, 3});
+      var flipped = Files.readAllBytes(vectors("flipped"));
+      flipped[POINTS] ^= 0x10;
+      Files.write(vectors("flipped"), flipped);
+      var manifest = storage.resolve("collections/no_manifest/0/manifest.json");
+      var savedManifest = Files.readAllBytes(manifest);
+      Files.delete(manifest);
 
+      server.start();
+      assertThat(count(server, "healthy")).contains("\"count\":" + POINTS);
+      assertThat(count(server, "kept")).contains("set aside", "vectors-");
+      assertThat(call(server, "GET", "/issues"))
+          .contains("SHARD_SET_ASIDE/kept/0", "SHARD_SET_ASIDE/flipped/0", "manifest.json")
+          .doesNotContain("SHARD_SET_ASIDE/healthy");
+      assertThat(vectors("flipped")).hasBinaryContent(flipped);
+
+      Files.write(manifest, savedManifest);
+      assertThat(call(server, "DELETE", "/collections/flipped")).contains("\"result\":true");
       try (var http = new WireHttp(server.url())) {
         send(
             http,
             "/collections/kept/snapshots/recover",
             "{\"location\": \"" + file.toUri() + "\"}");
       }
-
       server.kill();
       server.start();
-      assertThat(post(server, "/points/count")).contains("\"count\":" + POINTS);
+      assertThat(count(server, "kept")).contains("\"count\":" + POINTS);
+      assertThat(count(server, "no_manifest")).contains("\"count\":" + POINTS);
+      assertThat(call(server, "GET", "/issues")).doesNotContain("SHARD_SET_ASIDE");
     }
   }
 
-  private static String post(SampoProcess server, String path) throws IOException {
+  private static String count(SampoProcess server, String collection) throws IOException {
+    return call(server, "POST", "/collections/" + collection + "/points/count");
+  }
+
+  private static String call(SampoProcess server, String method, String path) throws IOException {
     try (var http = new WireHttp(server.url())) {
-      return http.send("POST", "/collections/kept" + path, Optional.of("{}")).text();
+      return http.send(method, path, Optional.of("{}").filter(_ -> method.equals("POST"))).text();
     }
   }
 
@@ -126,10 +136,12 @@ class DamageFaultTest {
   }
 
   @Test
-  void aJournalThatIsGoneEndsTheStart() throws IOException {
+  void aShardWhoseWalIsGoneIsSetAside() throws IOException {
     delete(storage.resolve("journal"));
 
-    startFails(storage);
+    try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
+      assertThat(count(server, "kept")).contains("set aside", "removed or replaced");
+    }
   }
 
   private static void delete(Path folder) throws IOException {
@@ -163,8 +175,8 @@ class DamageFaultTest {
     assertThat(run.errors()).singleElement().asString().contains(culprit.toString());
   }
 
-  private Path vectors() throws IOException {
-    try (var files = Files.walk(storage.resolve("collections/kept/0"))) {
+  private Path vectors(String collection) throws IOException {
+    try (var files = Files.walk(storage.resolve("collections/" + collection + "/0"))) {
       return files
           .filter(file -> file.getFileName().toString().startsWith("vectors-"))
           .findFirst()

@@ -154,7 +154,7 @@ public final class LocalNode {
 
   /**
    * Starts it; the stage completes when all metadata are known. Shards are opened after that, see
-   * {@link #loaded()}. Fails with a {@code StorageException} where metadata are damaged.
+   * {@link #loaded()}. Fails with a {@code StorageException} where metadata or the WAL are damaged.
    */
   public static CompletionStage<LocalNode> start(ActorSystem<?> system, Settings settings) {
     Disk disk = LocalDisk.INSTANCE;
@@ -234,8 +234,7 @@ public final class LocalNode {
                         new SetDeletions(sets, plane.peers()),
                         self,
                         settings.clock()),
-                    new ReplicaHost.Damages(
-                        settings.mode().recoveryMode(), settings.mode().startsDamaged()),
+                    settings.mode().recoveryMode(),
                     executors.opens(),
                     idle.watching(executors.applies()))),
             "replica-host",
@@ -273,7 +272,7 @@ public final class LocalNode {
         new Upkeep(
             quotas,
             new PeerQuotas(quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
-            new Issues(catalog::state, settings.clock(), care.slowRead()));
+            new Issues(catalog::state, registry::find, settings.clock(), care.slowRead()));
     var apis =
         LocalApis.of(
             new LocalApis.Dependencies(
@@ -355,6 +354,7 @@ public final class LocalNode {
                 executors.copies()));
     return plane
         .recovered()
+        .thenCompose(_ -> journal(system, catalog.state()))
         .thenApply(
             _ -> {
               new RaftStateCopy(
@@ -383,6 +383,13 @@ public final class LocalNode {
             });
   }
 
+  /** All shards share the WAL: if it cannot be opened, the fault is the node's and not theirs. */
+  private static CompletionStage<Void> journal(ActorSystem<?> system, CatalogState state) {
+    return state.collections().isEmpty()
+        ? CompletableFuture.completedStage(null)
+        : ReplicaLog.start(system);
+  }
+
   /**
    * What an earlier start has left of consensus.
    *
@@ -399,7 +406,7 @@ public final class LocalNode {
     return flushIntervalSec == null ? 5 : flushIntervalSec;
   }
 
-  /** Completes when every shard serves; fails with the first that cannot be opened. */
+  /** Completes when every shard serves or has been set aside. */
   public CompletionStage<Void> loaded() {
     return loaded.minimalCompletionStage();
   }

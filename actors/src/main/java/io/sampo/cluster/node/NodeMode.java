@@ -13,7 +13,6 @@ import java.util.OptionalInt;
  *     can
  * @param recoveryMode what all are told who ask for points, while no shard is opened; empty = all
  *     shards are opened
- * @param startsDamaged a shard that cannot be opened is left out, instead of ending the start
  * @param updatesAtOnce requests of clients that change points, at one time; empty = no limit
  * @param resharding whether clients may have the number of shards changed
  * @param transfers how replicas are brought back and moved
@@ -23,7 +22,6 @@ import java.util.OptionalInt;
 public record NodeMode(
     boolean listener,
     Optional<String> recoveryMode,
-    boolean startsDamaged,
     OptionalInt updatesAtOnce,
     boolean resharding,
     TransferPolicy transfers,
@@ -34,7 +32,6 @@ public record NodeMode(
       new NodeMode(
           false,
           Optional.empty(),
-          false,
           OptionalInt.empty(),
           true,
           TransferPolicy.DEFAULT,

@@ -27,11 +27,21 @@ public sealed interface Issue {
   record DifferingReplicas(String collection, int shard, PeerId peer, PeerId from, Instant seen)
       implements Issue {}
 
+  /** A shard of this peer that cannot be opened. */
+  record ShardSetAside(String collection, int shard, String reason, Instant seen)
+      implements Issue {}
+
+  /** A payload index that is not in memory on this peer. */
+  record FailedIndex(String collection, JsonPath field, String reason, Instant seen)
+      implements Issue {}
+
   /** The collection it is about. */
   default @Nullable String relatedCollection() {
     return switch (this) {
       case UnindexedField field -> field.collection();
       case DifferingReplicas replicas -> replicas.collection();
+      case ShardSetAside shard -> shard.collection();
+      case FailedIndex index -> index.collection();
       case TooManyCollections _ -> null;
     };
   }

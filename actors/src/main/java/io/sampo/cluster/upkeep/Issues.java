@@ -3,8 +3,11 @@ package io.sampo.cluster.upkeep;
 import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.upkeep.Issue.DifferingReplicas;
+import io.sampo.cluster.upkeep.Issue.FailedIndex;
+import io.sampo.cluster.upkeep.Issue.ShardSetAside;
 import io.sampo.cluster.upkeep.Issue.TooManyCollections;
 import io.sampo.cluster.upkeep.Issue.UnindexedField;
+import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
@@ -12,10 +15,12 @@ import io.sampo.storage.schema.FieldSchema.FieldType;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Issues since the start that are not solved yet. Thread-safe. */
@@ -29,6 +34,7 @@ public final class Issues {
   private final Map<Field, UnindexedField> fields = new ConcurrentHashMap<>();
   private final Map<Pair, DifferingReplicas> differing = new ConcurrentHashMap<>();
   private final Supplier<CatalogState> catalog;
+  private final Function<ReplicaId, Optional<ReplicaHandle>> replicas;
   private final InstantSource clock;
   private final Duration slow;
 
@@ -42,9 +48,15 @@ public final class Issues {
   /**
    * None yet.
    *
+   * @param replicas finds the replicas of this peer
    * @param slow how long a read may take before what it lacks is an issue
    */
-  public Issues(Supplier<CatalogState> catalog, InstantSource clock, Duration slow) {
+  public Issues(
+      Supplier<CatalogState> catalog,
+      Function<ReplicaId, Optional<ReplicaHandle>> replicas,
+      InstantSource clock,
+      Duration slow) {
+    this.replicas = replicas;
     this.catalog = catalog;
     this.clock = clock;
     this.slow = slow;
@@ -100,11 +112,28 @@ public final class Issues {
                     .isEmpty());
     var all = new ArrayList<Issue>(fields.values());
     all.addAll(differing.values());
+    state.collections().values().forEach(entry -> all.addAll(ofReplicas(entry)));
     int collections = state.collections().size();
     if (collections > Math.max(MANY_COLLECTIONS, accepted)) {
       all.add(new TooManyCollections(collections, clock.instant()));
     }
     return all;
+  }
+
+  /** These are read from the replicas, so they last as long as their cause. */
+  private List<Issue> ofReplicas(CollectionEntry entry) {
+    var now = clock.instant();
+    var found = new ArrayList<Issue>();
+    var indexes = new LinkedHashMap<JsonPath, String>();
+    for (var shard : entry.shardIds()) {
+      var replica = replicas.apply(entry.replica(shard));
+      replica
+          .flatMap(ReplicaHandle::damage)
+          .ifPresent(why -> found.add(new ShardSetAside(entry.name(), shard.value(), why, now)));
+      replica.map(ReplicaHandle::failedIndexes).ifPresent(indexes::putAll);
+    }
+    indexes.forEach((field, why) -> found.add(new FailedIndex(entry.name(), field, why, now)));
+    return found;
   }
 
   private static boolean isSolved(CatalogState state, Field field) {

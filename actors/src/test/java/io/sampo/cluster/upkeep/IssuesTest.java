@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -36,7 +37,7 @@ class IssuesTest {
 
   private CatalogState state = CatalogState.EMPTY;
   private final Issues issues =
-      new Issues(() -> state, () -> Instant.EPOCH, Duration.ofMillis(100));
+      new Issues(() -> state, _ -> Optional.empty(), () -> Instant.EPOCH, Duration.ofMillis(100));
 
   private void collection(String name, Map<String, FieldSchema> indexes) {
     state =

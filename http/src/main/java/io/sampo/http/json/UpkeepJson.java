@@ -96,7 +96,7 @@ public final class UpkeepJson {
     switch (issue) {
       case Issue.UnindexedField(var collection, var field, var type, _) ->
           members
-              .always("id", "UNINDEXED_FIELD/" + collection + "." + field)
+              .always("id", "UNINDEXED_FIELD/" + collection + "/" + field)
               .always(
                   "description",
                   "Collection `%s` was slow to answer: a filter uses `%s`, which has no index for it"
@@ -116,6 +116,34 @@ public final class UpkeepJson {
                           "refactor",
                           "They are made equal by their latest writes. If this stays, one is"
                               + " damaged: drop that replica, and copy the other"));
+      case Issue.ShardSetAside(var collection, var shard, var reason, _) ->
+          members
+              .always("id", "SHARD_SET_ASIDE/" + collection + "/" + shard)
+              .always(
+                  "description",
+                  "Shard %s of `%s` does not serve on this peer: %s"
+                      .formatted(shard, collection, reason))
+              .object(
+                  "solution",
+                  all ->
+                      all.always(
+                          "refactor",
+                          "A shard with a healthy replica on another peer is recovered"
+                              + " automatically. Otherwise remove the cause and restart the node,"
+                              + " restore a snapshot, or delete the collection"));
+      case Issue.FailedIndex(var collection, var field, var reason, _) ->
+          members
+              .always("id", "FAILED_INDEX/" + collection + "/" + field)
+              .always(
+                  "description",
+                  "Collection `%s` reads payloads instead of using an index: %s"
+                      .formatted(collection, reason))
+              .object(
+                  "solution",
+                  all ->
+                      all.always(
+                          "refactor",
+                          "Restart the node with a larger heap, or delete this or another index"));
       case Issue.TooManyCollections(var collections, _) ->
           members
               .always("id", "TOO_MANY_COLLECTIONS/")

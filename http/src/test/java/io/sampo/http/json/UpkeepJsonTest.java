@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import io.sampo.cluster.upkeep.Issue;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.schema.FieldSchema.FieldType;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Instant;
@@ -12,6 +14,24 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class UpkeepJsonTest {
+  @Test
+  void idsSeparateTheCollectionFromTheFieldOrShardWithASlash() throws IOException {
+    var country = JsonPath.of("country");
+    var text = new StringWriter();
+    try (var out = new JsonFactory().createGenerator(text)) {
+      UpkeepJson.issues(
+          List.of(
+              new Issue.UnindexedField("cities", country, FieldType.KEYWORD, Instant.EPOCH),
+              new Issue.FailedIndex("cities", country, "too large", Instant.EPOCH),
+              new Issue.ShardSetAside("cities", 2, "torn", Instant.EPOCH)),
+          out);
+    }
+    assertThat(text.toString())
+        .contains("\"id\":\"UNINDEXED_FIELD/cities/country\"")
+        .contains("\"id\":\"FAILED_INDEX/cities/country\"", "too large")
+        .contains("\"id\":\"SHARD_SET_ASIDE/cities/2\"", "torn");
+  }
+
   @Test
   void replicasThatDifferAreNamedWithWhatToDo() throws IOException {
     var text = new StringWriter();

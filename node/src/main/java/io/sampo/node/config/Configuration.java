@@ -166,7 +166,6 @@ public final class Configuration {
         (int) from.whole("storage.performance.optimizer_cpu_budget"),
         from.text("storage.node_type").equals("Listener"),
         from.optionalText("storage.recovery_mode").filter(text -> !text.isBlank()),
-        from.flag("storage.handle_collection_load_errors"),
         limit == null ? OptionalInt.empty() : OptionalInt.of(limit.intValue()),
         new QuotaConfig(
             from.flag("storage.quotas.enabled"),

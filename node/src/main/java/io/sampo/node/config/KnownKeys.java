@@ -134,7 +134,7 @@ final class KnownKeys {
     quantization(CollectionKeys.QUANTIZATION);
     strictMode("storage.collection.strict_mode.");
     optional("storage.max_collections", new Kind.Whole(1, MAX), EFFECTIVE);
-    add("storage.handle_collection_load_errors", new Kind.Flag(), false, EFFECTIVE);
+    add("storage.handle_collection_load_errors", new Kind.Flag(), true, LATER);
     add("storage.quotas.enabled", new Kind.Flag(), false, EFFECTIVE);
     optional("storage.quotas.max_resident_memory_percent", new Kind.Whole(1, 100), EFFECTIVE);
     optional("storage.quotas.max_disk_usage_percent", new Kind.Whole(1, 100), EFFECTIVE);

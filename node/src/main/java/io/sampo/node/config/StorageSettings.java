@@ -23,7 +23,6 @@ import java.util.OptionalInt;
  *     many
  * @param listener whether replicas here only follow the others
  * @param recoveryMode what is said instead of answers, while no shard is opened
- * @param startsDamaged whether a shard that cannot be opened is left out
  * @param updatesAtOnce changes of clients at one time; empty = no limit
  * @param quotas until others are set over REST
  * @param optimizersOverwrite what holds on this node, whatever collections say
@@ -42,7 +41,6 @@ public record StorageSettings(
     int optimizerCpuBudget,
     boolean listener,
     Optional<String> recoveryMode,
-    boolean startsDamaged,
     OptionalInt updatesAtOnce,
     QuotaConfig quotas,
     TransferPolicy transfers,

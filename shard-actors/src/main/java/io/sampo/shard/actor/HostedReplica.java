@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.event.Level;
 
 /**
  * One replica of this peer, between its first order and its removal: what is desired, how far the
@@ -28,13 +27,11 @@ final class HostedReplica {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
   private static final Duration LAST_PAUSE = Duration.ofSeconds(30);
 
-  /** A start that fails for it says so itself, and ends within so many attempts. */
-  private static final int FAILURES_OF_A_START = 4;
-
   private DesiredReplica desired;
   private Stage stage = Stage.OPENING;
   private boolean wanted = true;
   private int failures;
+  private @Nullable Throwable failure;
 
   /** Its damaged data were removed, so that it begins anew. */
   private boolean cleared;
@@ -114,6 +111,7 @@ final class HostedReplica {
    */
   boolean mayClear() {
     return !cleared
+        && failure().filter(cause -> new OpenFailure(cause).isDiskFull()).isEmpty()
         && (desired.state() == ReplicaState.RECOVERY || desired.state() == ReplicaState.PARTIAL);
   }
 
@@ -122,7 +120,7 @@ final class HostedReplica {
     cleared = true;
   }
 
-  /** Whether its data are new, so that there is no use in leaving them out. */
+  /** Whether its data are new, so that they cannot be damaged. */
   boolean isCleared() {
     return cleared;
   }
@@ -137,9 +135,13 @@ final class HostedReplica {
     return failures;
   }
 
-  /** Who waits for the shard is told of its first failure: a start ends with one error then. */
-  Level weight() {
-    return failures < FAILURES_OF_A_START ? Level.WARN : Level.ERROR;
+  /** Why the current attempt to open it has failed. */
+  Optional<Throwable> failure() {
+    return Optional.ofNullable(failure);
+  }
+
+  void failure(@Nullable Throwable cause) {
+    failure = cause;
   }
 
   /** It failed, and waits for so long before the next attempt: longer each time. */

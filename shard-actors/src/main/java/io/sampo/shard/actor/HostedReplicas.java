@@ -76,6 +76,12 @@ final class HostedReplicas {
             });
   }
 
+  /** Completes {@code outcome} when each of those has settled or failed. */
+  void whenSettledOrFailed(List<ReplicaId> ids, CompletableFuture<Void> outcome) {
+    CompletableFuture.allOf(ids.stream().map(this::settled).toArray(CompletableFuture[]::new))
+        .whenComplete((_, _) -> outcome.complete(null));
+  }
+
   private CompletableFuture<Void> settled(ReplicaId id) {
     var replica = replicas.get(id);
     return replica != null

@@ -155,9 +155,9 @@ final class LocalReplica implements ReplicaHandle {
     surroundings.onLacking().accept(id);
   }
 
-  /** The actor found data that it must not serve; it stops by itself. */
-  void unusable(String why) {
-    active.completeExceptionally(new IllegalStateException(why));
+  /** Whether its WAL has ever been replayed, so that it has data to show. */
+  boolean hasServed() {
+    return actor != null;
   }
 
   void become(ReplicaState now) {

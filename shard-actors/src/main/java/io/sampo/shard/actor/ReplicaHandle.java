@@ -5,11 +5,13 @@ import io.sampo.shard.model.Missing;
 import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.shard.FrozenFiles;
 import io.sampo.storage.shard.LocalView;
 import io.sampo.storage.shard.ShardFigures;
 import io.sampo.storage.shard.ShardInfo;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +45,11 @@ public interface ReplicaHandle {
   /** Why it answers no question and takes no update, where its data were left out at the start. */
   default Optional<String> damage() {
     return Optional.empty();
+  }
+
+  /** The payload indexes that are not in memory, each with the reason. Cheap. */
+  default Map<JsonPath, String> failedIndexes() {
+    return Map.of();
   }
 
   /** Whether its log is replayed, so that it takes what it is told. */

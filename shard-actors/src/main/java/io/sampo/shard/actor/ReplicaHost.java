@@ -3,9 +3,9 @@ package io.sampo.shard.actor;
 import io.sampo.shard.actor.HostedReplica.Stage;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;
-import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.Refusal;
+import io.sampo.storage.shard.Failures;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,14 +26,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the replicas of this peer what all peers agreed on: opens and starts what is missing, tells
- * each its state, closes and removes what is no longer wanted. A replica whose engine or log failed
- * is opened anew, with growing pauses, for as long as it is wanted. {@link HostedReplica} keeps how
- * far the host has got with one of them, {@link RunningReplicas} the actors.
+ * each its state, closes and removes what is no longer wanted. A replica whose engine failed is
+ * reopened with backoff; one that cannot be opened is set aside, and the others serve. {@link
+ * HostedReplica} keeps how far the host has got with one of them, {@link RunningReplicas} the
+ * actors.
  *
  * <pre>
  * wanted -> opening -> running -> (engine failed) -> stopping -> opening ...
  *              |          \-> (unwanted) -> stopping -> removed
- *              \-> left out -> (to be brought back) -> removed -> opening ...
+ *              \-> set aside -> (recovery begins) -> removed -> opening ...
  * </pre>
  */
 public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
@@ -43,7 +44,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     /**
      * These replicas are wanted, no others.
      *
-     * @param outcome completes when each one is Active, fails with the first that cannot be opened
+     * @param outcome completes when each one is in its state or has been set aside
      */
     record Want(List<DesiredReplica> replicas, CompletableFuture<Void> outcome)
         implements Command {}
@@ -74,6 +75,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
 
   private record Failed(ReplicaId id, StorageFailure why) implements Private {}
 
+  private record ReplayFailed(ReplicaId id, Throwable why) implements Private {}
+
   private record Ended(ReplicaId id) implements Private {}
 
   private record Closed(ReplicaId id) implements Private {}
@@ -83,28 +86,20 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   private record Retry(ReplicaId id) implements Private {}
 
   private sealed interface Private extends Command
-      permits Opened, OpenFailed, Failed, Ended, Closed, Removed, Retry {}
+      permits Opened, OpenFailed, Failed, ReplayFailed, Ended, Closed, Removed, Retry {}
 
-  /** What the host needs besides the catalog. */
+  /**
+   * What the host needs besides the catalog.
+   *
+   * @param recoveryMode why no replica is opened; empty in normal operation
+   */
   public record Setup(
       EngineFactory engines,
       ReplicaRegistry registry,
       ReplicaSettings settings,
-      Damages damages,
+      Optional<String> recoveryMode,
       Executor opens,
       Executor applies) {}
-
-  /**
-   * Which replicas are left out, and answer every question with an error.
-   *
-   * @param all why none is opened; empty = they are
-   * @param broken whether one that cannot be opened is left out, until it is to be brought back
-   *     from another; else it is tried again for ever
-   */
-  public record Damages(Optional<String> all, boolean broken) {
-    /** All are opened. */
-    public static final Damages NONE = new Damages(Optional.empty(), false);
-  }
 
   private final TimerScheduler<Command> timers;
   private final Setup setup;
@@ -121,7 +116,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     super(context);
     this.timers = timers;
     this.setup = setup;
-    this.running = new RunningReplicas(context, setup, Ended::new);
+    this.running = new RunningReplicas(context, setup, Ended::new, ReplayFailed::new);
   }
 
   @Override
@@ -133,6 +128,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         .onMessage(Opened.class, this::onOpened)
         .onMessage(OpenFailed.class, this::onOpenFailed)
         .onMessage(Failed.class, this::onFailed)
+        .onMessage(ReplayFailed.class, this::onReplayFailed)
         .onMessage(Ended.class, this::onEnded)
         .onMessage(Closed.class, this::onClosed)
         .onMessage(Removed.class, this::onRemoved)
@@ -156,7 +152,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     }
     var wanted = want.replicas().stream().map(DesiredReplica::id).toList();
     hosted.without(new HashSet<>(wanted)).forEach(this::unwant);
-    hosted.whenSettled(wanted, want.outcome());
+    hosted.whenSettledOrFailed(wanted, want.outcome());
     return this;
   }
 
@@ -216,8 +212,9 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       replica.enter(Stage.WAITING);
       return;
     }
-    if (setup.damages().all().isPresent()) {
-      leaveOut(replica, setup.damages().all().get());
+    if (setup.recoveryMode().isPresent()) {
+      leaveOut(replica, setup.recoveryMode().get());
+      replica.settle();
       return;
     }
     open(replica, _ -> {});
@@ -241,24 +238,23 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   }
 
   /**
-   * The replica is not opened. One that is to be brought back from another, and is not left out on
-   * purpose, loses its damaged data then and begins anew.
+   * Has the replica reject all requests with that reason. Damaged files are removed only when the
+   * replica is being recovered from another replica or a snapshot.
    */
   private void leaveOut(HostedReplica replica, String why) {
     var desired = replica.desired();
-    if (setup.damages().all().isEmpty() && replica.mayClear()) {
+    if (setup.recoveryMode().isEmpty() && replica.mayClear()) {
       replica.clear();
       getContext().getLog().info("{} begins anew", desired.folder());
       remove(replica);
       return;
     }
-    if (replica.stage() != Stage.LEFT_OUT) {
+    replica.enter(Stage.LEFT_OUT);
+    var known = setup.registry().find(desired.id()).flatMap(ReplicaHandle::damage);
+    if (!known.equals(Optional.of(why))) {
       getContext().getLog().warn("{} is left out: {}", desired.folder(), why);
     }
-    replica.enter(Stage.LEFT_OUT);
-    setup.registry().remove(desired.id(), new Refusal.ShardUnavailable(why));
     setup.registry().leaveOut(desired.id(), new DamagedReplica(desired.state(), why));
-    replica.settle();
   }
 
   private Behavior<Command> onOpened(Opened opened) {
@@ -266,6 +262,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     var replica = hosted.get(id);
     if (replica != null && replica.isWanted() && stopping.isEmpty()) {
       replica.enter(Stage.RUNNING);
+      replica.failure(null);
       var self = getContext().getSelf();
       running.start(replica, opened.engine(), why -> self.tell(new Failed(id, why)));
       return this;
@@ -284,27 +281,46 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     if (replica == null) {
       return this;
     }
-    var why = failed.why().getCause() instanceof StorageException e ? e : failed.why();
-    getContext()
-        .getLog()
-        .atLevel(replica.weight())
-        .log("cannot open {}: {}", replica.desired().folder(), why.getMessage());
-    getContext().getLog().debug("from here", why);
-    if (replica.isWanted() && isLeftOutIfBroken(replica) && stopping.isEmpty()) {
-      leaveOut(replica, String.valueOf(why.getMessage()));
-      return this;
-    }
-    replica.fail(why);
-    if (replica.isWanted()) {
-      pause(replica);
-    } else {
+    if (!replica.isWanted()) {
+      replica.fail(failed.why());
       remove(replica);
+    } else if (stopping.isEmpty()) {
+      cannotOpen(replica, Failures.cause(failed.why()));
     }
     return this;
   }
 
-  private boolean isLeftOutIfBroken(HostedReplica replica) {
-    return setup.damages().broken() && !replica.isCleared();
+  /**
+   * Sets the replica aside, and retries where the cause may pass. A replica that met a full disk
+   * while it was serving keeps serving reads instead.
+   */
+  private void cannotOpen(HostedReplica replica, Throwable cause) {
+    var id = replica.id();
+    var failure = new OpenFailure(cause);
+    getContext().getLog().debug("cannot open {}", replica.desired().folder(), cause);
+    replica.failure(cause);
+    if (failure.isDiskFull() && setup.registry().hasServed(id)) {
+      getContext()
+          .getLog()
+          .warn("cannot reopen {}: {}", replica.desired().folder(), failure.reason());
+      pause(replica);
+    } else {
+      if (failure.mayPass() || replica.isCleared()) {
+        pause(replica);
+      }
+      leaveOut(replica, failure.message(id));
+    }
+    replica.fail(cause); // last, so that its listeners find the replica set aside
+  }
+
+  private Behavior<Command> onReplayFailed(ReplayFailed failed) {
+    var replica = hosted.get(failed.id());
+    // Pekko signals the failure a second time, wrapped in an exception of its own.
+    if (replica != null && replica.failure().isEmpty()) {
+      replica.failure(failed.why());
+      running.kill(failed.id());
+    }
+    return this;
   }
 
   private Behavior<Command> onFailed(Failed failed) {
@@ -354,27 +370,14 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     } else if (!stopping.isEmpty()) {
       hosted.remove(closed.id());
       finishStop();
+    } else if (replica.failure().isPresent()) {
+      cannotOpen(replica, replica.failure().get());
     } else if (replica.stage() == Stage.RUNNING) {
-      endedByItself(replica);
+      cannotOpen(replica, new IllegalStateException("its actor stopped unexpectedly"));
     } else {
       pause(replica);
     }
     return this;
-  }
-
-  private void endedByItself(HostedReplica replica) {
-    var folder = replica.desired().folder();
-    getContext()
-        .getLog()
-        .atLevel(replica.weight())
-        .log("the replica in {} ended by itself", folder);
-    var why = "the log of " + folder + " cannot be read";
-    if (isLeftOutIfBroken(replica)) {
-      leaveOut(replica, why);
-    } else {
-      replica.fail(new IllegalStateException(why));
-      pause(replica);
-    }
   }
 
   private void pause(HostedReplica replica) {
@@ -383,7 +386,9 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
 
   private Behavior<Command> onRetry(Retry retry) {
     var replica = hosted.get(retry.id());
-    if (replica != null && replica.stage() == Stage.WAITING && stopping.isEmpty()) {
+    if (replica != null
+        && (replica.stage() == Stage.WAITING || replica.stage() == Stage.LEFT_OUT)
+        && stopping.isEmpty()) {
       replica.retry();
       open(replica);
     }
@@ -393,6 +398,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   private void remove(HostedReplica replica) {
     replica.enter(Stage.REMOVING);
     var id = replica.id();
+    timers.cancel(id);
     setup.registry().remove(id, new Refusal.ShardUnavailable("the shard was removed"));
     setup.settings().truncation().truncate(id.persistenceId(), Long.MAX_VALUE);
     var folder = replica.desired().folder();
@@ -411,6 +417,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     }
     if (gone != null && stopping.isEmpty()) {
       if (gone.comeBack()) {
+        gone.retry();
         hosted.add(gone);
         open(gone);
       }

@@ -38,8 +38,8 @@ public final class ReplicaRegistry {
 
   /** The replica, if this peer has opened it or has left it out. */
   public Optional<ReplicaHandle> find(ReplicaId id) {
-    ReplicaHandle open = replicas.get(id);
-    return Optional.ofNullable(open == null ? leftOut.get(id) : open);
+    ReplicaHandle damaged = leftOut.get(id);
+    return Optional.ofNullable(damaged == null ? replicas.get(id) : damaged);
   }
 
   /** All open replicas of this peer, in an order of their ids. */
@@ -75,10 +75,25 @@ public final class ReplicaRegistry {
 
   void leaveOut(ReplicaId id, DamagedReplica damaged) {
     leftOut.put(id, damaged);
-    opened(id);
+    var open = replicas.remove(id);
+    if (open != null) {
+      open.close(new Refusal.ShardUnavailable(damaged.why()));
+    }
+    tellOpened(id);
   }
 
+  boolean hasServed(ReplicaId id) {
+    var open = replicas.get(id);
+    return open != null && open.hasServed();
+  }
+
+  /** A replica that was set aside is found again only once its WAL is replayed. */
   void opened(ReplicaId id) {
+    leftOut.remove(id);
+    tellOpened(id);
+  }
+
+  private void tellOpened(ReplicaId id) {
     listeners.forEach(listener -> listener.accept(id));
   }
 

@@ -9,6 +9,7 @@ import io.sampo.storage.shard.ShardEngine;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -28,6 +29,7 @@ final class RunningReplicas {
   private final ActorContext<ReplicaHost.Command> context;
   private final ReplicaHost.Setup setup;
   private final Function<ReplicaId, ReplicaHost.Command> ended;
+  private final BiFunction<ReplicaId, Throwable, ReplicaHost.Command> replayFailed;
   private final Map<ReplicaId, Running> running = new HashMap<>();
 
   /**
@@ -35,14 +37,17 @@ final class RunningReplicas {
    *
    * @param ended what the host is told when an actor is gone: on desired, for a failed engine, or
    *     because its log cannot be read
+   * @param replayFailed what the host is told when an actor cannot replay its WAL
    */
   RunningReplicas(
       ActorContext<ReplicaHost.Command> context,
       ReplicaHost.Setup setup,
-      Function<ReplicaId, ReplicaHost.Command> ended) {
+      Function<ReplicaId, ReplicaHost.Command> ended,
+      BiFunction<ReplicaId, Throwable, ReplicaHost.Command> replayFailed) {
     this.context = context;
     this.setup = setup;
     this.ended = ended;
+    this.replayFailed = replayFailed;
   }
 
   /**
@@ -73,9 +78,14 @@ final class RunningReplicas {
               hosted.fail(new StorageException(why, failure));
               return null;
             });
+    var host = context.getSelf();
     var actor =
         context.spawn(
-            ShardReplica.create(replica, setup.settings(), hosted.mayBeginAnew()),
+            ShardReplica.create(
+                replica,
+                setup.settings(),
+                hosted.mayBeginAnew(),
+                why -> host.tell(replayFailed.apply(id, why))),
             "replica-" + id.collection() + "-" + id.shard() + "-" + hosted.failures(),
             DispatcherSelector.fromConfig(DISPATCHER));
     running.put(id, new Running(replica, actor));
@@ -121,6 +131,14 @@ final class RunningReplicas {
   /** Stops it at once. */
   void abandon(ReplicaId id) {
     tell(id, new ShardReplica.Command.Abandon());
+  }
+
+  /** Stops an actor that processes no commands because it cannot recover. */
+  void kill(ReplicaId id) {
+    var known = running.get(id);
+    if (known != null) {
+      context.stop(known.actor());
+    }
   }
 
   private void tell(ReplicaId id, ShardReplica.Command command) {

@@ -13,12 +13,15 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.shard.Failures;
 import io.sampo.storage.shard.FrozenFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -26,9 +29,11 @@ import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.persistence.RecoveryTimedOut;
 import org.apache.pekko.persistence.typed.EventRejectedException;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
+import org.apache.pekko.persistence.typed.RecoveryFailed;
 import org.apache.pekko.persistence.typed.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.Effect;
@@ -97,6 +102,7 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
   private final ApplyWorker worker;
   private final ReplicaSettings settings;
   private final boolean mayBeginAnew;
+  private final Consumer<Throwable> onReplayFailed;
   private final UpdateDrain updates;
   private final ReplicaClock clock;
   private final FlushCycle flushes;
@@ -119,14 +125,20 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
    *
    * @param mayBeginAnew whether it may be empty though it has a log: others are complete, and it is
    *     not to serve before it is
+   * @param onReplayFailed told why the WAL cannot be replayed; the actor must then be stopped
    */
   static Behavior<Command> create(
-      LocalReplica replica, ReplicaSettings settings, boolean mayBeginAnew) {
+      LocalReplica replica,
+      ReplicaSettings settings,
+      boolean mayBeginAnew,
+      Consumer<Throwable> onReplayFailed) {
     Behavior<Command> behavior =
         Behaviors.setup(
             context ->
                 Behaviors.withTimers(
-                    timers -> new ShardReplica(context, timers, replica, settings, mayBeginAnew)));
+                    timers ->
+                        new ShardReplica(
+                            context, timers, replica, settings, mayBeginAnew, onReplayFailed)));
     // The journal rejects what it cannot encode, for want of memory too: that write alone fails.
     return RepeatedFailures.droppedFor(
         Behaviors.supervise(behavior)
@@ -140,7 +152,8 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
       TimerScheduler<Command> timers,
       LocalReplica replica,
       ReplicaSettings settings,
-      boolean mayBeginAnew) {
+      boolean mayBeginAnew,
+      Consumer<Throwable> onReplayFailed) {
     super(
         PersistenceId.ofUniqueId(replica.id().persistenceId()),
         SupervisorStrategy.restartWithBackoff(FIRST_RETRY, LAST_RETRY, 0.2));
@@ -150,6 +163,7 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
     this.worker = replica.worker();
     this.settings = settings;
     this.mayBeginAnew = mayBeginAnew;
+    this.onReplayFailed = onReplayFailed;
     var self = context.getSelf();
     this.updates =
         new UpdateDrain(
@@ -196,9 +210,17 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
   public SignalHandler<Replica> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.instance(), this::onRecovered)
+        .onSignal(RecoveryFailed.class, (_, failed) -> onRecoveryFailed(failed.getFailure()))
         .onSignal(PostStop.instance(), _ -> failPersisting())
         .onSignal(PreRestart.instance(), _ -> failPersisting())
         .build();
+  }
+
+  /** The supervisor retries after a timeout, and for a replica that has been serving. */
+  private void onRecoveryFailed(Throwable why) {
+    if (!live && !(why instanceof RecoveryTimedOut || why instanceof TimeoutException)) {
+      onReplayFailed.accept(Failures.cause(why));
+    }
   }
 
   /**
@@ -214,10 +236,10 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
       return;
     }
     if (logged != state.lastOperation()) {
-      replica.unusable(
-          "its log ends at operation %d, its segments and log together at %d: one of them was removed or replaced"
-              .formatted(logged, state.lastOperation()));
-      context.getSelf().tell(new Command.Abandon());
+      onReplayFailed.accept(
+          new IllegalStateException(
+              "its log ends at operation %d, its segments and log together at %d: one of them was removed or replaced"
+                  .formatted(logged, state.lastOperation())));
       return;
     }
     begin(state);
@@ -254,6 +276,8 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
         .forState(_ -> beginsAnew)
         .onCommand(BeginAnew.class, (_, command) -> onBeginAnew(command))
         .onAnyCommand(() -> Effect().stash());
+    // Its WAL does not match its segments: nothing may be logged or flushed before it is stopped.
+    builder.forState(_ -> !live).onAnyCommand(() -> Effect().none());
     builder
         .forAnyState()
         .onCommand(Command.Drain.class, (state, _) -> log(state, updates.next()))

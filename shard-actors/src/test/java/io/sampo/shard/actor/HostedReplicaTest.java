@@ -6,11 +6,9 @@ import io.sampo.shard.model.ReplicaState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.slf4j.event.Level;
 
 class HostedReplicaTest {
   private final HostedReplica replica = new HostedReplica(wish(ReplicaState.ACTIVE));
@@ -26,17 +24,6 @@ class HostedReplicaTest {
       assertThat(replica.pause()).isEqualTo(Duration.ofSeconds(30));
     }
     assertThat(replica.stage()).isEqualTo(HostedReplica.Stage.WAITING);
-  }
-
-  @Test
-  void aFailureIsAnErrorWhenAStartWouldHaveEndedForIt() {
-    var weights = new ArrayList<Level>();
-    for (int i = 0; i < 5; i++) {
-      weights.add(replica.weight());
-      replica.pause();
-    }
-    assertThat(weights)
-        .isEqualTo(List.of(Level.WARN, Level.WARN, Level.WARN, Level.WARN, Level.ERROR));
   }
 
   @Test

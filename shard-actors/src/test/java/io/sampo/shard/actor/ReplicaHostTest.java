@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.sampo.shard.actor.ReplicaHost.Damages;
 import io.sampo.shard.model.Coverage;
 import io.sampo.shard.model.Draft;
 import io.sampo.shard.model.Replica;
@@ -23,6 +22,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.Stamp;
@@ -56,6 +56,7 @@ import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.testkit.PersistenceTestKitPlugin;
 import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,9 +83,11 @@ class ReplicaHostTest {
   private final CompletableFuture<CompletableFuture<Long>> meanwhile = new CompletableFuture<>();
   private volatile long available = Long.MAX_VALUE;
   private volatile boolean broken;
+  private volatile @Nullable StorageFailure openFails;
+  private volatile boolean replayFails;
   private volatile boolean truncates;
   private volatile boolean fresh = true;
-  private volatile Damages damages = Damages.NONE;
+  private volatile Optional<String> recoveryMode = Optional.empty();
   private ActorTestKit kit = ActorTestKit.create(ConfigFactory.empty());
   private ExecutorService pool = Executors.newFixedThreadPool(3);
   private ActorRef<ReplicaHost.Command> host = kit.system().ignoreRef();
@@ -123,7 +126,12 @@ class ReplicaHostTest {
             if (broken) {
               throw new StorageException(new StorageFailure.Corrupt(folder, 0, "torn"));
             }
+            var failure = openFails;
+            if (failure != null) {
+              throw new StorageException(failure);
+            }
             var engine = fresh ? new RecordingEngine() : engines.getLast().reopen();
+            engine.broken = replayFails;
             fresh = false;
             engines.add(engine);
             return engine;
@@ -164,7 +172,7 @@ class ReplicaHostTest {
     host =
         kit.spawn(
             ReplicaHost.create(
-                new ReplicaHost.Setup(factory, registry, settings, damages, pool, pool)));
+                new ReplicaHost.Setup(factory, registry, settings, recoveryMode, pool, pool)));
   }
 
   @Test
@@ -619,7 +627,7 @@ class ReplicaHostTest {
 
   @Test
   void inRecoveryModeNothingIsOpenedAndAllIsRefusedWithItsReason() {
-    damages = new Damages(Optional.of("low on memory"), false);
+    recoveryMode = Optional.of("low on memory");
     startHost();
     await(wantIn(ReplicaState.ACTIVE));
     assertThat(engines).isEmpty();
@@ -638,8 +646,6 @@ class ReplicaHostTest {
 
   @Test
   void damagedDataAreLeftOutUntilTheReplicaIsBroughtBack() {
-    damages = new Damages(Optional.empty(), true);
-    startHost();
     await(wantIn(ReplicaState.ACTIVE));
     long before = await(submit(upsert(1)).here().applied().toCompletableFuture());
     broken = true;
@@ -656,6 +662,46 @@ class ReplicaHostTest {
     var copied = new Draft.Copied(new Stamp(new PeerId(2), 5, 1, 9), nothing());
     assertThat(await(submit(copied).here().applied().toCompletableFuture())).isGreaterThan(before);
     assertThat(engines.getLast().numbers()).isEmpty();
+  }
+
+  @Test
+  void aReplicaWhoseFileIsMissingIsSetAsideAndServesOnceTheFileIsBack() {
+    openFails = new StorageFailure.Lost(Path.of("rows"), "missing");
+    await(wantIn(ReplicaState.ACTIVE));
+    assertThat(handle().damage().orElseThrow()).contains("shard 0 is set aside", "rows");
+
+    openFails = null;
+    eventually(() -> handle().view().isPresent());
+    assertThat(handle().damage()).isEmpty();
+    assertThat(removed).isEmpty();
+  }
+
+  @Test
+  void aFullDiskNeverCostsAReplicaItsFiles() {
+    openFails = new StorageFailure.DiskFull(Path.of("rows"), 0);
+    await(wantIn(ReplicaState.RECOVERY));
+    assertThat(handle().damage().orElseThrow()).contains("no space left");
+    assertThat(removed).isEmpty();
+  }
+
+  @Test
+  void aReplicaWhoseWalCannotBeAppliedIsSetAsideAtTheStart() {
+    want(true);
+    engines.getLast().broken = true;
+    replayFails = true;
+    await(submit(upsert(1)).here().logged().toCompletableFuture());
+    var stopped = new CompletableFuture<Void>();
+    host.tell(new ReplicaHost.Command.Stop(stopped));
+    await(stopped);
+    registry.remove(ID, new Refusal.ShardUnavailable("the process ends"));
+
+    startHost();
+    await(wantIn(ReplicaState.ACTIVE));
+    assertThat(handle().damage().orElseThrow()).contains("segment");
+
+    replayFails = false;
+    eventually(() -> handle().view().isPresent());
+    assertThat(engines.getLast().numbers()).containsExactly(1L);
   }
 
   @Test

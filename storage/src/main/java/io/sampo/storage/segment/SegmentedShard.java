@@ -1,6 +1,8 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Refusal;
@@ -132,6 +134,9 @@ public final class SegmentedShard implements ShardEngine {
       shard.configure(config);
       return shard;
     }
+    if (hasRows(disk, folder)) {
+      throw new StorageException(new StorageFailure.Lost(file, "the file is missing"));
+    }
     ShardFlush.deleteOrphans(disk, folder, null);
     var writer =
         ShardWriter.create(
@@ -140,6 +145,21 @@ public final class SegmentedShard implements ShardEngine {
     var flush = new ShardFlush(folder, settings, manifest);
     flush.writeNow(manifest, writer.segments());
     return new SegmentedShard(writer, flush, 0, config, settings);
+  }
+
+  /** A new shard gets its manifest before its first row, so rows without one mean it was lost. */
+  private static boolean hasRows(Disk disk, Path folder) {
+    for (var name : disk.list(folder)) {
+      var rows = folder.resolve(name).resolve(SegmentFiles.ROWS);
+      if (SegmentFiles.isSegment(name) && disk.exists(rows)) {
+        try (var file = disk.open(rows)) {
+          if (file.size() > 0) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
   }
 
   @Override
