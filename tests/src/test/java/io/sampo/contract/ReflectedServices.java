@@ -20,18 +20,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** What a server tells of its services, asked one question per stream. */
-final class ReflectedServices {
+public final class ReflectedServices {
   private static final long DEADLINE_SECONDS = 30;
 
   private final Channel channel;
   private final Map<String, FileDescriptor> files = new HashMap<>();
 
-  ReflectedServices(Channel channel) {
+  public ReflectedServices(Channel channel) {
     this.channel = channel;
   }
 
   /** Its services by their full names. */
-  Map<String, ServiceDescriptor> all() {
+  public Map<String, ServiceDescriptor> all() {
     var services = new LinkedHashMap<String, ServiceDescriptor>();
     var list = ask(ServerReflectionRequest.newBuilder().setListServices("*").build());
     for (var service : list.getListServicesResponse().getServiceList()) {

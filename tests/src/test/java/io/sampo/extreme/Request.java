@@ -1,0 +1,72 @@
+package io.sampo.extreme;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** A request that is ready to be sent. */
+sealed interface Request {
+  int MAX_PRINTED_BYTES = 1500;
+
+  /** The request for a report, with the beginning of its body. */
+  String describe();
+
+  /** A REST request; the target includes the query string. */
+  final class Rest implements Request {
+    /** Sorts keys, because the order of {@code Map.of} differs between runs. */
+    private static final ObjectMapper JSON =
+        new ObjectMapper().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
+
+    final String method;
+    final String target;
+    final byte[] body;
+
+    Rest(String method, String target, @Nullable Object body) {
+      this.method = method;
+      this.target = target;
+      try {
+        this.body = body == null ? new byte[0] : JSON.writeValueAsBytes(body);
+      } catch (JsonProcessingException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
+    public String describe() {
+      int printed = Math.min(body.length, MAX_PRINTED_BYTES);
+      return "%s %s (%d bytes) %s"
+          .formatted(
+              method,
+              start(target),
+              body.length,
+              new String(body, 0, printed, StandardCharsets.UTF_8));
+    }
+  }
+
+  /** A call of a gRPC method, such as {@code qdrant.Points/Query}. */
+  record Grpc(String method, Message message) implements Request {
+    @Override
+    public String describe() {
+      try {
+        var json =
+            JsonFormat.printer()
+                .omittingInsignificantWhitespace()
+                .preservingProtoFieldNames()
+                .print(message);
+        return "%s (%d bytes) %s".formatted(method, message.getSerializedSize(), start(json));
+      } catch (InvalidProtocolBufferException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  private static String start(String text) {
+    return text.substring(0, Math.min(text.length(), MAX_PRINTED_BYTES));
+  }
+}
