@@ -12,7 +12,6 @@ import io.sampo.cluster.collection.api.PointsApi;
 import io.sampo.cluster.membership.ClusterApi;
 import io.sampo.cluster.snapshot.SnapshotsApi;
 import io.sampo.cluster.telemetry.ResponseRecorder;
-import io.sampo.grpc.call.Load;
 import io.sampo.grpc.call.Method;
 import io.sampo.grpc.call.Router;
 import io.sampo.grpc.call.UsageReports;
@@ -28,6 +27,7 @@ import io.sampo.grpc.services.Unserved;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -86,7 +86,8 @@ public final class GrpcServer {
                 nanoClock,
                 responses,
                 settings.entrance().audit(),
-                new Load(settings.maxCalls(), settings.maxBufferedBytes())));
+                new Semaphore(settings.maxCalls()),
+                settings.memory()));
     Function<HttpRequest, CompletionStage<HttpResponse>> handler = router::apply;
     var builder =
         Http.get(system)

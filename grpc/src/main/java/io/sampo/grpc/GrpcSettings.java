@@ -1,6 +1,7 @@
 package io.sampo.grpc;
 
 import io.sampo.cluster.access.Entrance;
+import io.sampo.storage.memory.MemoryBudget;
 
 /**
  * Where the gRPC interface listens and what it says of itself.
@@ -9,11 +10,9 @@ import io.sampo.cluster.access.Entrance;
  * @param title told by HealthCheck
  * @param version of the interface, which official clients compare with their own
  * @param commit 40 hexadecimal digits, told by HealthCheck
- * @param maxMessageBytes largest request, before and after decompression; it is held in memory
- *     about three times while it is read, so the bound keeps one request from taking all of the
- *     heap
+ * @param maxMessageBytes largest request, before and after decompression
  * @param maxCalls answered at a time; more are refused
- * @param maxBufferedBytes of all messages that come in at a time; more are refused
+ * @param memory the budget that calls reserve from
  * @param entrance what clients pass before they are heard
  */
 public record GrpcSettings(
@@ -24,7 +23,7 @@ public record GrpcSettings(
     String commit,
     int maxMessageBytes,
     int maxCalls,
-    long maxBufferedBytes,
+    MemoryBudget memory,
     Entrance entrance) {
 
   /** As many as 64 connections may have open, far above what the pools behind can work on. */
@@ -37,15 +36,15 @@ public record GrpcSettings(
     if (port < 0 || port > 65_535) {
       throw new IllegalArgumentException("not a port: " + port);
     }
-    if (maxCalls < 1 || maxBufferedBytes < maxMessageBytes) {
-      throw new IllegalArgumentException("one message must fit");
+    if (maxCalls < 1) {
+      throw new IllegalArgumentException("one call must fit");
     }
     if (maxMessageBytes < 1) {
       throw new IllegalArgumentException("not a size of messages: " + maxMessageBytes);
     }
   }
 
-  /** With the usual bounds for calls in flight: a quarter of the heap may hold messages. */
+  /** With the usual bound for calls in flight. */
   public static GrpcSettings of(
       String host,
       int port,
@@ -53,16 +52,9 @@ public record GrpcSettings(
       String version,
       String commit,
       int maxMessageBytes,
+      MemoryBudget memory,
       Entrance entrance) {
     return new GrpcSettings(
-        host,
-        port,
-        title,
-        version,
-        commit,
-        maxMessageBytes,
-        DEFAULT_MAX_CALLS,
-        Math.max(2L * maxMessageBytes, Runtime.getRuntime().maxMemory() / 4),
-        entrance);
+        host, port, title, version, commit, maxMessageBytes, DEFAULT_MAX_CALLS, memory, entrance);
   }
 }

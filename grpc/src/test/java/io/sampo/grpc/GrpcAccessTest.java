@@ -16,6 +16,7 @@ import io.sampo.cluster.access.ApiKeys;
 import io.sampo.cluster.access.Entrance;
 import io.sampo.cluster.membership.ClusterApi;
 import io.sampo.cluster.telemetry.ResponseRecorder;
+import io.sampo.storage.memory.MemoryBudget;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.lang.reflect.Proxy;
@@ -68,7 +69,15 @@ class GrpcAccessTest {
     var binding =
         GrpcServer.start(
                 system,
-                GrpcSettings.of("127.0.0.1", 0, "t", "1", "a", 1 << 20, Entrance.of(keys)),
+                GrpcSettings.of(
+                    "127.0.0.1",
+                    0,
+                    "t",
+                    "1",
+                    "a",
+                    1 << 20,
+                    MemoryBudget.unlimited(),
+                    Entrance.of(keys)),
                 System::nanoTime,
                 new NoCollections(),
                 new RecordedPoints(),

@@ -2,23 +2,33 @@ package io.sampo.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import io.qdrant.client.grpc.JsonWithInt;
 import io.qdrant.client.grpc.Points;
 import io.qdrant.client.grpc.PointsGrpc;
+import io.qdrant.client.grpc.QdrantGrpc;
+import io.qdrant.client.grpc.QdrantOuterClass;
 import io.sampo.cluster.access.Entrance;
 import io.sampo.cluster.collection.api.PointsApi;
 import io.sampo.cluster.membership.ClusterApi;
 import io.sampo.cluster.telemetry.ResponseRecorder;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.UpdateResult;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +45,8 @@ class GrpcLoadTest {
   private static final int PATIENCE_SECONDS = 20;
 
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "grpc-load-test");
+
+  private final MemoryBudget memory = new MemoryBudget(7 << 20, Duration.ZERO);
 
   /** Updates that wait for their answer. */
   private final LinkedBlockingQueue<CompletableFuture<UpdateResult>> waiting =
@@ -55,7 +67,7 @@ class GrpcLoadTest {
                     "a",
                     MAX_MESSAGE_BYTES,
                     MAX_CALLS,
-                    MAX_MESSAGE_BYTES,
+                    memory,
                     Entrance.OPEN),
                 System::nanoTime,
                 new NoCollections(),
@@ -101,7 +113,7 @@ class GrpcLoadTest {
       call.cancel(null);
     }
     assertThat(answers).doesNotContainNull();
-    assertTooMuch(upsert(10));
+    assertFails(upsert(10), Status.Code.UNAVAILABLE, "Too many requests");
     answers.forEach(answer -> answer.complete(done()));
     assertAnswered(upsert(10));
   }
@@ -110,23 +122,56 @@ class GrpcLoadTest {
   void messagesTogetherTakeNoMoreThanIsSetAside() throws Exception {
     var first = PointsGrpc.newFutureStub(channel).upsert(upsert(MAX_MESSAGE_BYTES / 2));
     var answer = waiting.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    assertTooMuch(upsert(MAX_MESSAGE_BYTES - 1000));
+    var failure =
+        assertFails(upsert(MAX_MESSAGE_BYTES - 1000), Status.Code.RESOURCE_EXHAUSTED, "Overloaded");
+    assertThat(String.valueOf(failure.getTrailers())).contains("retry-after=1");
     assertThat(answer).isNotNull();
     answer.complete(done());
     first.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     assertAnswered(upsert(MAX_MESSAGE_BYTES - 1000));
   }
 
-  private void assertTooMuch(Points.UpsertPoints upsert) {
+  @Test
+  void messageThatParsesBeyondTheBudgetIsRejectedBeforeItIsParsed() {
+    var list = JsonWithInt.ListValue.newBuilder();
+    for (int i = 0; i < 100_000; i++) {
+      list.addValuesBuilder().setBoolValue(true);
+    }
+    var upsert = upsert(1).toBuilder();
+    upsert
+        .getPointsBuilder(0)
+        .putPayload("k", JsonWithInt.Value.newBuilder().setListValue(list).build());
+
+    assertFails(upsert.build(), Status.Code.RESOURCE_EXHAUSTED, "Too large");
+    assertThat(memory.usedBytes(MemoryBudget.Use.REQUEST)).isZero();
+  }
+
+  @Test
+  void methodsWithoutAKeyAcceptAFewKibAfterDecompression() {
+    var padding =
+        UnknownFieldSet.newBuilder()
+            .mergeLengthDelimitedField(99, ByteString.copyFrom(new byte[100_000]))
+            .build();
+    var check = QdrantOuterClass.HealthCheckRequest.newBuilder().setUnknownFields(padding).build();
+
+    for (var encoding : List.of("identity", "gzip")) {
+      var options = CallOptions.DEFAULT.withCompression(encoding);
+      assertThatThrownBy(
+              () ->
+                  ClientCalls.blockingUnaryCall(
+                      channel, QdrantGrpc.getHealthCheckMethod(), options, check))
+          .hasMessageContainingAll("RESOURCE_EXHAUSTED", "4096 bytes");
+    }
+  }
+
+  private StatusRuntimeException assertFails(
+      Points.UpsertPoints upsert, Status.Code code, String text) {
     var points =
         PointsGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    assertThatThrownBy(() -> points.upsert(upsert))
-        .isInstanceOfSatisfying(
-            StatusRuntimeException.class,
-            failure -> {
-              assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-              assertThat(failure.getStatus().getDescription()).startsWith("Too many requests");
-            });
+    var failure = catchThrowableOfType(StatusRuntimeException.class, () -> points.upsert(upsert));
+    assertThat(failure.getStatus().getCode()).isEqualTo(code);
+    assertThat(failure.getStatus().getDescription()).startsWith(text);
+    return failure;
   }
 
   private void assertAnswered(Points.UpsertPoints upsert) throws Exception {

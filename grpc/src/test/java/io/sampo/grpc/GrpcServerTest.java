@@ -2,6 +2,7 @@ package io.sampo.grpc;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
@@ -46,6 +47,7 @@ import io.sampo.cluster.membership.CollectionCluster;
 import io.sampo.cluster.membership.CollectionCluster.LocalShard;
 import io.sampo.cluster.membership.CollectionCluster.RemoteShard;
 import io.sampo.cluster.telemetry.ResponseRecorder;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
@@ -103,6 +105,7 @@ class GrpcServerTest {
                     "1.19.0",
                     "0".repeat(40),
                     MAX_MESSAGE_BYTES,
+                    MemoryBudget.unlimited(),
                     Entrance.OPEN),
                 System::nanoTime,
                 COLLECTIONS,
@@ -175,6 +178,17 @@ class GrpcServerTest {
             .watch(io.grpc.health.v1.HealthCheckRequest.getDefaultInstance());
     assertThat(statuses.next().getStatus())
         .isEqualTo(io.grpc.health.v1.HealthCheckResponse.ServingStatus.SERVING);
+  }
+
+  @Test
+  void streamsAcceptAFewKibAfterDecompression() {
+    var request =
+        io.grpc.health.v1.HealthCheckRequest.newBuilder().setService("x".repeat(100_000)).build();
+    for (var encoding : List.of("identity", "gzip")) {
+      var health = io.grpc.health.v1.HealthGrpc.newBlockingStub(channel).withCompression(encoding);
+      assertThatThrownBy(() -> health.watch(request).next())
+          .hasMessageContainingAll("RESOURCE_EXHAUSTED", "4096 bytes");
+    }
   }
 
   @Test

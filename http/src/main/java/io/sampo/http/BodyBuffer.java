@@ -2,39 +2,52 @@ package io.sampo.http;
 
 import io.sampo.http.error.RequestFault;
 import io.sampo.http.error.RequestFaultException;
+import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.Reservation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One body that comes in pieces. It takes memory as it grows, so that who announces no length, and
- * who unpacks to much more than he sent, has set aside what he needs and not more. One thread at a
- * time.
+ * A body that arrives or is decompressed in parts. It reserves memory as it grows, so a body of
+ * unknown length holds no more than it needs. One thread at a time.
  */
 final class BodyBuffer {
   private static final int FIRST_BYTES = 16 << 10;
 
-  private final int most;
-  private final BodyMemory.Share share;
+  private final int maxBytes;
+  private final Reservation memory;
   private byte[] bytes;
   private int size;
 
-  /**
-   * Of no more than {@code most} bytes.
-   *
-   * @param expected for so many the memory is set aside already
-   */
-  BodyBuffer(int expected, int most, BodyMemory.Share share) {
-    this.bytes = new byte[expected];
-    this.most = most;
-    this.share = share;
+  /** Set if the budget had no room. The rest is then dropped, so the client sees the error. */
+  private @Nullable RefusedException rejection;
+
+  /** A buffer that starts with {@code reservedBytes}, which {@code memory} already holds. */
+  BodyBuffer(int reservedBytes, int maxBytes, Reservation memory) {
+    this.bytes = new byte[reservedBytes];
+    this.maxBytes = maxBytes;
+    this.memory = memory;
   }
 
-  BodyBuffer append(ByteString piece) {
-    int length = piece.length();
-    reserve(length);
-    piece.asByteBuffer().get(bytes, size, length);
+  boolean isUntouched() {
+    return size == 0;
+  }
+
+  BodyBuffer append(ByteString part) {
+    int length = part.length();
+    try {
+      reserve(length);
+    } catch (RefusedException e) {
+      rejection = e;
+      bytes = new byte[0];
+      memory.shrink(Long.MAX_VALUE);
+    }
+    if (rejection == null) {
+      part.asByteBuffer().get(bytes, size, length);
+    }
     size += length;
     return this;
   }
@@ -42,7 +55,7 @@ final class BodyBuffer {
   /** Reads all there is. */
   BodyBuffer append(InputStream in) throws IOException {
     while (true) {
-      if (size == most) {
+      if (size == maxBytes) {
         if (in.read() >= 0) {
           throw overflow();
         }
@@ -58,22 +71,34 @@ final class BodyBuffer {
   }
 
   private void reserve(int length) {
-    if (size + (long) length > most) {
+    if (size + (long) length > maxBytes) {
       throw overflow();
     }
-    if (size + length > bytes.length) {
-      int doubled = (int) Math.min(most, Math.max(FIRST_BYTES, 2L * bytes.length));
+    if (rejection == null && size + length > bytes.length) {
+      int doubled = (int) Math.min(maxBytes, Math.max(FIRST_BYTES, 2L * bytes.length));
       int capacity = Math.max(size + length, doubled);
-      share.grow(capacity - bytes.length);
-      bytes = Arrays.copyOf(bytes, capacity);
+      resize(capacity);
     }
   }
 
   private RequestFaultException overflow() {
-    return new RequestFaultException(new RequestFault.BodyOverflow(most));
+    return new RequestFaultException(new RequestFault.BodyOverflow(maxBytes));
+  }
+
+  private void resize(int capacity) {
+    int before = bytes.length;
+    memory.grow(capacity);
+    bytes = Arrays.copyOf(bytes, capacity);
+    memory.shrink(before);
   }
 
   byte[] bytes() {
-    return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
+    if (rejection != null) {
+      throw rejection;
+    }
+    if (size < bytes.length) {
+      resize(size);
+    }
+    return bytes;
   }
 }

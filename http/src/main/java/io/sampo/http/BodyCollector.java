@@ -2,68 +2,108 @@ package io.sampo.http;
 
 import io.sampo.http.error.RequestFault;
 import io.sampo.http.error.RequestFaultException;
+import io.sampo.storage.model.Reservation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
 
-/** Collects bodies of requests into arrays, no more than fit one by one and all together. */
+/** Reads request bodies into arrays, or drops them, within the size limit and the memory budget. */
 final class BodyCollector {
+  /** A larger body that is not needed is not read to its end; its connection is closed instead. */
+  private static final long MAX_DISCARDED_BYTES = 256L << 20;
+
   private final int maxBytes;
-  private final BodyMemory memory;
-  private final Duration silence;
+  private final Duration idleTimeout;
   private final Materializer materializer;
+
+  /** Pekko buffers each HTTP chunk whole before it reveals its size, and one may be the body. */
+  private final long chunkAllowanceBytes;
 
   BodyCollector(RestSettings settings, Materializer materializer) {
     this.maxBytes = settings.maxBodyBytes();
-    this.memory = new BodyMemory(settings.maxBufferedBytes());
-    this.silence = settings.keepAlive();
+    this.idleTimeout = settings.keepAlive();
     this.materializer = materializer;
+    this.chunkAllowanceBytes = Math.min(maxBytes, settings.memory().limitBytes() / 5);
   }
 
   /**
-   * Sets memory aside for the body of a request, as much as it announces.
-   *
-   * @throws RequestFaultException where the body is too large, or all bodies together are
+   * Waits until there is memory to read the body. A body of known length reserves twice that, which
+   * usually covers parsing too. Fails if the body is too large or the budget has no room.
    */
-  BodyMemory.Share reserve(HttpRequest request) {
+  CompletableFuture<Void> admit(HttpRequest request, Reservation memory) {
     long length = request.entity().getContentLengthOption().orElse(0);
     if (length > maxBytes) {
-      throw new RequestFaultException(new RequestFault.BodyTooLarge(length, maxBytes));
+      return CompletableFuture.failedFuture(
+          new RequestFaultException(new RequestFault.BodyTooLarge(length, maxBytes)));
     }
-    var share = memory.share();
-    share.grow(length);
-    return share;
+    return memory.growAsync(2 * length + chunkAllowance(request));
   }
 
-  /** The body, decoded; fails with {@link RequestFaultException}. */
-  CompletionStage<byte[]> collect(HttpRequest request, BodyMemory.Share share) {
-    var encoding =
-        Encodings.ofRequest(
-            request.getHeader("content-encoding").map(header -> header.value()).orElse(""));
+  /** The memory that Pekko may need for a body that is streamed and not collected. */
+  long chunkAllowance(HttpRequest request) {
+    return request.entity().isChunked() ? chunkAllowanceBytes : 0;
+  }
+
+  /** The decoded body of a request that was {@linkplain #admit admitted}. */
+  CompletionStage<byte[]> collect(HttpRequest request, Reservation memory) {
     var raw =
         request.entity() instanceof HttpEntity.Strict strict
             ? CompletableFuture.completedFuture(strict.getData().toArrayUnsafe())
-            : stream(request, share);
-    return encoding.isEmpty()
-        ? raw
-        : raw.thenApply(bytes -> encoding.get().decode(bytes, new BodyBuffer(0, maxBytes, share)));
+            : stream(request, memory);
+    var encoding = request.getHeader("content-encoding").map(HttpHeader::value).orElse("");
+    return raw.thenApply(
+        bytes ->
+            Encodings.ofRequest(encoding)
+                .map(codec -> codec.decode(bytes, new BodyBuffer(0, maxBytes, memory)))
+                .orElse(bytes));
   }
 
-  private CompletionStage<byte[]> stream(HttpRequest request, BodyMemory.Share share) {
-    int announced =
-        request.entity().getContentLengthOption().isPresent()
-            ? (int) request.entity().getContentLengthOption().getAsLong()
-            : 0;
-    var buffer = new BodyBuffer(announced, maxBytes, share);
+  private CompletionStage<byte[]> stream(HttpRequest request, Reservation memory) {
+    int announced = (int) request.entity().getContentLengthOption().orElse(0);
     return request
         .entity()
         .withoutSizeLimit()
         .getDataBytes()
-        .idleTimeout(silence)
-        .runFold(buffer, BodyBuffer::append, materializer)
+        .idleTimeout(idleTimeout)
+        .runFold(
+            new BodyBuffer(announced, maxBytes, memory),
+            (buffer, chunk) -> {
+              if (buffer.isUntouched()) { // later chunks of a client are like its first
+                memory.shrink(Math.max(0, chunkAllowance(request) - chunk.length()));
+              }
+              return buffer.append(chunk);
+            },
+            materializer)
         .thenApply(BodyBuffer::bytes);
+  }
+
+  /**
+   * Reads and drops a body that is not needed. An earlier response would close the connection, and
+   * a client that is still writing would not see it. That is accepted for a huge body, and for
+   * chunks that {@code memory} has no room for.
+   */
+  CompletionStage<?> discard(HttpRequest request, Reservation memory) {
+    var entity = request.entity();
+    long allowance = chunkAllowance(request);
+    if (entity.isStrict()
+        || entity.getContentLengthOption().orElse(0) > MAX_DISCARDED_BYTES
+        || (allowance > 0 && !memory.tryGrow(allowance))) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return entity
+        .withoutSizeLimit()
+        .getDataBytes()
+        .idleTimeout(idleTimeout)
+        .runWith(Sink.ignore(), materializer)
+        .handle(
+            (_, _) -> { // a client that stops sending may still read
+              memory.shrink(allowance);
+              return null;
+            });
   }
 }

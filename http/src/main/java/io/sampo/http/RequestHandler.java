@@ -3,6 +3,7 @@ package io.sampo.http;
 import io.sampo.cluster.access.Access;
 import io.sampo.cluster.access.Rights;
 import io.sampo.cluster.access.Verdict;
+import io.sampo.cluster.response.ResponseMemory;
 import io.sampo.cluster.telemetry.ResponseRecorder;
 import io.sampo.http.error.ErrorAnswer;
 import io.sampo.http.error.RequestFault;
@@ -13,17 +14,22 @@ import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
 import io.sampo.http.routes.Target;
 import io.sampo.http.routes.Upload;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UsageAccount;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.pekko.Done;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -31,14 +37,10 @@ import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.stream.Materializer;
-import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
 
 /** From a request to its response: route, body, endpoint, envelope. Any thread. */
 final class RequestHandler {
-  /** Bodies that are not wanted are read to their end if they announce no more. */
-  private static final long MAX_DISCARDED_BYTES = 256L << 20;
-
   /** The lowest status that says that a request failed. */
   private static final int FIRST_FAILURE = 400;
 
@@ -75,7 +77,8 @@ final class RequestHandler {
       return done(request, name, HttpResponse.create(), start);
     }
     if (match.filter(found -> found.route().access() == Access.OPEN).isPresent()) {
-      return answer(new Asked(request, target, match.get(), Rights.ALL, null), start);
+      return answer(
+          new Asked(request, target, match.get(), Rights.ALL, null, reservation()), start);
     }
     return judge(request)
         .thenCompose(
@@ -95,7 +98,8 @@ final class RequestHandler {
                                           target,
                                           found,
                                           rights,
-                                          settings.entrance().newAccount()),
+                                          settings.entrance().newAccount(),
+                                          reservation()),
                                       start))
                           .orElseGet(
                               () ->
@@ -113,7 +117,8 @@ final class RequestHandler {
       Target target,
       Route.Match match,
       Rights rights,
-      @Nullable UsageAccount usage) {
+      @Nullable UsageAccount usage,
+      Reservation memory) {
     @Nullable String collection() {
       return match.variables().get("collection_name");
     }
@@ -136,7 +141,8 @@ final class RequestHandler {
                   affinity,
                   body,
                   upload,
-                  usage));
+                  usage,
+                  memory));
     }
   }
 
@@ -154,12 +160,11 @@ final class RequestHandler {
           start);
     }
     return serve(asked)
-        .handle(
-            (answer, failure) ->
-                failure == null
-                    ? new Responses(settings.nanoClock(), asked.usage())
-                        .success(request, answer, start)
-                    : answers.error(request, ErrorAnswer.of(failure), start))
+        .thenApply(
+            answer ->
+                new Responses(settings.nanoClock(), asked.usage()).success(request, answer, start))
+        .exceptionally(failure -> answers.error(request, ErrorAnswer.of(failure), start))
+        .thenApply(response -> releasing(response, asked.memory()))
         .thenApply(
             response -> {
               record(route.name(), asked.collection(), response, start);
@@ -186,7 +191,7 @@ final class RequestHandler {
     var endpoint = route.orElse(request.method().name() + " unknown");
     record(endpoint, collection, response, start);
     audit(request, endpoint, collection, response);
-    return discard(request).thenApply(_ -> response);
+    return discardUnadmitted(request).thenApply(_ -> response);
   }
 
   private CompletionStage<Verdict> judge(HttpRequest request) {
@@ -220,8 +225,7 @@ final class RequestHandler {
   private CompletionStage<Answer> serve(Asked asked) {
     if (inFlight.incrementAndGet() > settings.maxRequests()) {
       inFlight.decrementAndGet();
-      return refuse(
-          asked.request(), new RequestFaultException(new RequestFault.TooBusy("requests")));
+      return refuse(asked, new RequestFaultException(new RequestFault.TooBusy("requests")));
     }
     CompletionStage<Answer> answer;
     try {
@@ -238,8 +242,17 @@ final class RequestHandler {
   }
 
   private CompletionStage<Answer> bare(Asked asked) {
-    discard(asked.request());
-    return asked.answer(new byte[0], Upload.NONE);
+    var request = asked.request();
+    if (asked.match().route().access() != Access.OPEN) {
+      return bodies
+          .discard(request, asked.memory())
+          .thenCompose(_ -> asked.answer(new byte[0], Upload.NONE));
+    }
+    var discarded = discardUnadmitted(request);
+    return request.entity().getContentLengthOption().orElse(0) > Access.MAX_OPEN_REQUEST_BYTES
+        ? discarded.thenCompose(
+            _ -> fail(new RequestFaultException(new RequestFault.BodyWithoutKey())))
+        : asked.answer(new byte[0], Upload.NONE);
   }
 
   private CompletionStage<Answer> withForm(Asked asked) {
@@ -247,56 +260,70 @@ final class RequestHandler {
     if (!request.entity().getContentType().mediaType().isMultipart()) {
       return bare(asked);
     }
-    return asked.answer(
-        new byte[0],
-        new FormUpload(request, settings.keepAlive(), Materializer.matFromSystem(system)));
+    var upload = new FormUpload(request, settings.keepAlive(), Materializer.matFromSystem(system));
+    return once(
+        asked.memory().growAsync(bodies.chunkAllowance(request)),
+        asked,
+        () -> asked.answer(new byte[0], upload));
   }
 
   private CompletionStage<Answer> withBody(Asked asked) {
-    var request = asked.request();
-    BodyMemory.Share memory;
-    try {
-      memory = bodies.reserve(request);
-    } catch (RequestFaultException e) {
-      return refuse(request, e);
-    }
-    CompletionStage<Answer> answer;
-    try {
-      answer =
-          bodies
-              .collect(request, memory)
-              .thenComposeAsync(
-                  body -> asked.answer(body, Upload.NONE),
-                  // Not said, a stage that comes from Scala would take the JVM's common pool.
-                  system.executionContext());
-    } catch (RequestFaultException e) {
-      answer = refuse(request, e);
-    }
-    return answer.whenComplete((_, _) -> memory.close());
+    return once(
+        bodies.admit(asked.request(), asked.memory()),
+        asked,
+        () ->
+            bodies
+                .collect(asked.request(), asked.memory())
+                .thenComposeAsync(
+                    body -> asked.answer(body, Upload.NONE),
+                    // Not said, a stage that comes from Scala would take the JVM's common pool.
+                    system.executionContext()));
+  }
+
+  /** Runs {@code work} when the request has been admitted, or else drops its body and fails. */
+  private CompletionStage<Answer> once(
+      CompletableFuture<Void> admitted, Asked asked, Supplier<CompletionStage<Answer>> work) {
+    Executor executor = admitted.isDone() ? Runnable::run : system.executionContext();
+    return admitted
+        .handleAsync(
+            (_, failure) -> failure == null ? work.get() : refuse(asked, failure), executor)
+        .thenCompose(answer -> answer);
   }
 
   private static CompletionStage<Answer> fail(Throwable failure) {
     return CompletableFuture.failedFuture(failure);
   }
 
-  private CompletionStage<Answer> refuse(HttpRequest request, RequestFaultException fault) {
-    return discard(request).thenCompose(_ -> fail(fault));
+  private CompletionStage<Answer> refuse(Asked asked, Throwable failure) {
+    return bodies.discard(asked.request(), asked.memory()).thenCompose(_ -> fail(failure));
   }
 
-  /**
-   * Reads a body that nobody wants. Answering before it is over would close the connection, and a
-   * client that still writes would not see the answer; so only monstrous ones are cut off.
-   */
-  private CompletionStage<Done> discard(HttpRequest request) {
-    var entity = request.entity();
-    return entity.isStrict() || entity.getContentLengthOption().orElse(0) > MAX_DISCARDED_BYTES
-        ? CompletableFuture.completedFuture(Done.getInstance())
-        : entity
-            .withoutSizeLimit()
-            .getDataBytes()
-            .idleTimeout(settings.keepAlive())
-            .runWith(Sink.ignore(), system)
-            .exceptionally(_ -> Done.getInstance()); // who stops sending may still read
+  /** A client without rights gets none of the budget, so its chunks are not read. */
+  private CompletionStage<?> discardUnadmitted(HttpRequest request) {
+    return request.entity().isChunked()
+        ? CompletableFuture.completedFuture(null)
+        : bodies.discard(request, Reservation.UNLIMITED);
+  }
+
+  private Reservation reservation() {
+    return settings.memory().open(MemoryBudget.Use.REQUEST);
+  }
+
+  /** The same response, which closes the reservation of its request when it has been sent. */
+  private static HttpResponse releasing(HttpResponse response, Reservation memory) {
+    var entity = response.entity();
+    if (entity.isChunked()) {
+      return response.transformEntityDataBytes(ResponseMemory.streaming(memory));
+    }
+    if (entity instanceof HttpEntity.Strict strict
+        && strict.getData().length() > ResponseMemory.MAX_UNTRACKED_BYTES) {
+      var body = strict.getData();
+      return response.withEntity(
+          HttpEntities.create(
+              entity.getContentType(), body.length(), ResponseMemory.sending(body, memory)));
+    }
+    memory.close();
+    return response;
   }
 
   /** The target as it was sent: Pekko's own reading of it has already decoded and merged. */

@@ -2,6 +2,7 @@ package io.sampo.http;
 
 import io.sampo.cluster.access.Entrance;
 import io.sampo.http.routes.ServiceRoutes.Identity;
+import io.sampo.storage.memory.MemoryBudget;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -12,7 +13,7 @@ import java.util.function.LongSupplier;
  * @param port 0 = any free one
  * @param maxBodyBytes largest body of a request, also after decompression
  * @param maxRequests requests served at a time; more are turned away with 503
- * @param maxBufferedBytes bytes of all bodies held at a time; more are turned away with 503
+ * @param memory the budget that requests reserve from
  * @param keepAlive how long a connection may be silent while nothing is asked, and a body while it
  *     is sent
  * @param cors whether pages from elsewhere may call
@@ -28,7 +29,7 @@ public record RestSettings(
     int port,
     int maxBodyBytes,
     int maxRequests,
-    long maxBufferedBytes,
+    MemoryBudget memory,
     Duration keepAlive,
     boolean cors,
     Identity identity,
@@ -52,19 +53,23 @@ public record RestSettings(
     require(port >= 0 && port <= 0xFFFF, "port is out of range: " + port);
     require(maxBodyBytes > 0, "maxBodyBytes must be positive");
     require(maxRequests > 0, "maxRequests must be positive");
-    require(maxBufferedBytes >= maxBodyBytes, "maxBufferedBytes must hold one body");
     require(keepAlive.isPositive(), "keepAlive must be positive");
   }
 
-  /** Defaults for all but where, who and whether; a quarter of the heap may hold bodies. */
+  /** Defaults for all but where, who and whether. */
   public static RestSettings of(
-      String host, int port, Identity identity, BooleanSupplier serving, LongSupplier nanoClock) {
+      String host,
+      int port,
+      MemoryBudget memory,
+      Identity identity,
+      BooleanSupplier serving,
+      LongSupplier nanoClock) {
     return new RestSettings(
         host,
         port,
         DEFAULT_MAX_BODY_BYTES,
         DEFAULT_MAX_REQUESTS,
-        Math.max(2L * DEFAULT_MAX_BODY_BYTES, Runtime.getRuntime().maxMemory() / 4),
+        memory,
         DEFAULT_KEEP_ALIVE,
         true,
         identity,
@@ -82,7 +87,7 @@ public record RestSettings(
         port,
         bytes,
         maxRequests,
-        Math.max(maxBufferedBytes, 2L * bytes),
+        memory,
         keepAlive,
         cors,
         identity,
@@ -99,7 +104,7 @@ public record RestSettings(
         port,
         maxBodyBytes,
         maxRequests,
-        maxBufferedBytes,
+        memory,
         keepAlive,
         enabled,
         identity,
@@ -116,7 +121,7 @@ public record RestSettings(
         port,
         maxBodyBytes,
         maxRequests,
-        maxBufferedBytes,
+        memory,
         keepAlive,
         cors,
         identity,
@@ -133,7 +138,7 @@ public record RestSettings(
         port,
         maxBodyBytes,
         maxRequests,
-        maxBufferedBytes,
+        memory,
         keepAlive,
         cors,
         identity,

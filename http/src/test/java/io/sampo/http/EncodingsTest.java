@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.airlift.compress.zstd.ZstdOutputStream;
 import io.sampo.http.error.RequestFaultException;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.Reservation;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.zip.Deflater;
@@ -44,13 +47,13 @@ class EncodingsTest {
   @ParameterizedTest
   @EnumSource(Encodings.class)
   void takesNoMoreMemoryThanThereIsForAllBodies(Encodings encoding) throws IOException {
-    var memory = new BodyMemory(1 << 20);
+    var memory = new MemoryBudget(1 << 20, Duration.ZERO);
     var bomb = encoded(encoding, ZEROS);
-    try (var share = memory.share()) {
+    try (var share = memory.open(MemoryBudget.Use.REQUEST)) {
       var buffer = new BodyBuffer(0, ZEROS.length, share);
-      assertThatThrownBy(() -> encoding.decode(bomb, buffer)).hasMessageContaining("Too many");
+      assertThatThrownBy(() -> encoding.decode(bomb, buffer)).hasMessageContaining("Too large");
     }
-    memory.share().grow(1 << 20); // all of it is there again
+    assertThat(memory.usedBytes(MemoryBudget.Use.REQUEST)).isZero();
   }
 
   @ParameterizedTest
@@ -92,7 +95,7 @@ class EncodingsTest {
   }
 
   static byte[] decode(Encodings encoding, byte[] body, int most) {
-    try (var share = new BodyMemory(Long.MAX_VALUE).share()) {
+    try (var share = Reservation.UNLIMITED) {
       return encoding.decode(body, new BodyBuffer(0, most, share));
     }
   }

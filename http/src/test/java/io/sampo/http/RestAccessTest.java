@@ -12,6 +12,7 @@ import io.sampo.cluster.telemetry.NodeTelemetry;
 import io.sampo.cluster.telemetry.ResponseRecorder;
 import io.sampo.http.routes.Route;
 import io.sampo.http.routes.ServiceRoutes.Identity;
+import io.sampo.storage.memory.MemoryBudget;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -51,7 +52,13 @@ class RestAccessTest {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private static final RestSettings SETTINGS =
-      RestSettings.of("127.0.0.1", 0, new Identity("t", "1", "a"), () -> true, System::nanoTime)
+      RestSettings.of(
+              "127.0.0.1",
+              0,
+              MemoryBudget.unlimited(),
+              new Identity("t", "1", "a"),
+              () -> true,
+              System::nanoTime)
           .withEntrance(
               Entrance.of(ApiKeys.of(List.of("full", "next"), Optional.of("reader"), false)));
 

@@ -13,6 +13,7 @@ import io.sampo.cluster.collection.api.PointsApi;
 import io.sampo.cluster.snapshot.SnapshotsApi;
 import io.sampo.cluster.telemetry.ResponseRecorder;
 import io.sampo.http.routes.ServiceRoutes.Identity;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.Refusal;
@@ -90,7 +91,7 @@ class RestServerTest {
             0,
             MAX_BODY_BYTES,
             MAX_REQUESTS,
-            2 * MAX_BODY_BYTES,
+            MemoryBudget.unlimited(),
             PATIENCE,
             true,
             new Identity("title", "1.2.3", "abc"),
@@ -418,7 +419,13 @@ class RestServerTest {
   @Test
   void aPortOfTheirOwnHasMetricsAndNothingElse() throws Exception {
     var settings =
-        RestSettings.of("127.0.0.1", 0, new Identity("t", "1", "a"), () -> true, System::nanoTime);
+        RestSettings.of(
+            "127.0.0.1",
+            0,
+            MemoryBudget.unlimited(),
+            new Identity("t", "1", "a"),
+            () -> true,
+            System::nanoTime);
     var binding =
         RestServer.startMetrics(
                 system,

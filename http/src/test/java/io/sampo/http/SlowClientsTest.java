@@ -8,6 +8,7 @@ import io.sampo.cluster.collection.api.PointsApi;
 import io.sampo.cluster.snapshot.SnapshotsApi;
 import io.sampo.cluster.telemetry.ResponseRecorder;
 import io.sampo.http.routes.ServiceRoutes.Identity;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.UpdateResult;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
@@ -41,6 +43,8 @@ class SlowClientsTest {
   private final ActorSystem<Void> system =
       ActorSystem.create(Behaviors.empty(), "slow-clients-test");
   private final List<Socket> sockets = new ArrayList<>();
+
+  private final MemoryBudget memory = new MemoryBudget(32 << 20, Duration.ZERO);
 
   /** Answers updates. */
   private CompletableFuture<UpdateResult> answer = new CompletableFuture<>();
@@ -69,7 +73,7 @@ class SlowClientsTest {
                 0,
                 MAX_BODY_BYTES,
                 100,
-                2 * MAX_BODY_BYTES,
+                memory,
                 silence,
                 true,
                 new Identity("t", "1", "a"),
@@ -104,6 +108,60 @@ class SlowClientsTest {
       write(client, "2\r\n]}\r\n0\r\n\r\n");
       assertThat(firstLine(client)).contains(" 200 ");
     }
+  }
+
+  @Test
+  void bodyThatParsesBeyondTheBudgetGets413() throws IOException {
+    var client = connect(start(Duration.ofMinutes(1)));
+    var objects = "{},".repeat(300_000);
+
+    put(client, "{\"points\":[{\"id\":1,\"vector\":[1],\"payload\":{\"a\":[" + objects + "1]}}]}");
+
+    assertThat(firstLine(client)).contains(" 413 ");
+    assertThat(memory.usedBytes(MemoryBudget.Use.REQUEST)).isZero();
+  }
+
+  @Test
+  void bodyThatFitsLaterGets429WithRetryAfter() throws IOException {
+    int port = start(Duration.ofMinutes(1));
+    var body = "{\"points\":[]}" + " ".repeat(MAX_BODY_BYTES / 2);
+    try (var other = memory.open(MemoryBudget.Use.REQUEST)) {
+      other.grow(30 << 20);
+      var client = connect(port);
+      put(client, body);
+      assertThat(head(client)).contains(" 429 ", "retry-after: 1");
+    }
+
+    var client = connect(port);
+    put(client, body);
+    assertThat(firstLine(client)).contains(" 200 ");
+  }
+
+  @Test
+  void endpointWithoutAKeyRejectsALargeBody() throws IOException {
+    var client = connect(start(Duration.ofMinutes(1)));
+
+    write(
+        client,
+        "GET /healthz HTTP/1.1\r\nHost: x\r\nContent-Length: 5000\r\n\r\n" + " ".repeat(5000));
+
+    assertThat(firstLine(client)).contains(" 413 ");
+  }
+
+  private static void put(Socket client, String body) throws IOException {
+    write(
+        client,
+        "PUT /collections/c/points HTTP/1.1\r\nHost: x\r\nContent-Length: "
+            + body.length()
+            + "\r\n\r\n"
+            + body);
+  }
+
+  private static String head(Socket from) throws IOException {
+    return new BufferedReader(new InputStreamReader(from.getInputStream(), UTF_8))
+        .lines()
+        .takeWhile(line -> !line.isEmpty())
+        .collect(Collectors.joining("\n"));
   }
 
   @Test

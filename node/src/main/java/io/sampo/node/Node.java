@@ -126,7 +126,8 @@ final class Node {
     OwnPorts.check(settings);
     var recorded = new NodeMetrics(metrics.instruments());
     metrics.beforeEach(recorded::refresh);
-    var opened = opened(system, settings, Wiring.local(settings, cluster, recorded));
+    var memory = Wiring.memory(settings.service());
+    var opened = opened(system, settings, Wiring.local(settings, cluster, recorded, memory));
     local = opened;
     var service = settings.service();
     var existence = Existence.among(opened.internalPoints());
@@ -141,7 +142,7 @@ final class Node {
           bound(
               GrpcServer.start(
                   system,
-                  Wiring.grpc(service, existence, audit, port),
+                  Wiring.grpc(service, memory, existence, audit, port),
                   System::nanoTime,
                   opened.collections(),
                   opened.points(),
@@ -157,7 +158,7 @@ final class Node {
         bound(
             RestServer.start(
                 system,
-                Wiring.rest(service, existence, audit, () -> serving),
+                Wiring.rest(service, memory, existence, audit, () -> serving),
                 new ServedApis(
                     opened.collections(),
                     opened.points(),
@@ -172,7 +173,7 @@ final class Node {
       var port = service.metricsPort().getAsInt();
       var metrics =
           bound(
-              RestServer.startMetrics(system, Wiring.metrics(service, port), telemetry),
+              RestServer.startMetrics(system, Wiring.metrics(service, memory, port), telemetry),
               "service.metrics_port",
               port);
       LOG.info("Metrics on {}:{}", service.host(), metrics.localAddress().getPort());

@@ -51,8 +51,15 @@ final class Wiring {
 
   private Wiring() {}
 
+  static MemoryBudget memory(ServiceSettings service) {
+    return MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory(), service.memoryBudgetPercent());
+  }
+
   static LocalNode.Settings local(
-      NodeSettings settings, Optional<ClusterSetup> cluster, NodeMetrics metrics) {
+      NodeSettings settings,
+      Optional<ClusterSetup> cluster,
+      NodeMetrics metrics,
+      MemoryBudget memory) {
     var storage = settings.storage();
     var peerId = settings.cluster().peerId();
     var processors = Runtime.getRuntime().availableProcessors();
@@ -87,8 +94,7 @@ final class Wiring {
                 new UsageMeter(storage.storagePath()),
                 settings.service().slowRead())),
         metrics,
-        MemoryBudget.ofHeap(
-            Runtime.getRuntime().maxMemory(), settings.service().memoryBudgetPercent()),
+        memory,
         cluster);
   }
 
@@ -179,11 +185,16 @@ final class Wiring {
   }
 
   static RestSettings rest(
-      ServiceSettings service, Existence existence, AuditLog audit, BooleanSupplier serving)
+      ServiceSettings service,
+      MemoryBudget memory,
+      Existence existence,
+      AuditLog audit,
+      BooleanSupplier serving)
       throws StartFailure {
     return RestSettings.of(
             service.host(),
             service.httpPort(),
+            memory,
             new Identity(TITLE, Version.WIRE, Version.commit()),
             serving,
             System::nanoTime)
@@ -194,10 +205,11 @@ final class Wiring {
   }
 
   /** For metrics alone. */
-  static RestSettings metrics(ServiceSettings service, int port) {
+  static RestSettings metrics(ServiceSettings service, MemoryBudget memory, int port) {
     return RestSettings.of(
             service.host(),
             port,
+            memory,
             new Identity(TITLE, Version.WIRE, Version.commit()),
             () -> true,
             System::nanoTime)
@@ -249,7 +261,8 @@ final class Wiring {
         : Runtime.getRuntime().availableProcessors();
   }
 
-  static GrpcSettings grpc(ServiceSettings service, Existence existence, AuditLog audit, int port)
+  static GrpcSettings grpc(
+      ServiceSettings service, MemoryBudget memory, Existence existence, AuditLog audit, int port)
       throws StartFailure {
     return GrpcSettings.of(
         service.host(),
@@ -260,6 +273,7 @@ final class Wiring {
         Math.max(
             GrpcSettings.DEFAULT_MAX_MESSAGE_BYTES,
             (int) Math.min(2 * service.maxRequestBytes(), Integer.MAX_VALUE)),
+        memory,
         entrance(service, existence, audit, false));
   }
 }

@@ -19,6 +19,9 @@ public enum Access {
   /** To change which collections there are, or the cluster. */
   MANAGE(true, true, false);
 
+  /** The largest body or message that an {@link #OPEN} endpoint accepts. */
+  public static final int MAX_OPEN_REQUEST_BYTES = 4096;
+
   private final boolean changes;
   private final boolean everywhere;
   private final boolean beyondPoints;

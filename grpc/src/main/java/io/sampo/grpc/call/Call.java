@@ -1,6 +1,7 @@
 package io.sampo.grpc.call;
 
 import io.sampo.cluster.access.Rights;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UsageAccount;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param agent what the client calls itself, {@code null} = nothing
  * @param affinity of the replicas that a read asks, {@code null} = none given
  * @param usage is told what it takes; {@code null} = nobody asks
+ * @param memory the reservation of this call, which already holds its message
  */
 public record Call<Q>(
     Q message,
@@ -23,7 +25,8 @@ public record Call<Q>(
     @Nullable String affinity,
     long startedNanos,
     LongSupplier clock,
-    @Nullable UsageAccount usage) {
+    @Nullable UsageAccount usage,
+    Reservation memory) {
 
   /** Seconds since the call came in. */
   public double seconds() {
@@ -31,11 +34,12 @@ public record Call<Q>(
   }
 
   Call<Q> chargedTo(UsageAccount account) {
-    return new Call<>(message, rights, timeout, agent, affinity, startedNanos, clock, account);
+    return new Call<>(
+        message, rights, timeout, agent, affinity, startedNanos, clock, account, memory);
   }
 
   /** The same call, with a part of its message. */
   public <P> Call<P> about(P part) {
-    return new Call<>(part, rights, timeout, agent, affinity, startedNanos, clock, usage);
+    return new Call<>(part, rights, timeout, agent, affinity, startedNanos, clock, usage, memory);
   }
 }

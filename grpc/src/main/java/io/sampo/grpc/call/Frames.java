@@ -4,17 +4,22 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
+import io.sampo.storage.memory.MemoryMeter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipException;
 import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.util.ByteString;
 
@@ -37,40 +42,59 @@ final class Frames {
    */
   static final int COMPRESS_FROM_BYTES = 4096;
 
+  /** Deflate cannot compress better. */
+  private static final long MAX_GZIP_RATIO = 1032;
+
   private Frames() {}
 
-  /** The message in a frame, ready to be read; the array behind it is nobody else's. */
-  static CodedInputStream open(ByteString frame, boolean gzip, int maxBytes) throws IOException {
-    byte[] bytes = frame.toArrayUnsafe();
-    if (bytes.length < HEAD_BYTES) {
-      throw new GrpcServiceException(Status.INTERNAL.withDescription("Missing request message."));
+  /** The length of the message, as the first {@link #HEAD_BYTES} of a frame announce it. */
+  static long announcedBytes(ByteString frame) {
+    return Integer.toUnsignedLong((int) INT_AT.get(frame.take(HEAD_BYTES).toArray(), 1));
+  }
+
+  /** The message in a complete frame. Decompression is charged to {@code memory}. */
+  static ByteBuffer open(byte[] frame, boolean gzip, int maxBytes, MemoryMeter memory)
+      throws IOException {
+    if (frame[0] == 0) {
+      return ByteBuffer.wrap(frame, HEAD_BYTES, frame.length - HEAD_BYTES);
     }
-    int length = (int) INT_AT.get(bytes, 1);
-    if (length != bytes.length - HEAD_BYTES) {
-      throw new GrpcServiceException(
-          Status.INTERNAL.withDescription(
-              "a frame of %s bytes was announced and %d came"
-                  .formatted(Integer.toUnsignedString(length), bytes.length - HEAD_BYTES)));
-    }
-    if (bytes[0] == 0) {
-      return CodedInputStream.newInstance(bytes, HEAD_BYTES, length);
-    }
-    if (bytes[0] != 1 || !gzip) {
+    if (frame[0] != 1 || !gzip) {
       throw new GrpcServiceException(
           Status.INTERNAL.withDescription(
               "the message is marked as compressed and no grpc-encoding was given"));
     }
-    return CodedInputStream.newInstance(inflate(bytes, length, maxBytes));
+    return ByteBuffer.wrap(inflate(frame, maxBytes, memory));
   }
 
-  private static byte[] inflate(byte[] bytes, int length, int maxBytes) throws IOException {
-    try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes, HEAD_BYTES, length))) {
-      byte[] message = in.readNBytes(maxBytes);
-      if (in.read() >= 0) {
-        throw tooLarge(maxBytes);
+  /** The last four bytes of gzip state the size, so most messages are read into one array. */
+  private static byte[] inflate(byte[] frame, int maxBytes, MemoryMeter memory) throws IOException {
+    var compressed = new ByteArrayInputStream(frame, HEAD_BYTES, frame.length - HEAD_BYTES);
+    try (var in = new GZIPInputStream(compressed, 8192)) {
+      int stated = Integer.reverseBytes((int) INT_AT.get(frame, frame.length - Integer.BYTES));
+      long capacity = Math.min(Integer.toUnsignedLong(stated), MAX_GZIP_RATIO * frame.length);
+      var message = new byte[0];
+      int size = 0;
+      for (int next = in.read(); next >= 0; next = in.read()) {
+        if (size == maxBytes || capacity > maxBytes) {
+          throw tooLarge(maxBytes);
+        }
+        capacity = Math.min(maxBytes, Math.max(capacity, 2L * size + 1));
+        memory.charge(capacity);
+        message = Arrays.copyOf(message, (int) capacity);
+        message[size++] = (byte) next;
+        size += in.readNBytes(message, size, message.length - size);
       }
-      return message;
+      return size == message.length ? message : Arrays.copyOf(message, size);
+    } catch (ZipException | EOFException e) {
+      throw new GrpcServiceException(
+          Status.INTERNAL.withDescription("the message is not valid gzip: " + e.getMessage()));
     }
+  }
+
+  /** A new reader of a message that {@link #open} returned. */
+  static CodedInputStream reader(ByteBuffer message) {
+    return CodedInputStream.newInstance(
+        message.array(), message.arrayOffset() + message.position(), message.remaining());
   }
 
   static GrpcServiceException tooLarge(int maxBytes) {

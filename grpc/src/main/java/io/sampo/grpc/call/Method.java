@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 
 /** A method of a service: its full name, {@code package.Service/Method}, and what answers it. */
 public sealed interface Method {
@@ -26,11 +27,14 @@ public sealed interface Method {
   /**
    * One message, one answer.
    *
+   * @param prototype an empty request, which describes the fields; {@code null} if the request is
+   *     not decoded
    * @param collection the name in a message of the collection that it is about, if there is one
    */
   record Unary<Q, A extends MessageLite>(
       String name,
       Access access,
+      @Nullable MessageLite prototype,
       Decoder<Q> decoder,
       Function<Q, Optional<String>> collection,
       Function<Call<Q>, CompletionStage<A>> answer)
@@ -61,7 +65,12 @@ public sealed interface Method {
     @SuppressWarnings("unchecked") // the parser of a message of type Q reads messages of type Q
     var parser = (Parser<Q>) prototype.getParserForType();
     return new Unary<>(
-        descriptor.getFullMethodName(), access, parser::parseFrom, Method::collection, answer);
+        descriptor.getFullMethodName(),
+        access,
+        prototype,
+        parser::parseFrom,
+        Method::collection,
+        answer);
   }
 
   /** Asks the message: what describes all messages is made when the first one comes. */

@@ -1,21 +1,31 @@
 package io.sampo.grpc.call;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import io.sampo.cluster.access.Access;
 import io.sampo.cluster.access.Rights;
 import io.sampo.grpc.error.Statuses;
-import java.util.concurrent.CompletionException;
+import io.sampo.storage.memory.MemoryMeter;
+import io.sampo.storage.model.Reservation;
+import java.nio.ByteOrder;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolReader;
 import org.apache.pekko.grpc.ProtobufSerializer;
 import org.apache.pekko.grpc.Trailers;
 import org.apache.pekko.grpc.javadsl.GrpcMarshalling;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.stream.javadsl.Framing;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.scaladsl.Framing.FramingException;
 import org.apache.pekko.util.ByteString;
 
 /** One streaming method behind HTTP/2. */
 final class StreamEndpoint<Q, A extends MessageLite> implements Endpoint {
+  /** The streaming methods are health and reflection, whose requests hold one name. */
+  private static final int MAX_MESSAGE_BYTES = Access.MAX_OPEN_REQUEST_BYTES;
+
   private final Method.Streaming<Q, A> method;
   private final Wire wire;
 
@@ -29,36 +39,34 @@ final class StreamEndpoint<Q, A extends MessageLite> implements Endpoint {
     return GrpcMarshalling.<HttpResponse>negotiated(
             request,
             (reader, writer) ->
-                GrpcMarshalling.unmarshalStream(
-                        request.entity(),
-                        new Reading<>(method.parser()),
-                        wire.materializer(),
-                        reader)
-                    .thenApply(
-                        messages ->
-                            GrpcMarshalling.marshalStream(
-                                method.answer().apply(messages),
-                                new Writing<>(),
-                                writer,
-                                wire.system(),
-                                _ -> failure -> new Trailers(Statuses.of(failure).status()))))
+                CompletableFuture.completedFuture(
+                    GrpcMarshalling.marshalStream(
+                        method.answer().apply(messages(request, reader)),
+                        new Writing<>(),
+                        writer,
+                        wire.system(),
+                        _ -> failure -> new Trailers(Statuses.of(failure).status()))))
         .orElseGet(Wire::notGrpc);
   }
 
-  private record Reading<Q>(Parser<Q> parser) implements ProtobufSerializer<Q> {
-    @Override
-    public Q deserialize(ByteString bytes) {
-      try {
-        return parser.parseFrom(bytes.toArrayUnsafe());
-      } catch (InvalidProtocolBufferException e) {
-        throw new CompletionException(e);
-      }
-    }
-
-    @Override
-    public ByteString serialize(Q message) {
-      throw new UnsupportedOperationException("requests are read only");
-    }
+  /** Not read by Pekko gRPC, which sets no bound to a message before or after decompression. */
+  private Source<Q, NotUsed> messages(HttpRequest request, GrpcProtocolReader reader) {
+    boolean gzip = reader.messageEncoding().name().equals("gzip");
+    return request
+        .entity()
+        .withoutSizeLimit()
+        .getDataBytes()
+        .via(Framing.lengthField(Integer.BYTES, 1, MAX_MESSAGE_BYTES, ByteOrder.BIG_ENDIAN))
+        .mapError(FramingException.class, _ -> Frames.tooLarge(MAX_MESSAGE_BYTES))
+        .map(
+            frame ->
+                Frames.open(
+                    frame.toArray(),
+                    gzip,
+                    MAX_MESSAGE_BYTES,
+                    new MemoryMeter(Reservation.UNLIMITED)))
+        .map(message -> method.parser().parseFrom(Frames.reader(message)))
+        .mapMaterializedValue(_ -> NotUsed.getInstance());
   }
 
   private record Writing<A extends MessageLite>() implements ProtobufSerializer<A> {

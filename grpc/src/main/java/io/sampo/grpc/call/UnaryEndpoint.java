@@ -1,19 +1,27 @@
 package io.sampo.grpc.call;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.sampo.cluster.access.Access;
 import io.sampo.cluster.access.Rights;
+import io.sampo.cluster.response.ResponseMemory;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.memory.MemoryMeter;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.Reservation;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolReader;
 import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolWriter;
+import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.grpc.javadsl.GrpcMarshalling;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -24,7 +32,6 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.Trailer;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /** One unary method behind HTTP/2: bytes in, message, answer, bytes out. */
@@ -39,14 +46,20 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
    */
   private static final int READ_TIMES = 4;
 
+  /** A client that stops in the middle of its message loses the memory that is reserved for it. */
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
+
   private final Method.Unary<Q, A> method;
   private final Wire wire;
   private final String path;
+  private final int maxMessageBytes;
 
   UnaryEndpoint(Method.Unary<Q, A> method, Wire wire) {
     this.method = method;
     this.wire = wire;
     path = '/' + method.name();
+    maxMessageBytes =
+        method.access() == Access.OPEN ? Access.MAX_OPEN_REQUEST_BYTES : wire.maxMessageBytes();
   }
 
   @Override
@@ -59,18 +72,34 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
   private CompletionStage<HttpResponse> answer(
       HttpRequest request, Rights rights, GrpcProtocolReader reader, GrpcProtocolWriter writer) {
     long startedNanos = wire.clock().getAsLong();
-    var share = wire.load().begin();
+    var memory = wire.memory().open(MemoryBudget.Use.REQUEST);
+    var receiver = new FrameReceiver(maxMessageBytes, memory);
+    // A call that its client has cancelled counts until its work is done.
+    boolean admitted = wire.calls().tryAcquire();
+    if (!admitted) {
+      receiver.reject(
+          new GrpcServiceException(
+              Status.UNAVAILABLE.withDescription(
+                  "Too many requests at a time, try again a little later")));
+    }
     boolean gzipIn = reader.messageEncoding().name().equals(GZIP);
     boolean gzipOut = writer.messageEncoding().name().equals(GZIP);
-    var whole = frame(request, share).toCompletableFuture();
-    // A call that came at once is on a thread for it already, and another one would cost a wake-up.
-    Executor executor = whole.isDone() ? Runnable::run : wire.executor();
-    return whole
-        .thenComposeAsync(
-            frame -> answer(request, call(frame, gzipIn, request, rights, startedNanos), gzipOut),
-            executor)
+    var opened = then(receive(request, receiver), frame -> open(frame, gzipIn, memory));
+    return then(
+            opened,
+            message ->
+                answer(request, call(message, request, rights, startedNanos, memory), gzipOut))
         .exceptionally(failure -> failed(request, failure, startedNanos, null))
-        .whenComplete((_, _) -> share.close());
+        .thenApply(response -> releasing(response, memory))
+        .whenComplete((_, _) -> wire.calls().release(admitted ? 1 : 0));
+  }
+
+  /** A stage that is done continues on this thread, since another one would cost a wake-up. */
+  private <T, R> CompletionStage<R> then(
+      CompletionStage<T> stage, Function<T, CompletionStage<R>> next) {
+    return stage.toCompletableFuture().isDone()
+        ? stage.thenCompose(next)
+        : stage.thenComposeAsync(next, wire.executor());
   }
 
   /** Never fails. */
@@ -80,7 +109,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
         .thenCompose(allowed -> serve(allowed, collection))
         .thenApply(
             message -> {
-              var response = response(message, gzip);
+              var response = response(message, gzip, call.memory());
               record(request, Status.Code.OK.value(), call.startedNanos(), collection);
               return response;
             })
@@ -121,70 +150,55 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
             collection);
   }
 
-  private CompletionStage<ByteString> frame(HttpRequest request, Load.Share share) {
+  private CompletionStage<byte[]> receive(HttpRequest request, FrameReceiver receiver) {
     if (request.entity() instanceof HttpEntity.Strict strict) {
-      return share.isAdmitted() && share.grow(strict.getData().length())
-          ? CompletableFuture.completedFuture(strict.getData())
-          : CompletableFuture.failedFuture(Load.tooMuch());
+      return receiver.accept(strict.getData()).thenApply(FrameReceiver::frame);
     }
     return request
         .entity()
         .withSizeLimit((long) READ_TIMES * wire.maxMessageBytes())
         .getDataBytes()
-        .runWith(
-            Sink.fold(
-                new Received(wire.maxMessageBytes(), share, share.isAdmitted()), Received::with),
-            wire.materializer())
-        .thenApply(Received::frame);
+        .idleTimeout(IDLE_TIMEOUT)
+        .runWith(Sink.foldAsync(receiver, FrameReceiver::accept), wire.materializer())
+        .thenApply(FrameReceiver::frame);
   }
 
-  /**
-   * What has come of a message. Of one that is too large, or that there is no room for, the rest is
-   * read and dropped: an answer before the end of the request would be overtaken by the
-   * cancellation of the latter.
-   */
-  private record Received(
-      int maxBytes, Load.Share share, boolean fits, long size, ByteString frame) {
-    Received(int maxBytes, Load.Share share, boolean fits) {
-      this(maxBytes, share, fits, 0, ByteString.emptyByteString());
+  /** Decompresses the message and waits until there is memory to parse it. */
+  private CompletionStage<ByteBuffer> open(byte[] frame, boolean gzip, Reservation memory) {
+    ByteBuffer message;
+    var meter = new MemoryMeter(memory, Math.max(0, memory.bytes() - frame.length));
+    try {
+      message = Frames.open(frame, gzip, maxMessageBytes, meter);
+    } catch (IOException e) {
+      throw new CompletionException(e);
     }
-
-    Received with(ByteString part) {
-      long now = size + part.length();
-      boolean kept = fits && now <= maxBytes && share.grow(part.length());
-      return new Received(
-          maxBytes,
-          share,
-          fits && (kept || now > maxBytes),
-          now,
-          kept ? frame.concat(part) : ByteString.emptyByteString());
-    }
-
-    @Override
-    public ByteString frame() {
-      if (!fits) {
-        throw Load.tooMuch();
-      }
-      if (size > maxBytes) {
-        throw Frames.tooLarge(maxBytes);
-      }
-      return frame;
-    }
+    long parsed =
+        method.prototype() instanceof Message known
+            ? MessageCost.of(known.getDescriptorForType(), Frames.reader(message))
+            : 0;
+    long missing = frame.length + meter.chargedBytes() + parsed - memory.bytes();
+    return missing > 0
+        ? memory.growAsync(missing).thenApply(_ -> message)
+        : CompletableFuture.completedFuture(message);
   }
 
   private Call<Q> call(
-      ByteString frame, boolean gzip, HttpRequest request, Rights rights, long startedNanos) {
+      ByteBuffer message,
+      HttpRequest request,
+      Rights rights,
+      long startedNanos,
+      Reservation memory) {
     try {
-      var message = method.decoder().decode(Frames.open(frame, gzip, wire.maxMessageBytes()));
       return new Call<>(
-          message,
+          method.decoder().decode(Frames.reader(message)),
           rights,
           Timeouts.of(request),
           header(request, "user-agent"),
           header(request, ReadOptions.AFFINITY_HEADER),
           startedNanos,
           wire.clock(),
-          null);
+          null,
+          memory);
     } catch (IOException e) {
       throw new CompletionException(e);
     }
@@ -194,11 +208,26 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     return request.getHeader(name).map(HttpHeader::value).orElse(null);
   }
 
-  private static HttpResponse response(MessageLite message, boolean gzip) {
+  private static HttpResponse response(MessageLite message, boolean gzip, Reservation memory) {
+    int size = message.getSerializedSize();
+    if (size > ResponseMemory.MAX_UNTRACKED_BYTES) {
+      memory.grow(gzip ? 2L * size : size);
+    }
     var response =
         HttpResponse.create()
             .withEntity(HttpEntities.create(Wire.GRPC, Frames.of(message, gzip)))
             .addAttribute(AttributeKeys.trailer, DONE);
     return gzip ? response.addHeader(GZIPPED) : response;
+  }
+
+  /** The same response, which closes the reservation of its call when it has been sent. */
+  private static HttpResponse releasing(HttpResponse response, Reservation memory) {
+    var frame = ((HttpEntity.Strict) response.entity()).getData();
+    if (frame.length() <= ResponseMemory.MAX_UNTRACKED_BYTES) {
+      memory.close();
+      return response;
+    }
+    return response.withEntity(
+        HttpEntities.createChunked(Wire.GRPC, ResponseMemory.sending(frame, memory)));
   }
 }

@@ -20,6 +20,7 @@ public final class UsageReports {
     return new Method.Unary<Q, MessageLite>(
         method.name(),
         method.access(),
+        method.prototype(),
         method.decoder(),
         method.collection(),
         call -> {

@@ -3,10 +3,12 @@ package io.sampo.grpc.call;
 import io.sampo.cluster.access.AuditLog;
 import io.sampo.cluster.telemetry.ResponseRecorder;
 import io.sampo.grpc.error.Statuses;
+import io.sampo.storage.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.grpc.scaladsl.headers.Status$minusMessage;
@@ -32,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param clock nanoseconds on a scale of its own, for durations
  * @param responses is told of each answer
  * @param audit is told who asked
- * @param load of all calls in flight
+ * @param calls one permit for each unary call that may be in flight
+ * @param memory the budget that calls reserve from
  */
 public record Wire(
     ActorSystem<?> system,
@@ -40,7 +43,8 @@ public record Wire(
     LongSupplier clock,
     ResponseRecorder responses,
     AuditLog audit,
-    Load load) {
+    Semaphore calls,
+    MemoryBudget memory) {
 
   static final String STATUS = "grpc-status";
   static final ContentType GRPC = ContentTypes.create(MediaTypes.applicationBinary("grpc", false));

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
+import org.apache.pekko.stream.StreamIdleTimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,9 @@ public final class Statuses {
           new Ending(
               Status.RESOURCE_EXHAUSTED.withDescription(
                   "the message is larger than the limit of " + e.limit() + " bytes"));
+      case StreamIdleTimeoutException _ ->
+          new Ending(
+              Status.DEADLINE_EXCEEDED.withDescription("the rest of the message did not arrive"));
       default -> {
         LOG.error("a call failed", failure);
         yield new Ending(status(new Refusal.Internal(String.valueOf(failure.getMessage()))));

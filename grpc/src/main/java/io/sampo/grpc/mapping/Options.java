@@ -38,7 +38,8 @@ public final class Options {
             shorter,
             call.affinity(),
             call.rights().readable())
-        .chargedTo(call.usage());
+        .chargedTo(call.usage())
+        .reserving(call.memory());
   }
 
   private static Consistency consistency(Points.ReadConsistency consistency) {

@@ -42,6 +42,7 @@ public final class PointsService {
         new Method.Unary<>(
             PointsGrpc.getUpsertMethod().getFullMethodName(),
             Access.CHANGE_POINTS,
+            Points.UpsertPoints.getDefaultInstance(),
             UpsertMessage::read,
             upsert -> Optional.of(upsert.rest().getCollectionName()),
             service::upsert),

@@ -42,6 +42,7 @@ public final class Unserved {
     return new Method.Unary<>(
         name,
         READS.matcher(name).matches() ? Access.ANY : Access.MANAGE,
+        null,
         _ -> name,
         _ -> Optional.empty(),
         _ -> refusal(new Refusal.NotImplemented(name)));

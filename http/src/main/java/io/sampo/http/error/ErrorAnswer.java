@@ -47,6 +47,7 @@ public record ErrorAnswer(int status, String text, OptionalLong retryAfterSecond
         switch (fault) {
           case RequestFault.Malformed _, RequestFault.BodyTooLarge _, RequestFault.BodyOverflow _ ->
               400;
+          case RequestFault.BodyWithoutKey _ -> 413;
           case RequestFault.UnknownEncoding _, RequestFault.NotAsEncoded _ -> 415;
           case RequestFault.Invalid _ -> 422;
           case RequestFault.TooBusy _ -> 503;

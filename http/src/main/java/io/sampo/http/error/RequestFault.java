@@ -1,5 +1,6 @@
 package io.sampo.http.error;
 
+import io.sampo.cluster.access.Access;
 import io.sampo.cluster.collection.api.Violations;
 
 /**
@@ -56,6 +57,14 @@ public sealed interface RequestFault {
     @Override
     public String text() {
       return "JSON payload has exceeded limit (" + limit + " bytes).";
+    }
+  }
+
+  /** A large body was sent to an endpoint that needs no API key. */
+  record BodyWithoutKey() implements RequestFault {
+    @Override
+    public String text() {
+      return "This endpoint accepts at most " + Access.MAX_OPEN_REQUEST_BYTES + " bytes";
     }
   }
 

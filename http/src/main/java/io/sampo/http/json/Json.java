@@ -46,7 +46,11 @@ public sealed interface Json {
 
   /** Parses a whole body. */
   static Json parse(byte[] body) {
-    var reader = JsonReader.of(body);
+    return parse(JsonReader.of(body));
+  }
+
+  /** Parses the rest of a text as one value. */
+  static Json parse(JsonReader reader) {
     var value = reader.value();
     reader.end();
     return value;
@@ -56,8 +60,10 @@ public sealed interface Json {
     var members = new LinkedHashMap<String, Json>();
     reader.beginObject();
     for (var name = reader.nextName(); name != null; name = reader.nextName()) {
+      reader.charge(JsonCost.MEMBER);
       members.put(name, reader.value());
     }
+    reader.charge(JsonCost.tokens(members));
     return new Obj(members);
   }
 

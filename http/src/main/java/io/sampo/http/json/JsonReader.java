@@ -1,13 +1,17 @@
 package io.sampo.http.json;
 
+import io.sampo.storage.memory.MemoryMeter;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.payload.Utf8;
 import java.util.Arrays;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A pull reader of one JSON text in UTF-8 (RFC 8259, nothing more lenient). The caller asks for
  * what it expects and must consume every value it is led to; nothing is built that is not asked
- * for, and floats go straight from bytes to primitives. Used by one thread.
+ * for, and floats go straight from bytes to primitives. What is built is charged to the memory
+ * budget. Used by one thread.
  *
  * <p>Why not a library's parser: most of the bytes of an upload are digits of vectors, and a parser
  * that first finds tokens and then converts them costs twice as much (decision 0005).
@@ -26,7 +30,11 @@ public final class JsonReader {
     NULL
   }
 
+  /** The arrays that a shorter vector outgrows are too small to count. */
+  private static final int LONG_VECTOR = 1 << 14;
+
   private final Cursor text;
+  private final MemoryMeter memory;
   private final NumberReader numbers;
   private final TextReader strings;
   private int depth;
@@ -36,18 +44,23 @@ public final class JsonReader {
 
   /** Reads a whole body, also one that was saved as UTF-16 or with a byte-order mark. */
   public static JsonReader of(byte[] body) {
-    return new JsonReader(Utf8.of(body));
+    return of(body, Reservation.UNLIMITED);
   }
 
-  private JsonReader(byte[] bytes) {
-    this(bytes, 0, bytes.length);
+  /** The same for a request; what {@code memory} holds beyond the body counts as prepaid. */
+  public static JsonReader of(byte[] body, Reservation memory) {
+    var meter = new MemoryMeter(memory, Math.max(0, memory.bytes() - body.length));
+    if (!Utf8.isPlain(body)) {
+      meter.charge(3L * body.length);
+    }
+    return new JsonReader(Utf8.of(body), meter);
   }
 
-  /** Reads the bytes from {@code start} to before {@code end}. */
-  public JsonReader(byte[] bytes, int start, int end) {
-    this.text = new Cursor(bytes, start, end);
+  private JsonReader(byte[] bytes, MemoryMeter memory) {
+    this.text = new Cursor(bytes, 0, bytes.length);
+    this.memory = memory;
     this.numbers = new NumberReader(text);
-    this.strings = new TextReader(text);
+    this.strings = new TextReader(text, memory);
   }
 
   /** What the next value is; does not move. */
@@ -220,18 +233,28 @@ public final class JsonReader {
     int count = 0;
     do {
       if (count == values.length) {
+        memory.charge(count < LONG_VECTOR ? 0 : 2L * count * Float.BYTES);
         values = Arrays.copyOf(values, 2 * count);
       }
       text.skipSpace();
       float value = numbers.plainFloat();
       values[count++] = Float.isNaN(value) ? float32() : value;
     } while (text.skipToNumber() || nextElement());
+    memory.charge(JsonCost.NUMBER + (long) JsonCost.FLOAT * count);
     return count == values.length ? values : Arrays.copyOf(values, count);
   }
 
   /** Reads whatever is next, whole. */
   public Json value() {
-    return switch (peek()) {
+    var kind = peek();
+    memory.charge(
+        switch (kind) {
+          case OBJECT -> JsonCost.OBJECT;
+          case ARRAY -> JsonCost.ARRAY;
+          case NUMBER -> JsonCost.NUMBER;
+          case STRING, BOOLEAN, NULL -> JsonCost.LITERAL;
+        });
+    return switch (kind) {
       case OBJECT -> Json.readObject(this);
       case ARRAY -> Json.readArray(this);
       case STRING -> new Json.Text(string());
@@ -242,6 +265,19 @@ public final class JsonReader {
         yield Json.Nothing.NULL;
       }
     };
+  }
+
+  /** Reads the next value for a compact form of it, which keeps a quarter of the tree's charge. */
+  <T> T convert(Function<Json, T> conversion) {
+    long before = memory.chargedBytes();
+    var result = conversion.apply(value());
+    memory.refund((memory.chargedBytes() - before) / 4 * 3);
+    return result;
+  }
+
+  /** Accounts for what a caller builds of the text; see {@link JsonCost}. */
+  void charge(long bytes) {
+    memory.charge(bytes);
   }
 
   /** Steps over whatever is next, checking that it is well-formed. */

@@ -55,12 +55,12 @@ final class PointVectorReader {
   VectorValue vector(At at) {
     return switch (in.peek()) {
       case ARRAY -> array(at);
-      case OBJECT -> {
-        var value = in.value();
-        yield Read.object(value).containsKey("model")
-            ? Inference.point(value, at)
-            : VectorReader.sparse(value, at);
-      }
+      case OBJECT ->
+          in.convert(
+              value ->
+                  Read.object(value).containsKey("model")
+                      ? Inference.point(value, at)
+                      : VectorReader.sparse(value, at));
       case STRING, NUMBER, BOOLEAN, NULL -> throw new FormatException(Read.noVariantOf("Vector"));
     };
   }
@@ -86,13 +86,14 @@ final class PointVectorReader {
   }
 
   private float[] row() {
+    in.charge(JsonCost.LITERAL);
     in.beginArray();
     return in.nextElement() ? in.floats(expectedLength) : new float[0];
   }
 
   private boolean firstRowHasOnlyIndices() {
     var start = in.mark();
-    boolean indices = VectorReader.areIndices(in.value());
+    boolean indices = in.convert(VectorReader::areIndices);
     in.reset(start);
     return indices;
   }

@@ -1,5 +1,6 @@
 package io.sampo.http.json;
 
+import io.sampo.storage.memory.MemoryMeter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
@@ -10,8 +11,10 @@ final class TextReader {
   private static final String CUT_SHORT = "EOF while parsing a string";
 
   private final Cursor text;
+  private final MemoryMeter memory;
 
-  TextReader(Cursor text) {
+  TextReader(Cursor text, MemoryMeter memory) {
+    this.memory = memory;
     this.text = text;
   }
 
@@ -21,6 +24,7 @@ final class TextReader {
     while (!text.isAtEnd()) {
       byte c = text.bytes[text.at];
       if (c == '"') {
+        memory.charge(JsonCost.STRING + (long) JsonCost.ASCII_BYTE * (text.at - start));
         return new String(text.bytes, start, text.at++ - start, StandardCharsets.ISO_8859_1);
       }
       if (c == '\\' || c < ' ') {
@@ -33,6 +37,7 @@ final class TextReader {
 
   /** A string that has escapes or is not all ASCII. */
   private String readAny(int start) {
+    memory.charge(JsonCost.STRING);
     var string = new StringBuilder();
     int runStart = start;
     while (!text.isAtEnd()) {
@@ -55,6 +60,7 @@ final class TextReader {
   }
 
   private void decode(StringBuilder string, int from, int to) {
+    memory.charge(JsonCost.UTF8_BYTE * (to - from + 1L)); // with the escape that may follow
     if (from == to) {
       return;
     }

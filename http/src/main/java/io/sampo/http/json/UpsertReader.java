@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * read. One instance reads one object.
  */
 final class UpsertReader {
+  /** A longer payload takes the slow path, which charges its memory before it allocates. */
+  private static final int MAX_FAST_PAYLOAD_BYTES = 256 << 10;
+
   private final JsonReader in;
   private final At at;
   private final PointVectorReader vectors;
@@ -128,6 +131,7 @@ final class UpsertReader {
     var list = new ArrayList<T>();
     in.beginArray();
     while (in.nextElement()) {
+      in.charge(JsonCost.POINT);
       try {
         list.add(element.read(list.size()));
       } catch (FormatException e) {
@@ -211,7 +215,8 @@ final class UpsertReader {
     }
     var mark = in.mark();
     int start = mark.at();
-    try (var parser = Payloads.JSON.createParser(in.source(), start, in.limit() - start)) {
+    int window = Math.min(in.limit() - start, MAX_FAST_PAYLOAD_BYTES);
+    try (var parser = Payloads.JSON.createParser(in.source(), start, window)) {
       parser.nextToken();
       var payload = Payloads.fromJson(parser);
       int after = start + (int) parser.currentLocation().getByteOffset();
@@ -220,6 +225,7 @@ final class UpsertReader {
         return slowPayload();
       }
       in.jumpTo(after);
+      in.charge((long) JsonCost.PAYLOAD_BYTE * (after - start));
       return payload;
     } catch (JsonProcessingException e) {
       in.reset(mark);
@@ -243,13 +249,13 @@ final class UpsertReader {
   }
 
   /**
-   * The payload that the library's parser gave up on: it does not join the two halves of a
-   * character beyond U+FFFF that are written as escapes in a name. What is really wrong is told
-   * here, with its place.
+   * The payload that the library's parser gave up on: it is long, or the parser does not join the
+   * two halves of a character beyond U+FFFF that are written as escapes in a name. What is really
+   * wrong is told here, with its place.
    */
   private Payload slowPayload() {
     try {
-      return Payloads.encode(((Json.Obj) in.value()).toMap());
+      return in.convert(value -> Payloads.encode(((Json.Obj) value).toMap()));
     } catch (FormatException e) {
       throw e.inMember("payload");
     }

@@ -39,7 +39,7 @@ final class Bodies {
     var at = At.root();
     T request;
     try {
-      var in = JsonReader.of(call.body());
+      var in = call.reader();
       request = form.read(in, at);
       in.end();
     } catch (FormatException e) {

@@ -1,6 +1,8 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.access.Rights;
+import io.sampo.http.json.JsonReader;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UsageAccount;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param affinity of the replicas that a read asks; {@code null} = none given
  * @param body empty where the endpoint takes none, or a form
  * @param usage is told what it takes; {@code null} = nobody asks
+ * @param memory the reservation of this request, which already holds its body
  */
 public record Call(
     Map<String, String> path,
@@ -25,7 +28,8 @@ public record Call(
     @Nullable String affinity,
     byte[] body,
     Upload upload,
-    @Nullable UsageAccount usage) {
+    @Nullable UsageAccount usage,
+    Reservation memory) {
   /** One that sends no form, and may do everything. */
   public Call(
       Map<String, String> path,
@@ -33,7 +37,21 @@ public record Call(
       String contentType,
       @Nullable String affinity,
       byte[] body) {
-    this(path, query, contentType, Rights.ALL, affinity, body, Upload.NONE, null);
+    this(
+        path,
+        query,
+        contentType,
+        Rights.ALL,
+        affinity,
+        body,
+        Upload.NONE,
+        null,
+        Reservation.UNLIMITED);
+  }
+
+  /** A reader of the body that charges what it builds to this request. */
+  JsonReader reader() {
+    return JsonReader.of(body, memory);
   }
 
   /** A variable of the path. */

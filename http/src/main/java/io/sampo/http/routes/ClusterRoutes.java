@@ -109,7 +109,7 @@ public final class ClusterRoutes {
     }
     Json value;
     try {
-      value = Json.parse(call.body());
+      value = Json.parse(call.reader());
     } catch (FormatException e) {
       return completedFuture(new Answer.Text(400, "Json deserialize error: " + e.text()));
     }

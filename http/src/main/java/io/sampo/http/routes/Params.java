@@ -120,7 +120,8 @@ final class Params {
             seconds == null ? null : Duration.ofSeconds(seconds),
             call.affinity(),
             call.rights().readable())
-        .chargedTo(call.usage());
+        .chargedTo(call.usage())
+        .reserving(call.memory());
   }
 
   /** A parameter that is off where nothing is said. */

@@ -23,6 +23,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
@@ -320,7 +321,8 @@ class ClusterRoutesTest {
             null,
             body.getBytes(UTF_8),
             Upload.NONE,
-            null);
+            null,
+            Reservation.UNLIMITED);
     var answer = match.route().endpoint().answer(call).toCompletableFuture().join();
     return switch (answer) {
       case Answer.Result(var result) -> new String(result.toBytes(), UTF_8);

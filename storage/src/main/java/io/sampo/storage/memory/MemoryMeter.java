@@ -11,6 +11,7 @@ public final class MemoryMeter {
 
   private final Reservation reservation;
   private long creditBytes;
+  private long chargedBytes;
 
   public MemoryMeter(Reservation reservation) {
     this(reservation, 0);
@@ -22,6 +23,17 @@ public final class MemoryMeter {
     this.creditBytes = prepaidBytes;
   }
 
+  /** The sum of all charges that were not refunded. */
+  public long chargedBytes() {
+    return chargedBytes;
+  }
+
+  /** Takes back charges for objects that have become garbage; later charges reuse the bytes. */
+  public void refund(long bytes) {
+    creditBytes += bytes;
+    chargedBytes -= bytes;
+  }
+
   /** Accounts for bytes that are about to be allocated. Fails like {@link Reservation#grow}. */
   public void charge(long bytes) {
     if (bytes > creditBytes) {
@@ -30,5 +42,6 @@ public final class MemoryMeter {
       creditBytes += step;
     }
     creditBytes -= bytes;
+    chargedBytes += bytes;
   }
 }

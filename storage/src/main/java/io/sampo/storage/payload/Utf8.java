@@ -15,6 +15,11 @@ import java.util.OptionalInt;
 public final class Utf8 {
   private Utf8() {}
 
+  /** True if the text begins with two ASCII characters, so that {@link #of} does not copy it. */
+  public static boolean isPlain(byte[] text) {
+    return text.length > 1 && text[0] > 0 && text[1] > 0;
+  }
+
   /** The text without a mark; the array itself where it is that already, and of no other form. */
   public static byte[] of(byte[] text) {
     int a = at(text, 0);
