@@ -53,5 +53,31 @@ class StrictModeClusterTest {
       assertThat(ask(peer, "POST", "/collections/c/points/query", "{\"query\":[1,0]}").text())
           .contains("Limit exceeded 10 > 3");
     }
+    assertRatesCountStoredData();
+  }
+
+  private WireHttp.Response rated(String method, String path, String body) throws IOException {
+    return ask(1, method, "/collections/rated" + path, body.replace('\'', '"'));
+  }
+
+  private void assertRatesCountStoredData() throws IOException {
+    rated(
+        "PUT",
+        "",
+        "{'vectors':{'size':1,'distance':'Dot','multivector_config':{'comparator':'max_sim'}}}");
+    rated("PUT", "/index?wait=true", "{'field_name':'k','field_schema':'keyword'}");
+    var point = "{'id':%d,'vector':[[1],[2],[3],[4],[5]],'payload':{'k':'a'}}";
+    var three = "{'points':[%s,%s,%s]}".formatted(point, point, point).formatted(1, 2, 3);
+    assertThat(rated("PUT", "/points?wait=true", three).status()).isEqualTo(200);
+    var limits = "{'strict_mode_config':{'enabled':true,'read_rate_limit':3,'write_rate_limit':2}}";
+    rated("PATCH", "", limits);
+
+    var clear = "{'filter':{'must':[{'key':'k','match':{'value':'%s'}}]}}";
+    assertThat(rated("POST", "/points/payload/clear", clear.formatted("a")).text())
+        .contains("larger than rate limiter capacity");
+    assertThat(rated("POST", "/points/payload/clear", clear.formatted("b")).status())
+        .isEqualTo(200);
+    assertThat(rated("POST", "/points/query", "{'query':1}").text())
+        .contains("larger than rate limiter capacity");
   }
 }

@@ -4,6 +4,7 @@ import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.collection.api.PointPages;
 import io.sampo.cluster.collection.api.PointsApi;
+import io.sampo.cluster.collection.write.VisibilityWait;
 import io.sampo.cluster.strict.Cost;
 import io.sampo.cluster.strict.RateLimits;
 import io.sampo.cluster.strict.Sizes;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -44,8 +46,11 @@ import org.jspecify.annotations.Nullable;
  * node. Reads that took long for want of an index become issues.
  */
 final class GuardedPoints implements PointsApi {
+  private static final CompletionStage<Boolean> ADMITTED = CompletableFuture.completedStage(true);
+
   private final PointsApi points;
   private final Dependencies dependencies;
+  private final RateCharges charges;
 
   /**
    * Who is asked.
@@ -53,11 +58,17 @@ final class GuardedPoints implements PointsApi {
    * @param nanoTime measures reads
    */
   record Dependencies(
-      Catalog catalog, RateLimits rates, KnownSizes sizes, Upkeep upkeep, LongSupplier nanoTime) {}
+      Catalog catalog,
+      RateLimits rates,
+      KnownSizes sizes,
+      VisibilityWait visibility,
+      Upkeep upkeep,
+      LongSupplier nanoTime) {}
 
   GuardedPoints(PointsApi points, Dependencies dependencies) {
     this.points = points;
     this.dependencies = dependencies;
+    this.charges = new RateCharges(points, dependencies.rates());
     dependencies
         .catalog()
         .listenToCollections(
@@ -82,24 +93,61 @@ final class GuardedPoints implements PointsApi {
       List<Filter> stages,
       Consumer<StrictMode> check,
       Supplier<CompletionStage<T>> read) {
+    return admit(
+        collection,
+        stages,
+        (entry, mode) -> {
+          mode.check(options);
+          check.accept(mode);
+          dependencies.rates().read(entry.uuid(), mode, Cost.of(stages));
+          return ADMITTED;
+        },
+        read);
+  }
+
+  /** The same for queries, whose cost depends on their vectors. */
+  private <T> CompletionStage<T> search(
+      String collection,
+      ReadOptions options,
+      List<QueryRequest> queries,
+      Consumer<StrictMode> check,
+      Supplier<CompletionStage<T>> read) {
+    return admit(
+        collection,
+        stages(queries),
+        (entry, mode) -> {
+          mode.check(options);
+          check.accept(mode);
+          return charges.queries(entry, mode, queries, options);
+        },
+        read);
+  }
+
+  private <T> CompletionStage<T> admit(
+      String collection,
+      List<Filter> stages,
+      BiFunction<CollectionEntry, StrictMode, CompletionStage<?>> admission,
+      Supplier<CompletionStage<T>> read) {
     var entry = dependencies.catalog().state().resolve(collection);
     if (entry.isEmpty()) {
       return read.get();
     }
     var found = entry.get();
+    var strict = StrictMode.of(found.config(), found.indexes());
+    if (strict.isEmpty()) {
+      return timed(found, stages, read);
+    }
     try {
-      StrictMode.of(found.config(), found.indexes())
-          .ifPresent(
-              mode -> {
-                mode.check(options);
-                check.accept(mode);
-                dependencies.rates().read(found.uuid(), mode, Cost.of(stages));
-              });
+      return admission.apply(found, strict.get()).thenCompose(_ -> timed(found, stages, read));
     } catch (RefusedException e) {
       return CompletableFuture.failedStage(e);
     }
+  }
+
+  private <T> CompletionStage<T> timed(
+      CollectionEntry entry, List<Filter> stages, Supplier<CompletionStage<T>> read) {
     long start = dependencies.nanoTime().getAsLong();
-    return read.get().whenComplete((_, _) -> ended(found, stages, start));
+    return read.get().whenComplete((_, _) -> ended(entry, stages, start));
   }
 
   private void ended(CollectionEntry entry, List<Filter> stages, long start) {
@@ -130,30 +178,42 @@ final class GuardedPoints implements PointsApi {
     }
   }
 
-  private <T> CompletionStage<T> change(
-      String collection, List<UpdateRequest> requests, Supplier<CompletionStage<T>> change) {
+  private CompletionStage<List<UpdateResult>> change(
+      String collection,
+      List<UpdateRequest> requests,
+      WriteOptions options,
+      Supplier<CompletionStage<List<UpdateResult>>> write) {
     var entry = dependencies.catalog().state().resolve(collection);
     if (entry.isEmpty()) {
-      return change.get();
+      return write.get();
     }
     var found = entry.get();
+    Supplier<CompletionStage<List<UpdateResult>>> change =
+        () -> dependencies.visibility().after(found, requests, options, write);
     var strict = StrictMode.of(found.config(), found.indexes());
     try {
-      strict.ifPresent(
-          mode -> {
-            requests.forEach(mode::check);
-            dependencies
-                .rates()
-                .write(found.uuid(), mode, requests.stream().mapToLong(Cost::of).sum());
-          });
-      // Deletions are the way back below a quota.
-      if (requests.stream().allMatch(UpdateRequest.Delete.class::isInstance)) {
-        return change.get();
+      if (strict.isEmpty()) {
+        return withinQuotas(found, strict, requests, change);
       }
-      dependencies.upkeep().quotas().check(strict.map(StrictMode::maxResidentMemoryPercent));
+      requests.forEach(strict.get()::check);
+      return charges
+          .updates(found, strict.get(), requests)
+          .thenCompose(_ -> withinQuotas(found, strict, requests, change));
     } catch (RefusedException e) {
       return CompletableFuture.failedStage(e);
     }
+  }
+
+  private <T> CompletionStage<T> withinQuotas(
+      CollectionEntry found,
+      Optional<StrictMode> strict,
+      List<UpdateRequest> requests,
+      Supplier<CompletionStage<T>> change) {
+    // Deletions are the way back below a quota.
+    if (requests.stream().allMatch(UpdateRequest.Delete.class::isInstance)) {
+      return change.get();
+    }
+    dependencies.upkeep().quotas().check(strict.map(StrictMode::maxResidentMemoryPercent));
     return dependencies
         .upkeep()
         .peers()
@@ -178,13 +238,19 @@ final class GuardedPoints implements PointsApi {
   @Override
   public CompletionStage<UpdateResult> update(
       String collection, UpdateRequest request, WriteOptions options) {
-    return change(collection, List.of(request), () -> points.update(collection, request, options));
+    return change(
+            collection,
+            List.of(request),
+            options,
+            () -> points.update(collection, request, options).thenApply(List::of))
+        .thenApply(List::getFirst);
   }
 
   @Override
   public CompletionStage<List<UpdateResult>> updateBatch(
       String collection, List<UpdateRequest> requests, WriteOptions options) {
-    return change(collection, requests, () -> points.updateBatch(collection, requests, options));
+    return change(
+        collection, requests, options, () -> points.updateBatch(collection, requests, options));
   }
 
   @Override
@@ -234,10 +300,10 @@ final class GuardedPoints implements PointsApi {
   @Override
   public CompletionStage<List<ScoredPoint>> query(
       String collection, QueryRequest request, ReadOptions options) {
-    return read(
+    return search(
         collection,
         options,
-        stages(List.of(request)),
+        List.of(request),
         mode -> mode.check(request),
         () -> points.query(collection, request, options));
   }
@@ -245,10 +311,10 @@ final class GuardedPoints implements PointsApi {
   @Override
   public CompletionStage<List<PointGroup>> queryGroups(
       String collection, GroupRequest request, ReadOptions options) {
-    return read(
+    return search(
         collection,
         options,
-        stages(List.of(request.query())),
+        List.of(request.query()),
         mode -> mode.check(request),
         () -> points.queryGroups(collection, request, options));
   }
@@ -278,10 +344,10 @@ final class GuardedPoints implements PointsApi {
   @Override
   public CompletionStage<List<List<ScoredPoint>>> queryBatch(
       String collection, List<QueryRequest> requests, ReadOptions options) {
-    return read(
+    return search(
         collection,
         options,
-        stages(requests),
+        requests,
         mode -> mode.checkBatch(requests),
         () -> points.queryBatch(collection, requests, options));
   }

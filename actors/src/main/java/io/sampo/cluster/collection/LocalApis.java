@@ -14,6 +14,7 @@ import io.sampo.cluster.collection.routing.ShardRouter;
 import io.sampo.cluster.collection.routing.WriteGate;
 import io.sampo.cluster.collection.write.LocalUpdates;
 import io.sampo.cluster.collection.write.UpdatePermits;
+import io.sampo.cluster.collection.write.VisibilityWait;
 import io.sampo.cluster.coordinator.MetadataGateway;
 import io.sampo.cluster.strict.RateLimits;
 import io.sampo.cluster.transfer.PointFeed;
@@ -149,6 +150,7 @@ public record LocalApis(
                 dependencies.catalog(),
                 new RateLimits(dependencies.nanoTime()),
                 new KnownSizes(infos::sizes),
+                new VisibilityWait(routes, SystemScheduler.INSTANCE),
                 dependencies.upkeep(),
                 dependencies.nanoTime())),
         points,

@@ -23,6 +23,7 @@ final class KindNames {
   private static final Map<Class<?>, String> NAMES =
       Map.ofEntries(
           Map.entry(ShardQuestion.Figures.class, "Figures"),
+          Map.entry(ShardQuestion.HowVisible.class, "HowVisible"),
           Map.entry(ShardQuestion.Points.class, "Points"),
           Map.entry(ShardQuestion.Retrieve.class, "Retrieve"),
           Map.entry(ShardQuestion.Scroll.class, "Scroll"),
@@ -142,6 +143,7 @@ final class KindNames {
           Map.entry(NewVector.Sparse.class, "Sparse"),
           Map.entry(ShardAnswer.Refused.class, "Refused"),
           Map.entry(ShardAnswer.Figured.class, "Figured"),
+          Map.entry(ShardAnswer.Visible.class, "Visible"),
           Map.entry(ShardAnswer.Amount.class, "Amount"),
           Map.entry(ShardAnswer.Records.class, "Records"),
           Map.entry(ShardAnswer.Ids.class, "Ids"),

@@ -12,6 +12,7 @@ final class ManagementQuestions {
   private static final Set<String> KINDS =
       Stream.of(
               ShardQuestion.Figures.class,
+              ShardQuestion.HowVisible.class,
               ShardQuestion.Know.class,
               ShardQuestion.Hold.class,
               ShardQuestion.Lacking.class,

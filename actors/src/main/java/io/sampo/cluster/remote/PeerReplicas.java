@@ -21,6 +21,7 @@ import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.Failures;
 import io.sampo.storage.shard.ShardView;
+import io.sampo.storage.shard.Visibility;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +53,14 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
   public CompletionStage<ShardFigures> figures(PeerId peer, ReplicaId replica) {
     return ask(peer, replica, new ShardQuestion.Figures(), "Info", LONGEST_FIGURES)
         .thenApply(answer -> ((ShardAnswer.Figured) answer).figures());
+  }
+
+  @Override
+  public CompletionStage<Visibility> visibility(PeerId peer, ReplicaId replica) {
+    return protocolOf(peer) < Protocol.VISIBILITY
+        ? RemoteReplicas.super.visibility(peer, replica)
+        : ask(peer, replica, new ShardQuestion.HowVisible(), "Update", LONGEST_FIGURES)
+            .thenApply(answer -> ((ShardAnswer.Visible) answer).visibility());
   }
 
   @Override

@@ -99,6 +99,7 @@ record RemoteView(Asking asking) implements ShardView {
       case ShardAnswer.Facets(var values) -> values;
       case ShardAnswer.Refused _,
           ShardAnswer.Figured _,
+          ShardAnswer.Visible _,
           ShardAnswer.Updated _,
           ShardAnswer.Moved _,
           ShardAnswer.Offered _,

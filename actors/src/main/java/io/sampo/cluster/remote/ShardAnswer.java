@@ -11,6 +11,7 @@ import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UsageAccount;
+import io.sampo.storage.shard.Visibility;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ sealed interface ShardAnswer {
   record Refused(Refusal why) implements ShardAnswer {}
 
   record Figured(ShardFigures figures) implements ShardAnswer {}
+
+  /** How far clients can read the replica. */
+  record Visible(Visibility visibility) implements ShardAnswer {}
 
   record Amount(long value) implements ShardAnswer {}
 

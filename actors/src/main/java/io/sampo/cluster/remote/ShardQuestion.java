@@ -57,6 +57,7 @@ record ShardQuestion(UUID collection, int shard, String operation, long limitMil
             true;
         case Metered(var read) -> read.readsForClients();
         case Figures _,
+            HowVisible _,
             States _,
             DigestOfAll _,
             Write _,
@@ -81,6 +82,9 @@ record ShardQuestion(UUID collection, int shard, String operation, long limitMil
 
   /** The {@link Protocol} from which on peers understand a question. */
   static int protocol(Ask ask) {
+    if (ask instanceof HowVisible) {
+      return Protocol.VISIBILITY;
+    }
     if (ask instanceof PointJoin) {
       return Protocol.JOINS;
     }
@@ -114,6 +118,9 @@ record ShardQuestion(UUID collection, int shard, String operation, long limitMil
 
   /** Figures for a report. */
   record Figures() implements Ask {}
+
+  /** Requests the operation up to which the replica has no deferred points. */
+  record HowVisible() implements Ask {}
 
   /** Live points; only peers of the first release ask so. */
   record Points() implements Ask {}

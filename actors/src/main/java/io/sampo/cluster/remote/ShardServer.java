@@ -221,6 +221,7 @@ public final class ShardServer {
             .thenApply(answer -> new ShardAnswer.Metered(answer, usage.sums()));
       }
       case ShardQuestion.Figures() -> done(new ShardAnswer.Figured(ShardFigures.of(replica)));
+      case ShardQuestion.HowVisible() -> done(new ShardAnswer.Visible(replica.data().visibility()));
       case ShardQuestion.Write _,
           ShardQuestion.Know _,
           ShardQuestion.Lacking _,

@@ -4,12 +4,10 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.UpdateRequest;
 import java.util.List;
+import java.util.Optional;
 
-/** What requests cost of the tokens that a collection's rates give them. */
+/** How many rate limit tokens a request costs; for queries see {@link QueryCost}. */
 public final class Cost {
-  /** A filter has to be resolved before anything can be changed. */
-  private static final long FILTERED_CHANGE = 4;
-
   private Cost() {}
 
   /** One for each stage of a read, and one more for each condition of its filter. */
@@ -17,30 +15,46 @@ public final class Cost {
     return stages.stream().mapToLong(filter -> 1 + FilterLimits.conditions(filter)).sum();
   }
 
-  /** Two for each point that is written whole, one for each that is changed. */
-  public static long of(UpdateRequest request) {
+  /**
+   * One for each point that an update changes, and at least one.
+   *
+   * @param matching about how many points its {@link #filter} selects
+   */
+  public static long of(UpdateRequest request, long matching) {
+    long named =
+        switch (request) {
+          case UpdateRequest.Upsert upsert -> upsert.points().size();
+          case UpdateRequest.UpdateVectors update -> update.points().size();
+          case UpdateRequest.DeleteVectors delete -> delete.ids() == null ? 0 : delete.ids().size();
+          case UpdateRequest.Delete delete -> named(delete.points());
+          case UpdateRequest.SetPayload set -> named(set.points());
+          case UpdateRequest.OverwritePayload set -> named(set.points());
+          case UpdateRequest.DeletePayload delete -> named(delete.points());
+          case UpdateRequest.ClearPayload clear -> named(clear.points());
+        };
+    return Math.max(1, named + matching);
+  }
+
+  private static long named(PointSelector points) {
+    return points instanceof PointSelector.Ids(var ids) ? ids.size() : 0;
+  }
+
+  /** The filter by which an update selects points that it does not name. */
+  public static Optional<Filter> filter(UpdateRequest request) {
     return switch (request) {
-      case UpdateRequest.Upsert upsert -> 2L * upsert.points().size();
-      case UpdateRequest.UpdateVectors update -> update.points().size();
-      case UpdateRequest.Delete delete -> of(delete.points());
-      case UpdateRequest.DeleteVectors delete ->
-          (delete.ids() == null ? 0 : delete.ids().size())
-              + (delete.filter() == null ? 0 : ofMatching(delete.filter()));
-      case UpdateRequest.SetPayload set -> of(set.points());
-      case UpdateRequest.OverwritePayload set -> of(set.points());
-      case UpdateRequest.DeletePayload delete -> of(delete.points());
-      case UpdateRequest.ClearPayload clear -> of(clear.points());
+      case UpdateRequest.Upsert _, UpdateRequest.UpdateVectors _ -> Optional.empty();
+      case UpdateRequest.DeleteVectors delete -> Optional.ofNullable(delete.filter());
+      case UpdateRequest.Delete delete -> filter(delete.points());
+      case UpdateRequest.SetPayload set -> filter(set.points());
+      case UpdateRequest.OverwritePayload set -> filter(set.points());
+      case UpdateRequest.DeletePayload delete -> filter(delete.points());
+      case UpdateRequest.ClearPayload clear -> filter(clear.points());
     };
   }
 
-  private static long of(PointSelector points) {
-    return switch (points) {
-      case PointSelector.Ids(var ids) -> ids.size();
-      case PointSelector.Matching(var filter) -> ofMatching(filter);
-    };
-  }
-
-  private static long ofMatching(Filter filter) {
-    return FILTERED_CHANGE + FilterLimits.conditions(filter);
+  private static Optional<Filter> filter(PointSelector points) {
+    return points instanceof PointSelector.Matching(var filter)
+        ? Optional.of(filter)
+        : Optional.empty();
   }
 }

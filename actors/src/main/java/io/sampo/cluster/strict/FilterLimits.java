@@ -144,7 +144,7 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
         };
     switch (leaf.condition()) {
       case Condition.Field field ->
-          IndexNeed.of(field).forEach(need -> needed.accept(leaf.key(field.key()), need));
+          IndexNeed.of(field).ifPresent(need -> needed.accept(leaf.key(field.key()), need));
       case Condition.IsEmpty(var key) -> needed.accept(leaf.key(key), IndexNeed.any());
       case Condition.IsNull(var key) -> needed.accept(leaf.key(key), IndexNeed.any());
       case Condition.HasId _,

@@ -20,7 +20,7 @@ record FormulaNeeds(BiConsumer<JsonPath, IndexNeed> fields, Consumer<Condition> 
       case Expression.Constant _, Expression.Datetime _ -> {}
       case Expression.Variable(var name) -> {
         if (!name.startsWith(SCORE)) {
-          JsonPath.parse(name).ifPresent(path -> fields.accept(path, IndexNeed.NUMBER));
+          JsonPath.parse(name).ifPresent(path -> fields.accept(path, IndexNeed.VARIABLE));
         }
       }
       case Expression.Test(var condition) -> conditions.accept(condition);

@@ -8,6 +8,7 @@ import io.sampo.storage.schema.FieldSchema.FieldType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -15,7 +16,9 @@ import java.util.stream.Stream;
 
 /** One of these payload indexes answers a condition. */
 record IndexNeed(List<Kind> kinds) {
-  static final IndexNeed NUMBER = new IndexNeed(Kind.FLOAT, Kind.INTEGER_RANGE);
+  /** A formula only reads the number, which any integer index can supply. */
+  static final IndexNeed VARIABLE = new IndexNeed(Kind.FLOAT, Kind.INTEGER);
+
   static final IndexNeed DATETIME = new IndexNeed(Kind.DATETIME);
   static final IndexNeed GEO = new IndexNeed(Kind.GEO);
 
@@ -36,6 +39,7 @@ record IndexNeed(List<Kind> kinds) {
           Kind.TEXT_PHRASE,
           Kind.UUID);
 
+  private static final IndexNeed NUMBER = new IndexNeed(Kind.FLOAT, Kind.INTEGER_RANGE);
   private static final IndexNeed WORD = new IndexNeed(Kind.KEYWORD);
   private static final IndexNeed WORD_OR_UUID = new IndexNeed(Kind.KEYWORD, Kind.UUID);
   private static final IndexNeed PART = new IndexNeed(Kind.KEYWORD_PREFIX);
@@ -92,11 +96,14 @@ record IndexNeed(List<Kind> kinds) {
   /** Names of the indexes, in brackets. */
   @Override
   public String toString() {
-    return kinds.stream().map(kind -> kind.label).collect(Collectors.joining(", ", "[", "]"));
+    return kinds.stream()
+        .map(kind -> kind.label)
+        .distinct()
+        .collect(Collectors.joining(", ", "[", "]"));
   }
 
-  /** What each clause of a condition needs. */
-  static List<IndexNeed> of(Condition.Field field) {
+  /** What a condition needs, if anything. As in Qdrant, an index for any of its clauses will do. */
+  static Optional<IndexNeed> of(Condition.Field field) {
     var needs = new ArrayList<IndexNeed>();
     if (field.match() != null) {
       match(field.match()).forEach(needs::add);
@@ -113,7 +120,8 @@ record IndexNeed(List<Kind> kinds) {
     if (field.valuesCount() != null || field.isEmpty() != null || field.isNull() != null) {
       needs.add(ANY);
     }
-    return needs;
+    var kinds = needs.stream().flatMap(need -> need.kinds.stream()).distinct().toList();
+    return kinds.isEmpty() ? Optional.empty() : Optional.of(new IndexNeed(kinds));
   }
 
   /** The type of index that serves it best. */

@@ -133,17 +133,20 @@ public final class StrictMode {
   }
 
   private void check(QueryRequest query, long limit) {
-    check(
-        new Prefetch(
-            query.prefetch(),
-            query.query(),
-            query.using(),
-            query.filter(),
-            query.params(),
-            query.scoreThreshold(),
-            query.limit(),
-            query.lookupFrom()),
-        limit);
+    check(root(query), limit);
+  }
+
+  /** The outermost stage of a query, in the form of its inner ones. */
+  static Prefetch root(QueryRequest query) {
+    return new Prefetch(
+        query.prefetch(),
+        query.query(),
+        query.using(),
+        query.filter(),
+        query.params(),
+        query.scoreThreshold(),
+        query.limit(),
+        query.lookupFrom());
   }
 
   private void check(Prefetch stage, long limit) {

@@ -39,8 +39,11 @@ public final class Protocol {
   /** Raft entries may contain integers up to 2^64 - 1 and keys of any length. */
   public static final int ANY_METADATA = 10;
 
+  /** Replicas report up to which operation their points are visible. */
+  public static final int VISIBILITY = 11;
+
   /** What this build understands. */
-  public static final int CURRENT = ANY_METADATA;
+  public static final int CURRENT = VISIBILITY;
 
   private Protocol() {}
 }

@@ -20,6 +20,7 @@ import io.sampo.storage.shard.LocalView;
 import io.sampo.storage.shard.ShardRead;
 import io.sampo.storage.shard.TextSearch;
 import io.sampo.storage.shard.VectorSearch;
+import io.sampo.storage.shard.Visibility;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -119,6 +120,18 @@ record Snapshot(
     return deferred == 0
         ? this
         : new Snapshot(operation, schema, segments, segments, 0, tombstones, settings, usage);
+  }
+
+  @Override
+  public Visibility visibility() {
+    long visible = operation;
+    for (int i = 0; i < seen.size(); i++) {
+      var view = seen.get(i);
+      if (view.bound() < segments.get(i).bound()) {
+        visible = Math.min(visible, view.segment().rows().operation(view.bound()) - 1);
+      }
+    }
+    return new Visibility(operation, visible);
   }
 
   private CompletionStage<List<ScoredPoint>> search(ShardRead.Search search, Deadline deadline) {

@@ -13,4 +13,9 @@ public interface LocalView extends ShardView {
   default LocalView stored() {
     return this;
   }
+
+  /** Up to which operation clients see the data of this view. Cheap; any thread. */
+  default Visibility visibility() {
+    return Visibility.ALL;
+  }
 }

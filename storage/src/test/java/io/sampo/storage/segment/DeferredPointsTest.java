@@ -22,6 +22,7 @@ import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.shard.Visibility;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,6 +119,21 @@ class DeferredPointsTest {
       assertThat(rig.all()).hasSize(100);
       assertThat(found(rig, 1)).isEqualTo(ids(99));
       assertThat(rig.engine().info().deferred()).isZero();
+    }
+  }
+
+  @Test
+  void visibilityStopsBeforeTheFirstDeferredOperation() {
+    try (var rig = rig(true)) {
+      rig.apply(upsert(0, 10, "a"));
+      assertThat(rig.engine().view().visibility()).isEqualTo(new Visibility(1, 1));
+      rig.apply(upsert(10, 100, "a"));
+      rig.apply(upsert(100, 110, "a"));
+      assertThat(rig.engine().view().visibility()).isEqualTo(new Visibility(3, 1));
+
+      rig.runBackground();
+
+      assertThat(rig.engine().view().visibility()).isEqualTo(new Visibility(3, 3));
     }
   }
 

@@ -8,6 +8,7 @@ import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.ShardView;
+import io.sampo.storage.shard.Visibility;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,12 @@ import java.util.concurrent.CompletionStage;
 public interface RemoteReplicas {
   /** Figures of that peer's replica. */
   CompletionStage<ShardFigures> figures(PeerId peer, ReplicaId replica);
+
+  /** How far clients can read that replica. Figures tell only whether any point is deferred. */
+  default CompletionStage<Visibility> visibility(PeerId peer, ReplicaId replica) {
+    return figures(peer, replica)
+        .thenApply(figures -> figures.deferred() == 0 ? Visibility.ALL : Visibility.UNKNOWN);
+  }
 
   /** The form in which peers tell each other a filter. */
   default String form(Filter filter) {

@@ -18,12 +18,15 @@ import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.LocalView;
 import io.sampo.storage.shard.ShardView;
+import io.sampo.storage.shard.Visibility;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -165,6 +168,26 @@ public final class ShardRouter {
       peers.sort(Comparator.comparing(dependencies.sets().recovering(id)::contains));
     }
     return peers;
+  }
+
+  /** The live peers whose replicas serve reads. */
+  public List<PeerId> readers() {
+    var set = dependencies.sets().of(id);
+    return set.states().entrySet().stream()
+        .filter(replica -> replica.getValue().servesReads())
+        .map(Map.Entry::getKey)
+        .filter(set::isEnabled)
+        .filter(peer -> peer.equals(set.self()) || dependencies.peers().isAlive(peer))
+        .toList();
+  }
+
+  /** How far clients can read the replica of that peer. */
+  public CompletionStage<Visibility> visibility(PeerId peer) {
+    if (!peer.equals(dependencies.sets().self())) {
+      return dependencies.others().visibility(peer, id);
+    }
+    return CompletableFuture.completedStage(
+        dependencies.here().apply(id).map(own -> own.data().visibility()).orElse(Visibility.ALL));
   }
 
   /** Has all replicas take it. */

@@ -1,0 +1,98 @@
+package io.sampo.cluster.collection;
+
+import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.cluster.collection.api.PointsApi;
+import io.sampo.cluster.strict.Cost;
+import io.sampo.cluster.strict.QueryCost;
+import io.sampo.cluster.strict.QueryCost.StoredVector;
+import io.sampo.cluster.strict.RateLimits;
+import io.sampo.cluster.strict.StrictMode;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.QueryRequest;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ReadRequest;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.VectorSelector;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Charges queries and updates to the rate limits of strict mode. Their cost may depend on stored
+ * data, which is then read first. If that read fails it counts nothing, and the request itself
+ * reports the error. The methods throw or fail with a {@code RefusedException} over the limit.
+ *
+ * @param points without strict mode
+ */
+record RateCharges(PointsApi points, RateLimits rates) {
+  private static final CompletionStage<Long> NOTHING = CompletableFuture.completedStage(0L);
+
+  CompletionStage<?> queries(
+      CollectionEntry entry, StrictMode mode, List<QueryRequest> queries, ReadOptions options) {
+    if (mode.readsPerMinute() == null) {
+      return NOTHING;
+    }
+    var costs = queries.stream().map(QueryCost::of).toList();
+    rates.read(entry.uuid(), mode, costs.stream().mapToLong(QueryCost::tokens).sum());
+    var extra = NOTHING;
+    for (int i = 0; i < queries.size(); i++) {
+      var query = queries.get(i);
+      for (var vector : costs.get(i).stored()) {
+        if (variesInSize(entry, vector.name())) {
+          extra =
+              extra.thenCompose(
+                  sum -> extra(entry, vector, query, options).thenApply(more -> sum + more));
+        }
+      }
+    }
+    return extra.thenAccept(tokens -> rates.read(entry.uuid(), mode, tokens));
+  }
+
+  private static boolean variesInSize(CollectionEntry entry, String vector) {
+    var dense = entry.config().params().vectors().byName().get(vector);
+    return dense == null || dense.multivector();
+  }
+
+  /** What a stored vector costs beyond its first token. */
+  private CompletionStage<Long> extra(
+      CollectionEntry entry, StoredVector vector, QueryRequest query, ReadOptions options) {
+    var lookup =
+        new ReadRequest.Retrieve(
+            List.of(vector.id()),
+            PayloadSelector.NONE,
+            new VectorSelector.Named(List.of(vector.name())),
+            query.shardKey());
+    return points
+        .retrieve(entry.name(), lookup, options)
+        .thenApply(found -> found.stream().mapToLong(RateCharges::extra).sum())
+        .exceptionally(_ -> 0L);
+  }
+
+  private static long extra(PointRecord point) {
+    return point.vectors() == null
+        ? 0
+        : point.vectors().values().stream().mapToLong(vector -> QueryCost.of(vector) - 1).sum();
+  }
+
+  /** Takes the tokens of all updates of a request, or none. */
+  CompletionStage<?> updates(CollectionEntry entry, StrictMode mode, List<UpdateRequest> updates) {
+    if (mode.writesPerMinute() == null) {
+      return NOTHING;
+    }
+    var total = NOTHING;
+    for (var update : updates) {
+      total =
+          total.thenCompose(
+              sum -> matching(entry, update).thenApply(count -> sum + Cost.of(update, count)));
+    }
+    return total.thenAccept(tokens -> rates.write(entry.uuid(), mode, tokens));
+  }
+
+  private CompletionStage<Long> matching(CollectionEntry entry, UpdateRequest update) {
+    return Cost.filter(update)
+        .map(filter -> new ReadRequest.Count(filter, false, update.shardKey()))
+        .map(count -> points.count(entry.name(), count, ReadOptions.DEFAULT).exceptionally(_ -> 0L))
+        .orElse(NOTHING);
+  }
+}

@@ -1,0 +1,72 @@
+package io.sampo.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.peers.Clusters;
+import io.sampo.peers.LocalCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** With {@code prevent_unoptimized}, {@code wait=true} means readable on every replica. */
+@Timeout(180)
+class DeferredPointsClusterTest {
+  @RegisterExtension final Clusters clusters = new Clusters();
+  private final LocalCluster cluster = clusters.direct(2);
+
+  private String send(int peer, String method, String path, String body) {
+    try (var http = new WireHttp(cluster.peer(peer).process().url())) {
+      var content = Optional.of(body.replace('\'', '"')).filter(text -> !text.isEmpty());
+      return http.send(method, "/collections/c" + path, Map.of(), content).text();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private String upsert(int from, int to, String parameters) {
+    var points =
+        IntStream.range(from, to)
+            .mapToObj(id -> "{'id':%d,'vector':[%d,1,2,3]}".formatted(id, id))
+            .collect(Collectors.joining(","));
+    return send(0, "PUT", "/points?" + parameters, "{'points':[" + points + "]}");
+  }
+
+  private void assertEveryPeerSees(int points) {
+    for (int peer = 0; peer < 2; peer++) {
+      assertThat(send(peer, "POST", "/points/count", "{}")).contains("\"count\":" + points + "}");
+      assertThat(send(peer, "GET", "", "")).contains("\"points_count\":" + points + ",");
+    }
+  }
+
+  @Test
+  void aWriteWaitsForItsPointsWithoutBlockingOthers() throws IOException {
+    cluster.start();
+    // 64 vectors of 16 bytes reach the indexing threshold of 1 KB.
+    var config =
+        "{'vectors':{'size':4,'distance':'Dot'},'shard_number':1,'replication_factor':2,"
+            + "'optimizers_config':{'prevent_unoptimized':true,'indexing_threshold':1,"
+            + "'max_optimization_threads':0}}";
+    assertThat(send(0, "PUT", "", config)).contains("true");
+    assertThat(upsert(0, 10, "wait=true")).contains("completed");
+
+    assertThat(upsert(10, 100, "wait=true&timeout=1")).contains("wait_timeout");
+    assertEveryPeerSees(64);
+
+    var waiting = CompletableFuture.supplyAsync(() -> upsert(100, 400, "wait=true"));
+    assertThat(send(0, "POST", "/points/delete?wait=true", "{'points':[0]}")).contains("completed");
+    assertThat(waiting).isNotDone();
+    send(1, "PATCH", "", "{'optimizers_config':{'max_optimization_threads':1}}");
+    assertThat(waiting.join()).contains("completed");
+    assertEveryPeerSees(399);
+
+    assertThat(upsert(400, 2400, "wait=true")).contains("completed");
+    assertEveryPeerSees(2399);
+  }
+}
