@@ -7,6 +7,7 @@ import io.sampo.storage.segment.SegmentedShard;
 import io.sampo.storage.segment.ShardAdoption;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
+import java.util.UUID;
 import java.util.function.BinaryOperator;
 
 /** Shards in folders of this node's disk, see {@link ShardFolders}. */
@@ -17,6 +18,11 @@ public final class LocalEngines implements EngineFactory {
   public LocalEngines(EngineSettings settings, ReadableCopies copies) {
     this.settings = settings;
     this.copies = copies;
+  }
+
+  @Override
+  public void claim(Path folder, UUID collection) {
+    copies.claim(folder, collection);
   }
 
   @Override

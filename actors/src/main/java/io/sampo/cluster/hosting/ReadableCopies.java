@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -87,6 +88,12 @@ public final class ReadableCopies {
         LOG.debug("the node is stopping, the readable copies stay as they are");
       }
     }
+  }
+
+  /** See {@link ShardOwnership#claim}; no other shard's removal takes the parent meanwhile. */
+  synchronized void claim(Path shard, UUID collection) {
+    new ShardOwnership(disk, folders).claim(shard, collection);
+    written.remove(shard.resolve(REPLICA_STATE));
   }
 
   /** Removes a shard's folder, and its collection's after the last; no copy is made meanwhile. */

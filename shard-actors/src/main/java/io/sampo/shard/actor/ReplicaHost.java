@@ -227,6 +227,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         .pipeToSelf(
             CompletableFuture.supplyAsync(
                 () -> {
+                  setup.engines().claim(desired.folder(), desired.id().collection());
                   before.accept(desired.folder());
                   return setup.engines().open(desired.folder(), desired.config());
                 },
@@ -404,7 +405,12 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     var folder = replica.desired().folder();
     getContext()
         .pipeToSelf(
-            CompletableFuture.runAsync(() -> setup.engines().remove(folder), setup.opens()),
+            CompletableFuture.runAsync(
+                () -> {
+                  setup.engines().claim(folder, id.collection());
+                  setup.engines().remove(folder);
+                },
+                setup.opens()),
             (_, failure) -> new Removed(id, failure));
   }
 

@@ -3,10 +3,17 @@ package io.sampo.shard.port;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
+import java.util.UUID;
 import java.util.function.BinaryOperator;
 
 /** Opens and removes the data of shards; blocks, and fails with a {@code StorageException}. */
 public interface EngineFactory {
+  /**
+   * Makes sure that the folder holds no data of another collection. Called before a replica's
+   * folder is opened or removed.
+   */
+  default void claim(Path folder, UUID collection) {}
+
   /** Opens the shard in that folder, or makes a new one where there is none. */
   ShardEngine open(Path folder, CollectionConfig config);
 
