@@ -3,12 +3,15 @@ package io.sampo.cluster.remote;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.sampo.cluster.catalog.CatalogCodec;
 import io.sampo.cluster.collection.routing.ShardWrite;
@@ -33,7 +36,7 @@ final class ShardCodec {
 
   private static ObjectMapper mapper() {
     var mapper =
-        CBORMapper.builder()
+        CBORMapper.builder(factory())
             .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
             .addModule(CatalogCodec.values())
             .addModule(new CompactForms())
@@ -48,6 +51,18 @@ final class ShardCodec {
     mapper.setAnnotationIntrospector(
         AnnotationIntrospector.pair(new SealedForms(), new JacksonAnnotationIntrospector()));
     return mapper;
+  }
+
+  /** Payload keys travel as names and may have any length, as may the strings in a filter. */
+  private static CBORFactory factory() {
+    return CBORFactory.builder()
+        .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+        .streamReadConstraints(
+            StreamReadConstraints.builder()
+                .maxNameLength(Integer.MAX_VALUE)
+                .maxStringLength(Integer.MAX_VALUE)
+                .build())
+        .build();
   }
 
   static byte[] write(Object value, Class<?> as) {

@@ -255,4 +255,13 @@ class ShardCodecTest {
   private static <T> T again(T value, Class<T> as) {
     return ShardCodec.read(ShardCodec.write(value, as), as);
   }
+
+  @Test
+  void aPayloadKeyOfAnyLengthTravelsWithItsStamp() {
+    var stamps = PointStamps.keys(List.of("k".repeat(100_000)), STAMP);
+
+    var bytes = ShardCodec.writeCbor(stamps, PointStamps.class);
+
+    assertThat(ShardCodec.readCbor(bytes, PointStamps.class)).isEqualTo(stamps);
+  }
 }
