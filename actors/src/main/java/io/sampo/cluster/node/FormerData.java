@@ -1,6 +1,7 @@
 package io.sampo.cluster.node;
 
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileNames;
 import io.sampo.storage.io.WholeFiles;
 import java.nio.file.Path;
 import java.util.List;
@@ -73,7 +74,7 @@ final class FormerData {
 
   private List<Path> folders(Path parent) {
     return WholeFiles.isFolder(parent)
-        ? disk.list(parent).stream().map(parent::resolve).filter(WholeFiles::isFolder).toList()
+        ? FileNames.children(parent).stream().filter(WholeFiles::isFolder).toList()
         : List.of();
   }
 }

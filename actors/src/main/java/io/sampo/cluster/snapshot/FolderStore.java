@@ -73,7 +73,7 @@ record FolderStore(Path folder) implements SnapshotStore {
   }
 
   /** Where the file of that name is, if there is one. */
-  Path locate(String name) {
+  private Path locate(String name) {
     var places = places(name);
     return places.size() == 1 || DISK.exists(places.getFirst())
         ? places.getFirst()

@@ -97,7 +97,7 @@ public final class LocalSnapshots implements SnapshotsApi {
     this.store =
         bucket
             .<SnapshotStore>map(here -> here)
-            .orElseGet(() -> new FolderStore(dependencies.settings().folder()));
+            .orElseGet(() -> FolderStore.open(dependencies.settings().folder()));
     this.names = new SnapshotNames(dependencies.self(), bucket.isPresent());
     this.download = new SnapshotDownload(LONGEST_SILENCE, dependencies.looks());
     this.maker = new SnapshotMaker(dependencies.replicas(), frozen);

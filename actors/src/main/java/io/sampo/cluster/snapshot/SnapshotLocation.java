@@ -1,5 +1,6 @@
 package io.sampo.cluster.snapshot;
 
+import io.sampo.storage.io.FileNames;
 import io.sampo.storage.io.WholeFiles;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
@@ -49,11 +50,12 @@ final class SnapshotLocation {
           new Refusal.BadRequest(
               "Invalid snapshot URI, file path must be absolute or on localhost"));
     }
-    if (!UnpackedSnapshot.canOpen(path)) {
+    var stored = UnpackedSnapshot.canOpen(path) ? path : byCollectionName(path, snapshots);
+    if (!UnpackedSnapshot.canOpen(stored)) {
       throw new RefusedException(
           new Refusal.BadRequest("Snapshot file \"" + path + "\" does not exist"));
     }
-    var real = WholeFiles.real(path);
+    var real = WholeFiles.real(stored);
     if (!real.startsWith(
         WholeFiles.isFolder(snapshots) ? WholeFiles.real(snapshots) : snapshots.toAbsolutePath())) {
       throw new RefusedException(
@@ -61,6 +63,21 @@ final class SnapshotLocation {
               "Snapshot file path must be inside the snapshots directory \"" + snapshots + "\""));
     }
     return real;
+  }
+
+  /** Clients write {@code <snapshots>/<collection>/<file>}, whatever the folder is called. */
+  private static Path byCollectionName(Path path, Path snapshots) {
+    var root = snapshots.toAbsolutePath();
+    if (!path.startsWith(root) && WholeFiles.isFolder(root)) {
+      root = WholeFiles.real(root);
+    }
+    int depth = root.getNameCount();
+    if (!path.startsWith(root) || path.getNameCount() < depth + 2) {
+      return path;
+    }
+    var collection = FileNames.name(root.resolve(path.getName(depth)));
+    return root.resolve(FileNames.portable(collection))
+        .resolve(path.subpath(depth + 1, path.getNameCount()));
   }
 
   private static @Nullable Path path(URI location) {
@@ -71,7 +88,7 @@ final class SnapshotLocation {
       return null;
     }
     try {
-      return Path.of(path);
+      return FileNames.resolve(Path.of("/"), path);
     } catch (InvalidPathException _) {
       return null;
     }

@@ -6,6 +6,7 @@ import io.sampo.storage.io.FileNames;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -34,6 +35,15 @@ class SnapshotFoldersTest {
     assertThat(root.resolve(FileNames.portable("B\u00fc"))).isNotEmptyDirectory();
     store.remove("B\u00fc/B\u00fc-1.snapshot");
     assertThat(earlier).doesNotExist();
+  }
+
+  @Test
+  void aFileLocationMayNameTheCollectionInPlaceOfItsFolder() {
+    FolderStore.open(root).write("B\u00fc/one.snapshot", new byte[1]);
+
+    var location = URI.create(root.toUri() + "B%C3%BC/one.snapshot");
+
+    assertThat(SnapshotLocation.file(location, root)).hasSize(1);
   }
 
   @Test

@@ -141,7 +141,7 @@ final class Recovery {
   private boolean nativeIndex() {
     try {
       return settings.nativeIndex()
-          && LevelDb.nativeWorks()
+          && LevelDb.nativeWorksIn(settings.folder())
           && files.usableBytes() >= settings.reserveBytes();
     } catch (IOException e) {
       return false;

@@ -133,6 +133,15 @@ public final class LevelDb {
     return Native.WORKS;
   }
 
+  /**
+   * Whether the native library also finds that folder. JNI passes it the path in modified UTF-8,
+   * which differs from UTF-8 outside the basic plane.
+   */
+  public static boolean nativeWorksIn(Path folder) {
+    return folder.toAbsolutePath().toString().codePoints().allMatch(Character::isBmpCodePoint)
+        && nativeWorks();
+  }
+
   private static final class Native {
     private static final boolean WORKS = load();
 

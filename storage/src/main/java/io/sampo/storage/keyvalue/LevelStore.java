@@ -86,7 +86,7 @@ public final class LevelStore implements KeyValueStore {
     LocalDisk.INSTANCE.createFolder(folder);
     var space = FreeSpace.of(folder);
     var reserve = Math.min(RESERVE_BYTES, space.totalBytes() / SMALLEST_SHARE_OF_DISK);
-    return open(folder, LevelDb.nativeWorks(), space::usableBytes, reserve);
+    return open(folder, LevelDb.nativeWorksIn(folder), space::usableBytes, reserve);
   }
 
   static LevelStore open(
