@@ -24,10 +24,10 @@ storage:
     s3_config:
       bucket: null
       prefix: null # a folder in the bucket
-      region: us-east-1
-      access_key: null
-      secret_key: null
-      endpoint_url: null # null: Amazon's; for others http://host:port
+      region: null # null: AWS_REGION, AWS_DEFAULT_REGION, or else us-east-1
+      access_key: null # null: AWS_ACCESS_KEY_ID
+      secret_key: null # null: AWS_SECRET_ACCESS_KEY
+      endpoint_url: null # null: AWS_ENDPOINT, or else Amazon's; for others http://host:port
   temp_path: null # null: beside the data
 
   quotas: # beyond them nodes take no more data; PUT /quotas changes them for all peers

@@ -2,6 +2,7 @@ package io.sampo.grpc;
 
 import io.sampo.cluster.snapshot.BackupsApi;
 import io.sampo.cluster.snapshot.Recovery;
+import io.sampo.cluster.snapshot.ShardManifest;
 import io.sampo.cluster.snapshot.SnapshotEntry;
 import io.sampo.cluster.snapshot.SnapshotScope;
 import io.sampo.cluster.snapshot.SnapshotSource;
@@ -54,12 +55,13 @@ final class RecordedSnapshots implements SnapshotsApi {
   }
 
   @Override
-  public CompletionStage<Set<String>> keys(SnapshotScope.OfShard shard) {
-    return answer("keys " + shard, Set.of());
+  public CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard) {
+    return answer("manifest " + shard, new ShardManifest(Set.of(), null));
   }
 
   @Override
-  public CompletionStage<Optional<Download>> pass(SnapshotScope.OfShard shard, Set<String> known) {
+  public CompletionStage<Optional<Download>> pass(
+      SnapshotScope.OfShard shard, ShardManifest known) {
     return answer("pass " + shard + " " + known, Optional.empty());
   }
 
@@ -75,7 +77,7 @@ final class RecordedSnapshots implements SnapshotsApi {
   }
 
   private static Download download() {
-    return new Download(ONE.name(), 0, InputStream::nullInputStream);
+    return new Download(ONE.name(), 0, InputStream::nullInputStream, null);
   }
 
   @Override

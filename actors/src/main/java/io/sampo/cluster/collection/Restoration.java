@@ -7,6 +7,7 @@ import io.sampo.cluster.collection.routing.ShardRouter;
 import io.sampo.cluster.collection.routing.ShardWrite;
 import io.sampo.cluster.placement.HashRing;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
@@ -19,6 +20,7 @@ import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalView;
 import io.sampo.storage.shard.ShardRead;
@@ -61,6 +63,12 @@ public final class Restoration {
   /** Creates a collection that is like another one was, and waits until its replicas serve. */
   public CompletionStage<Boolean> create(String collection, CollectionConfig config) {
     return collections.create(collection, config, null);
+  }
+
+  /** Creates or replaces a payload index, whatever strict mode allows clients, and waits. */
+  public CompletionStage<UpdateResult> createFieldIndex(
+      String collection, JsonPath field, FieldSchema schema) {
+    return collections.putFieldIndex(collection, field, schema, WriteOptions.WAIT);
   }
 
   /** Has the shard hold the points of that view and no others. Blocks. */

@@ -9,9 +9,11 @@ import io.sampo.storage.io.FreeSpace;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.segment.ShardFile;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
@@ -37,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -74,6 +77,7 @@ final class Backups implements BackupsApi {
       ReplicaHolds holds,
       SnapshotRestorer restorer,
       Lock turn,
+      MemoryBudget memory,
       Supplier<Path> temporary,
       Supplier<LocalDateTime> now,
       Executor looks,
@@ -150,7 +154,7 @@ final class Backups implements BackupsApi {
     try {
       var manifests = new LinkedHashMap<CollectionEntry, Map<Integer, String>>();
       entries.forEach(entry -> manifests.put(entry, new TreeMap<>()));
-      var known = keys(dependencies.self().value());
+      var known = keys(dependencies.self().value(), file -> !file.archived());
       long size = 0;
       long added = 0;
       for (var shard : held) {
@@ -222,7 +226,12 @@ final class Backups implements BackupsApi {
 
   /** Of all files that backups of that peer have. */
   private Set<String> keys(long peer) {
+    return keys(peer, _ -> true);
+  }
+
+  private Set<String> keys(long peer, Predicate<Kept> wanted) {
     return dependencies.store().list(files(peer)).stream()
+        .filter(wanted)
         .map(Kept::shortName)
         .collect(Collectors.toCollection(HashSet::new));
   }
@@ -238,13 +247,19 @@ final class Backups implements BackupsApi {
   }
 
   private BackupRecord read(Kept file) {
-    try (var in = dependencies.store().read(file.name())) {
-      return BackupRecord.read(in.readAllBytes());
+    try (var memory = reservation();
+        var in = dependencies.store().read(file.name())) {
+      memory.grow(2 * file.sizeBytes());
+      return BackupRecord.read(JsonMemory.reserved(in.readAllBytes(), memory));
     } catch (BadSnapshotException e) {
       throw broken(shortName(file), e);
     } catch (IOException e) {
       throw StorageException.of(Path.of(file.name()), e);
     }
+  }
+
+  private Reservation reservation() {
+    return dependencies.memory().open(MemoryBudget.Use.REQUEST);
   }
 
   /** One invalid record must not block listing and deleting. */
@@ -314,13 +329,14 @@ final class Backups implements BackupsApi {
             wanted.stream().map(BackupRecord.Part::content).toList(),
             aliases);
     var folder = dependencies.temporary().get();
-    try {
+    try (var memory = reservation()) {
       HeaderRules.check(header);
       var fits =
           SnapshotFit.check(
               new SnapshotScope.OfNode(), header, dependencies.catalog().state(), true);
-      fetch(record.peer(), wanted, folder);
-      new ExtractedShards(folder).validate(fits);
+      var extracted = new ExtractedShards(folder, memory);
+      fetch(record.peer(), wanted, extracted);
+      extracted.validate(fits);
       dependencies.restorer().restore(fits, aliases, folder, AS_IT_WAS);
     } catch (BadSnapshotException e) {
       throw broken(backup, e);
@@ -345,15 +361,16 @@ final class Backups implements BackupsApi {
   }
 
   /** All files of all shards, each as it was. */
-  private void fetch(long peer, List<BackupRecord.Part> wanted, Path folder)
+  private void fetch(long peer, List<BackupRecord.Part> wanted, ExtractedShards into)
       throws BadSnapshotException {
+    var folder = into.folder();
     var known = keys(peer);
     DISK.createFolder(folder);
     var space = FreeSpace.of(folder);
     for (int place = 0; place < wanted.size(); place++) {
       for (var shard : wanted.get(place).manifests().entrySet()) {
         var manifest = BackupRecord.Part.bytes(shard.getValue());
-        var files = new ExtractedShards(folder).read(() -> ShardFile.of(manifest));
+        var files = into.read(() -> ShardFile.of(manifest));
         long size = files.stream().mapToLong(file -> file.extent().lengthBytes()).sum();
         if (size > space.usableBytes() - space.totalBytes() / RESERVED_SHARE) {
           throw new RefusedException(new Refusal.InsufficientStorage("the backup does not fit"));

@@ -3,61 +3,45 @@ package io.sampo.cluster.snapshot;
 import io.sampo.storage.io.WholeFiles;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /**
  * A bucket of S3. Large files go there in parts, which are read from the disk while they are sent.
  */
 record BucketStore(BucketSettings settings, S3Client client) implements SnapshotStore {
-  private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
-  private static final Duration LONGEST_CONNECT = Duration.ofSeconds(10);
-
   /** A part that fails is sent again as a whole. S3 takes none below 5 MiB but the last. */
   private static final long SMALLEST_PART_BYTES = 16L << 20;
 
   private static final int MOST_PARTS = 10_000;
   private static final String BINARY = "application/octet-stream";
 
-  /** Asks nothing but the bucket itself, and that only when it is used. */
+  private static final Set<ObjectStorageClass> ARCHIVES =
+      EnumSet.of(ObjectStorageClass.GLACIER, ObjectStorageClass.DEEP_ARCHIVE);
+
   static BucketStore open(BucketSettings settings) {
-    var client =
-        S3Client.builder()
-            .region(Region.of(settings.region()))
-            .credentialsProvider(
-                StaticCredentialsProvider.create(
-                    AwsBasicCredentials.create(settings.accessKey(), settings.secretKey())))
-            .defaultsMode(DefaultsMode.STANDARD)
-            // Not all that speaks the protocol knows the checksums that are optional in it.
-            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(LONGEST_CONNECT)
-                    .socketTimeout(LONGEST_SILENCE));
-    settings
-        .endpoint()
-        .ifPresent(endpoint -> client.endpointOverride(endpoint).forcePathStyle(true));
-    return new BucketStore(settings, client.build());
+    return new BucketStore(settings, BucketClients.of(settings, BucketClients.FIRST_BACKOFF));
   }
 
   @Override
@@ -75,7 +59,8 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
                         new Kept(
                             found.key().substring(settings.prefix().length()),
                             found.size(),
-                            found.lastModified()))
+                            found.lastModified(),
+                            ARCHIVES.contains(found.storageClass())))
                 .sorted(Comparator.comparing(Kept::name))
                 .toList());
   }
@@ -96,19 +81,57 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
 
   @Override
   public InputStream read(String name) {
-    return asked(
-        () -> client.getObject(request -> request.bucket(settings.bucket()).key(key(name))));
+    var first = get(name, null, null);
+    Long length = first.response().contentLength();
+    return length == null ? first : resuming(name, first, 0, length);
+  }
+
+  @Override
+  public InputStream read(String name, long offsetBytes, long lengthBytes) {
+    var first = get(name, range(offsetBytes, lengthBytes), null);
+    return resuming(name, first, offsetBytes, lengthBytes);
+  }
+
+  /** The ETag keeps a download from continuing in an object that was replaced meanwhile. */
+  private InputStream resuming(
+      String name, ResponseInputStream<GetObjectResponse> first, long offset, long length) {
+    var tag = first.response().eTag();
+    return new ResumingStream(
+        first, length, read -> get(name, range(offset + read, length - read), tag));
+  }
+
+  private static String range(long offsetBytes, long lengthBytes) {
+    return "bytes=" + offsetBytes + "-" + (offsetBytes + lengthBytes - 1);
+  }
+
+  private ResponseInputStream<GetObjectResponse> get(
+      String name, @Nullable String range, @Nullable String tag) {
+    var content =
+        asked(
+            () -> {
+              try {
+                return client.getObject(
+                    request ->
+                        request.bucket(settings.bucket()).key(key(name)).range(range).ifMatch(tag));
+              } catch (InvalidObjectStateException _) {
+                throw new RefusedException(
+                    new Refusal.BadInput(
+                        "%s is archived in %s; restore the object in S3 first"
+                            .formatted(name, settings)));
+              }
+            });
+    if (range != null && content.response().contentRange() == null) {
+      content.abort();
+      throw failed(settings + " does not serve byte ranges");
+    }
+    return content;
   }
 
   @Override
   public void add(Path file, String name) {
     long size = WholeFiles.size(file);
     if (size <= SMALLEST_PART_BYTES) {
-      asked(
-          () ->
-              client.putObject(
-                  request -> request.bucket(settings.bucket()).key(key(name)),
-                  part(file, 0, size)));
+      put(name, part(file, 0, size));
     } else {
       addInParts(file, size, name);
     }
@@ -157,7 +180,8 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
                               .bucket(settings.bucket())
                               .key(key(name))
                               .uploadId(upload)
-                              .partNumber(number),
+                              .partNumber(number)
+                              .contentMD5(md5(content)),
                       content));
       parts.add(CompletedPart.builder().partNumber(number).eTag(sent.eTag()).build());
     }
@@ -182,11 +206,25 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
 
   @Override
   public void write(String name, byte[] content) {
+    put(name, RequestBody.fromBytes(content));
+  }
+
+  private void put(String name, RequestBody content) {
     asked(
         () ->
             client.putObject(
-                request -> request.bucket(settings.bucket()).key(key(name)),
-                RequestBody.fromBytes(content)));
+                request ->
+                    request.bucket(settings.bucket()).key(key(name)).contentMD5(md5(content)),
+                content));
+  }
+
+  /** A bucket with Object Lock takes no upload without it. */
+  private static String md5(RequestBody content) {
+    try (var in = content.contentStreamProvider().newStream()) {
+      return Md5Utils.md5AsBase64(in);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.segment.ShardCheck;
 import io.sampo.storage.segment.ShardFile;
@@ -16,7 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The shards of a snapshot or backup in a temporary folder, before they are restored. Blocks. */
-record ExtractedShards(Path folder) {
+record ExtractedShards(Path folder, Reservation memory) {
   private static final Disk DISK = LocalDisk.INSTANCE;
 
   /** Opens and validates every shard that is to be restored. */
@@ -24,8 +25,10 @@ record ExtractedShards(Path folder) {
     for (var fit : wanted) {
       for (int shard : fit.shards()) {
         var copy = copy(fit, shard);
+        long before = memory.bytes();
         manifest(copy);
         var checked = read(() -> ShardCheck.of(copy));
+        memory.shrink(memory.bytes() - before);
         if (!checked.matches(NewVector.of(fit.content().config().params()))) {
           throw new BadSnapshotException(
               "the vectors of shard " + shard + " differ from the settings of its collection");
@@ -41,7 +44,7 @@ record ExtractedShards(Path folder) {
   void complete(SnapshotFit fit, Supplier<HeldReplica> own) throws BadSnapshotException {
     var copy = copy(fit, fit.shards().getFirst());
     var manifest = manifest(copy);
-    var files = read(() -> ShardFile.of(DISK.read(manifest)));
+    var files = read(() -> ShardFile.of(manifest));
     try (var here = own.get()) {
       var known =
           ShardFile.of(here.manifest()).stream()
@@ -66,12 +69,14 @@ record ExtractedShards(Path folder) {
     return folder.resolve(SnapshotHeader.folder(fit.place(), shard));
   }
 
-  private Path manifest(Path copy) throws BadSnapshotException {
+  /** Reads the manifest of a shard, and reserves the memory to parse it. */
+  private byte[] manifest(Path copy) throws BadSnapshotException {
     var file = copy.resolve(ShardFile.MANIFEST);
     if (!WholeFiles.isFile(file)) {
       throw new BadSnapshotException(folder.relativize(file) + " is missing in it");
     }
-    return file;
+    memory.grow(WholeFiles.size(file));
+    return JsonMemory.reserved(DISK.read(file), memory);
   }
 
   /** Invalid content is a fault of the snapshot; other storage failures are this node's. */

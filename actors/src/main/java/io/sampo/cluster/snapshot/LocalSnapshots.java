@@ -13,6 +13,7 @@ import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
@@ -99,7 +100,7 @@ public final class LocalSnapshots implements SnapshotsApi {
             .<SnapshotStore>map(here -> here)
             .orElseGet(() -> FolderStore.open(dependencies.settings().folder()));
     this.names = new SnapshotNames(dependencies.self(), bucket.isPresent());
-    this.download = new SnapshotDownload(LONGEST_SILENCE, dependencies.looks());
+    this.download = new SnapshotDownload(LONGEST_SILENCE);
     this.maker = new SnapshotMaker(dependencies.replicas(), frozen);
     this.restorer =
         new SnapshotRestorer(
@@ -133,6 +134,7 @@ public final class LocalSnapshots implements SnapshotsApi {
                 holds,
                 restorer,
                 restoring,
+                MemoryBudget.unlimited(),
                 this::temporary,
                 this::now,
                 dependencies.looks(),
@@ -156,7 +158,12 @@ public final class LocalSnapshots implements SnapshotsApi {
     return look(
         () -> {
           var file = shelf(scope).file(name);
-          return new Download(name, file.sizeBytes(), () -> store.read(file.name()));
+          return new Download(
+              name,
+              file.sizeBytes(),
+              () -> store.read(file.name()),
+              new Stored(
+                  file.written(), (offset, length) -> store.read(file.name(), offset, length)));
         });
   }
 
@@ -206,7 +213,8 @@ public final class LocalSnapshots implements SnapshotsApi {
                   new Download(
                       names.name(scope, now()),
                       written.sizeBytes(),
-                      () -> WholeFiles.readAndDelete(file)));
+                      () -> WholeFiles.readAndDelete(file),
+                      null));
     } catch (RuntimeException e) {
       DISK.delete(file);
       throw e;
@@ -219,12 +227,13 @@ public final class LocalSnapshots implements SnapshotsApi {
   }
 
   @Override
-  public CompletionStage<Set<String>> keys(SnapshotScope.OfShard shard) {
-    return CompletableFuture.supplyAsync(() -> partial.keys(shard), dependencies.copies());
+  public CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard) {
+    return CompletableFuture.supplyAsync(() -> partial.manifest(shard), dependencies.copies());
   }
 
   @Override
-  public CompletionStage<Optional<Download>> pass(SnapshotScope.OfShard shard, Set<String> known) {
+  public CompletionStage<Optional<Download>> pass(
+      SnapshotScope.OfShard shard, ShardManifest known) {
     return CompletableFuture.supplyAsync(
         () -> {
           var state = dependencies.catalog().state();
@@ -334,9 +343,10 @@ public final class LocalSnapshots implements SnapshotsApi {
     var name = SnapshotLocation.inBucket(from, dependencies.settings().bucket().orElseThrow());
     if (store.find(name).isEmpty()) {
       throw new RefusedException(
-          new Refusal.BadRequest("Snapshot file \"" + from + "\" does not exist"));
+          new Refusal.BadRequest(
+              "Snapshot file \"" + SnapshotUrls.redacted(from) + "\" does not exist"));
     }
-    return download.watched(from, store.read(name), workshop(), () -> {});
+    return download.guarded(from, store.read(name), workshop(), () -> {});
   }
 
   private void restore(SnapshotScope scope, InputStream archive, Recovery recovery) {
@@ -364,12 +374,14 @@ public final class LocalSnapshots implements SnapshotsApi {
       Path extracted,
       Recovery recovery,
       Supplier<HeldReplica> own) {
-    var header = restorer.extract(scope, archive, extracted, recovery, own);
-    restoring.lock();
-    try {
-      restorer.restore(scope, header, extracted, recovery);
-    } finally {
-      restoring.unlock();
+    try (var memory = MemoryBudget.unlimited().open(MemoryBudget.Use.REQUEST)) {
+      var header = restorer.extract(scope, archive, extracted, recovery, own, memory);
+      restoring.lock();
+      try {
+        restorer.restore(scope, header, extracted, recovery);
+      } finally {
+        restoring.unlock();
+      }
     }
   }
 

@@ -11,11 +11,9 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,14 +61,15 @@ final class PartialSnapshots {
     return holds.own(entry, shard.shard());
   }
 
-  Set<String> keys(SnapshotScope.OfShard shard) {
+  ShardManifest manifest(SnapshotScope.OfShard shard) {
     try (var held = own(shard)) {
-      return keys(held);
+      return manifest(shard, held);
     }
   }
 
-  private static Set<String> keys(HeldReplica held) {
-    return ShardFile.of(held.manifest()).stream().map(ShardFile::key).collect(Collectors.toSet());
+  private ShardManifest manifest(SnapshotScope.OfShard shard, HeldReplica held) {
+    return ShardManifest.of(
+        ShardFile.of(held.manifest()), SnapshotPlaces.entry(catalog.state(), shard.collection()));
   }
 
   /** Whether anything had to change. */
@@ -81,7 +80,8 @@ final class PartialSnapshots {
               "Partial snapshot recovery of shard " + shard.shard() + " is already in progress"));
     }
     try (var held = own(shard)) {
-      var missed = download.ask(location(server, shard), json(keys(held)), apiKey, folder.get());
+      var missed =
+          download.ask(location(server, shard), json(manifest(shard, held)), apiKey, folder.get());
       missed.ifPresent(archive -> restorer.restore(shard, archive, () -> held));
       return missed.isPresent();
     } finally {
@@ -91,17 +91,15 @@ final class PartialSnapshots {
 
   private static URI location(URI server, SnapshotScope.OfShard shard) {
     var collection = URLEncoder.encode(shard.collection(), StandardCharsets.UTF_8);
-    return URI.create(
-        "%s/collections/%s/shards/%s/snapshot/partial/create"
-            .formatted(
-                server.toString().replaceFirst("/+$", ""),
-                collection.replace("+", "%20"),
-                shard.shard()));
+    return SnapshotUrls.below(
+        server,
+        "/collections/%s/shards/%s/snapshot/partial/create"
+            .formatted(collection.replace("+", "%20"), shard.shard()));
   }
 
-  private static byte[] json(Set<String> keys) {
+  private static byte[] json(ShardManifest manifest) {
     try {
-      return JSON.writeValueAsBytes(Map.of("files", keys));
+      return JSON.writeValueAsBytes(manifest);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("keys are plain text", e);
     }

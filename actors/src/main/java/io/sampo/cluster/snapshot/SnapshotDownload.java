@@ -3,43 +3,32 @@ package io.sampo.cluster.snapshot;
 import io.sampo.storage.io.FreeSpace;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandler;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a snapshot from the server that a request names, and from no other: redirections are not
- * followed. Its content is read as it comes, and ends when the server is silent, or when it would
- * fill the disk. Blocks.
+ * Fetches a snapshot from the server that a request names, and from no other: redirects are not
+ * followed. The content is read as it arrives, and fails when the server is silent or the disk
+ * would fill up. Errors contain no credentials. Blocks.
  *
- * @param patience how long a server may be silent
- * @param reads waits for pieces
+ * <p>Uses {@link HttpURLConnection}, because the JDK's newer client rejects host names with an
+ * underscore, which containers often have.
+ *
+ * @param timeout how long a server may be silent
  */
-record SnapshotDownload(Duration patience, Executor reads) {
-  private static final int HTTP_OK = 200;
-  private static final int HTTP_NOT_MODIFIED = 304;
-
-  /** Without it each 16 KiB would have to wait until they are read. */
-  private static final BodyHandler<InputStream> IN_PIECES =
-      BodyHandlers.buffering(BodyHandlers.ofInputStream(), 1 << 20);
-
+record SnapshotDownload(Duration timeout) {
   /** Left for the data themselves: a twentieth of the disk. */
   private static final int RESERVED_SHARE = 20;
+
+  private static final Pattern HEADER_VALUE = Pattern.compile("[^\\x00-\\x08\\x0A-\\x1F\\x7F]*");
 
   /**
    * Its content, to be closed.
@@ -47,118 +36,125 @@ record SnapshotDownload(Duration patience, Executor reads) {
    * @param onto an existing folder, on the disk that is to hold what is read
    */
   InputStream fetch(URI from, @Nullable String apiKey, Path onto) {
-    return fetch(from, HttpRequest.newBuilder(from).GET(), apiKey, onto)
-        .orElseThrow(() -> failed(from, "it answers with status " + HTTP_NOT_MODIFIED));
+    return request(from, null, apiKey, onto)
+        .orElseThrow(() -> failed(from, status(HttpURLConnection.HTTP_NOT_MODIFIED)));
   }
 
-  /** What is answered to a JSON document; empty where nothing lacks. */
+  /** The response to a JSON document; empty if it is 304. */
   Optional<InputStream> ask(URI from, byte[] json, @Nullable String apiKey, Path onto) {
-    var request =
-        HttpRequest.newBuilder(from)
-            .header("content-type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofByteArray(json));
-    return fetch(from, request, apiKey, onto);
+    return request(from, json, apiKey, onto);
   }
 
-  private Optional<InputStream> fetch(
-      URI from, HttpRequest.Builder request, @Nullable String apiKey, Path onto) {
-    if (apiKey != null) {
-      request.header("api-key", apiKey);
-    }
-    var client =
-        HttpClient.newBuilder()
-            .connectTimeout(patience)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .build();
-    boolean comes = false;
+  private Optional<InputStream> request(
+      URI from, byte @Nullable [] json, @Nullable String apiKey, Path onto) {
+    var connection = connection(from, apiKey);
+    boolean streaming = false;
     try {
-      var response = within(from, client.sendAsync(request.build(), IN_PIECES));
-      comes = response.statusCode() == HTTP_OK;
-      if (!comes && response.statusCode() != HTTP_NOT_MODIFIED) {
-        throw failed(from, "it answers with status " + response.statusCode());
+      if (json != null) {
+        connection.setRequestProperty("Content-Type", "application/json");
+        connection.setDoOutput(true);
+        try (var body = connection.getOutputStream()) {
+          body.write(json);
+        }
       }
-      return comes
-          ? Optional.of(watched(from, response.body(), onto, client::shutdownNow))
-          : Optional.empty();
+      int status = connection.getResponseCode();
+      if (status == HttpURLConnection.HTTP_NOT_MODIFIED) {
+        return Optional.empty();
+      }
+      if (status != HttpURLConnection.HTTP_OK) {
+        throw failed(from, status(status));
+      }
+      var content = guarded(from, connection.getInputStream(), onto, connection::disconnect);
+      streaming = true;
+      return Optional.of(content);
+    } catch (IOException e) {
+      throw failed(from, e);
     } finally {
-      if (!comes) {
-        client.shutdownNow();
+      if (!streaming) {
+        connection.disconnect();
       }
+    }
+  }
+
+  private HttpURLConnection connection(URI from, @Nullable String apiKey) {
+    if (!SnapshotUrls.isHttp(from)) {
+      throw new RefusedException(
+          new Refusal.BadRequest(
+              SnapshotUrls.redacted(from) + " is no http or https URL with a valid host and port"));
+    }
+    if (apiKey != null && !HEADER_VALUE.matcher(apiKey).matches()) {
+      throw new RefusedException(
+          new Refusal.BadInput("api_key contains a line break or another control character"));
+    }
+    try {
+      var connection = (HttpURLConnection) SnapshotUrls.withoutUser(from).toURL().openConnection();
+      connection.setInstanceFollowRedirects(false);
+      connection.setConnectTimeout(Math.toIntExact(timeout.toMillis()));
+      connection.setReadTimeout(Math.toIntExact(timeout.toMillis()));
+      SnapshotUrls.basicAuthorization(from)
+          .ifPresent(value -> connection.setRequestProperty("Authorization", value));
+      if (apiKey != null) {
+        connection.setRequestProperty("api-key", apiKey);
+      }
+      return connection;
+    } catch (IOException e) {
+      throw failed(from, e);
     }
   }
 
   /**
    * The same guards for what another store sends.
    *
-   * @param end called when it is closed
+   * @param end called before the stream is closed
    */
-  InputStream watched(URI from, InputStream in, Path onto, Runnable end) {
+  InputStream guarded(URI from, InputStream in, Path onto, Runnable end) {
     var space = FreeSpace.of(onto);
     long reserved = space.totalBytes() / RESERVED_SHARE;
-    return new FilterInputStream(in) {
+    return new InputStream() {
       @Override
-      public int read() throws IOException {
+      public int read() {
         var one = new byte[1];
         return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
       }
 
       @Override
-      public int read(byte[] into, int at, int most) {
-        int read =
-            within(
-                from,
-                CompletableFuture.supplyAsync(
-                    () -> SnapshotDownload.read(in, into, at, most), reads));
-        if (space.usableBytes() - Math.max(0, read) < reserved) {
+      public int read(byte[] into, int at, int length) {
+        if (space.usableBytes() - length < reserved) {
           throw new RefusedException(
-              new Refusal.InsufficientStorage("the snapshot at " + from + " does not fit"));
+              new Refusal.InsufficientStorage(
+                  "the snapshot at " + SnapshotUrls.redacted(from) + " does not fit"));
         }
-        return read;
+        try {
+          int read = in.readNBytes(into, at, length);
+          return read == 0 && length > 0 ? -1 : read;
+        } catch (IOException e) {
+          throw failed(from, e);
+        }
       }
 
       @Override
       public void close() throws IOException {
-        try {
-          in.close();
-        } finally {
-          end.run();
-        }
+        end.run();
+        in.close();
       }
     };
   }
 
-  /** All that is here already, and at least something. */
-  private static int read(InputStream in, byte[] into, int at, int most) {
-    try {
-      int read = in.read(into, at, most);
-      while (read > 0 && read < most && in.available() > 0) {
-        int more = in.read(into, at + read, most - read);
-        if (more < 0) {
-          return read;
-        }
-        read += more;
-      }
-      return read;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  private static String status(int status) {
+    return "it answers with status " + status;
   }
 
-  private <T> T within(URI from, CompletableFuture<T> stage) {
-    try {
-      return stage.get(patience.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      throw failed(from, "it was silent for " + patience.toSeconds() + " s");
-    } catch (ExecutionException e) {
-      throw failed(from, String.valueOf(e.getCause()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new RefusedException(new Refusal.ShardUnavailable("the server is stopping"));
+  private RefusedException failed(URI from, IOException cause) {
+    if (cause instanceof SocketTimeoutException) {
+      return failed(from, "it was silent for " + timeout.toSeconds() + " s");
     }
+    var query = from.getRawQuery();
+    return failed(from, query == null ? cause.toString() : cause.toString().replace(query, ""));
   }
 
   private static RefusedException failed(URI from, String why) {
     return new RefusedException(
-        new Refusal.Internal("Http request error: cannot fetch " + from + ": " + why));
+        new Refusal.Internal(
+            "Http request error: cannot fetch " + SnapshotUrls.redacted(from) + ": " + why));
   }
 }

@@ -42,7 +42,8 @@ final class SnapshotLocation {
     if (!"file".equalsIgnoreCase(location.getScheme())) {
       throw new RefusedException(
           new Refusal.BadRequest(
-              "URL %s with scheme %s is not supported".formatted(location, location.getScheme())));
+              "URL %s with scheme %s is not supported"
+                  .formatted(SnapshotUrls.redacted(location), location.getScheme())));
     }
     var path = path(location);
     if (path == null) {

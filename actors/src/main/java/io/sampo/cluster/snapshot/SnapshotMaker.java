@@ -80,22 +80,22 @@ record SnapshotMaker(ReplicaRegistry replicas, Path frozen) {
   }
 
   /**
-   * Writes what somebody lacks who has files with these keys; empty where that is nothing, and no
-   * file is written.
+   * Writes what somebody lacks who has that manifest; empty where that is nothing, and no file is
+   * written.
    */
   Optional<SnapshotWriter.Written> writeOthers(
-      SnapshotScope.OfShard scope, CatalogState state, Set<String> known, Path file) {
+      SnapshotScope.OfShard scope, CatalogState state, ShardManifest known, Path file) {
     var parts = parts(scope, state);
     var folder = frozen.resolve(String.valueOf(file.getFileName()));
     try {
       var shard = freeze(parts, folder).getFirst();
       var files = ShardFile.of(DISK.read(shard.files().manifest()));
-      if (files.stream().map(ShardFile::key).collect(Collectors.toSet()).equals(known)) {
+      if (known.isUpToDateWith(ShardManifest.of(files, parts.getFirst().entry()))) {
         return Optional.empty();
       }
       var left =
           files.stream()
-              .filter(one -> known.contains(one.key()))
+              .filter(one -> known.files().contains(one.key()))
               .map(ShardFile::path)
               .collect(Collectors.toSet());
       var header = header(SnapshotHeader.Kind.PARTIAL, header(scope, state, parts).collections());

@@ -17,6 +17,7 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.segment.ShardAdoption;
@@ -67,16 +68,18 @@ record SnapshotRestorer(
       InputStream archive,
       Path folder,
       Recovery recovery,
-      Supplier<HeldReplica> own) {
+      Supplier<HeldReplica> own,
+      Reservation memory) {
     var in = Sha256.hashing(archive);
     in.on(recovery.checksum() != null);
     try {
-      var reader = new SnapshotReader(in);
-      var header = SnapshotHeader.read(reader.first(SnapshotHeader.NAME));
+      var reader = new SnapshotReader(in, memory);
+      var header =
+          SnapshotHeader.read(JsonMemory.reserved(reader.first(SnapshotHeader.NAME), memory));
       var wanted = fits(scope, header, recovery, in);
       reader.extract(folder);
       compareChecksum(in, recovery.checksum());
-      var extracted = new ExtractedShards(folder);
+      var extracted = new ExtractedShards(folder, memory);
       if (header.kind() == SnapshotHeader.Kind.PARTIAL) {
         extracted.complete(wanted.getFirst(), own);
       }
@@ -109,6 +112,9 @@ record SnapshotRestorer(
   void restore(SnapshotScope scope, SnapshotHeader header, Path folder, Recovery recovery) {
     try {
       var wanted = SnapshotFit.check(scope, header, catalog.state(), recovery.overwrites());
+      if (header.kind() == SnapshotHeader.Kind.PARTIAL) {
+        dropOtherIndexes(wanted.getFirst());
+      }
       restore(wanted, header.aliases(), folder, recovery);
     } catch (BadSnapshotException e) {
       throw broken(e);
@@ -147,7 +153,7 @@ record SnapshotRestorer(
     wanted
         .shards()
         .forEach(shard -> lost.revive(before, SnapshotFit.target(before, content, shard)));
-    var entry = indexed(before, content);
+    var entry = indexed(before, content, othersCount);
     var renumbered = wanted.renumbered(entry);
     for (var key : renumbered) {
       var targets = entry.key(key.key()).orElseThrow().shardIds();
@@ -244,20 +250,31 @@ record SnapshotRestorer(
     return SnapshotPlaces.entry(catalog.state(), name);
   }
 
-  /** The same with all payload indexes. */
-  private CollectionEntry indexed(CollectionEntry entry, Content content) {
-    var name = entry.name();
+  /**
+   * The collection with all payload indexes of the snapshot.
+   *
+   * @param keepsOwn whether an index that the collection defines differently stays as it is
+   */
+  private CollectionEntry indexed(CollectionEntry entry, Content content, boolean keepsOwn) {
     content
         .indexes()
         .forEach(
             (field, schema) -> {
-              if (!entry.indexes().containsKey(field)) {
-                join(
-                    collections.createFieldIndex(
-                        name, JsonPath.of(field), schema, WriteOptions.WAIT));
+              var own = entry.indexes().get(field);
+              if (own == null || !(keepsOwn || own.equals(schema))) {
+                join(restoration.createFieldIndex(entry.name(), JsonPath.of(field), schema));
               }
             });
-    return SnapshotPlaces.entry(catalog.state(), name);
+    return SnapshotPlaces.entry(catalog.state(), entry.name());
+  }
+
+  /** A shard that follows another one loses the payload indexes that its source has lost. */
+  private void dropOtherIndexes(SnapshotFit fit) {
+    for (var field : SnapshotPlaces.entry(catalog.state(), fit.collection()).indexes().keySet()) {
+      if (!fit.content().indexes().containsKey(field)) {
+        join(collections.deleteFieldIndex(fit.collection(), JsonPath.of(field), WriteOptions.WAIT));
+      }
+    }
   }
 
   private static <T> T join(CompletionStage<T> stage) {

@@ -22,7 +22,8 @@ record SnapshotShelf(SnapshotStore store, String folder) {
 
   List<SnapshotEntry> list() {
     var files = store.list(folder);
-    var names = new HashSet<>(files.stream().map(Kept::name).toList());
+    var names =
+        new HashSet<>(files.stream().filter(file -> !file.archived()).map(Kept::name).toList());
     return files.stream()
         .filter(file -> file.name().endsWith(SnapshotNames.SUFFIX))
         .map(file -> entry(file, names.contains(file.name() + CHECKSUM)))

@@ -1,5 +1,6 @@
 package io.sampo.cluster.snapshot;
 
+import io.sampo.storage.io.WholeFiles;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -11,8 +12,16 @@ import java.util.Optional;
  * any thread.
  */
 interface SnapshotStore {
-  /** A file that is kept. */
-  record Kept(String name, long sizeBytes, Instant written) {
+  /**
+   * A file that is kept.
+   *
+   * @param archived whether a listing shows it in a storage class that cannot be read directly
+   */
+  record Kept(String name, long sizeBytes, Instant written, boolean archived) {
+    Kept(String name, long sizeBytes, Instant written) {
+      this(name, sizeBytes, written, false);
+    }
+
     /** The last part of its name. */
     String shortName() {
       return name.substring(name.lastIndexOf('/') + 1);
@@ -26,6 +35,11 @@ interface SnapshotStore {
 
   /** The content of one that is there, to be closed. */
   InputStream read(String name);
+
+  /** A part of it, which it must have. */
+  default InputStream read(String name, long offsetBytes, long lengthBytes) {
+    return WholeFiles.part(read(name), Path.of(name), offsetBytes, lengthBytes);
+  }
 
   /** Takes a finished file in, which is not needed any more then. Durable on return. */
   void add(Path file, String name);

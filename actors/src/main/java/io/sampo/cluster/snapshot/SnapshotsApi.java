@@ -2,9 +2,9 @@ package io.sampo.cluster.snapshot;
 
 import java.io.InputStream;
 import java.net.URI;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,17 +37,28 @@ public interface SnapshotsApi {
    *
    * @param name under which it is kept, or would be
    * @param content opened once at most, read on a thread that may block, and closed
+   * @param stored {@code null} if it was made for this request, and so cannot be resumed
    */
-  record Download(String name, long sizeBytes, Supplier<InputStream> content) {}
+  record Download(
+      String name, long sizeBytes, Supplier<InputStream> content, @Nullable Stored stored) {}
 
-  /** Keys of the files that a shard has here, by which another server can tell what lacks. */
-  CompletionStage<Set<String>> keys(SnapshotScope.OfShard shard);
+  /** A snapshot in the store, of which any part can be read instead of its whole content. */
+  record Stored(Instant written, Ranges ranges) {}
+
+  /** Opens a part of a file, on a thread that may block. */
+  @FunctionalInterface
+  interface Ranges {
+    InputStream open(long offsetBytes, long lengthBytes);
+  }
+
+  /** What a shard has here, by which another server can tell what it lacks. */
+  CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard);
 
   /**
-   * Makes a partial snapshot, which is not kept, for who has the files with these keys; empty where
-   * those are all.
+   * Makes a partial snapshot, which is not kept, for the server with that manifest; empty if that
+   * server is up to date.
    */
-  CompletionStage<Optional<Download>> pass(SnapshotScope.OfShard shard, Set<String> known);
+  CompletionStage<Optional<Download>> pass(SnapshotScope.OfShard shard, ShardManifest known);
 
   /**
    * Has a shard hold what the same one of another server holds, of which only what lacks is sent.

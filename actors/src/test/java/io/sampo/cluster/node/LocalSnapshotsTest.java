@@ -11,6 +11,7 @@ import io.sampo.cluster.collection.api.NewShardKey;
 import io.sampo.cluster.collection.change.CollectionDefaults;
 import io.sampo.cluster.snapshot.BucketSettings;
 import io.sampo.cluster.snapshot.Recovery;
+import io.sampo.cluster.snapshot.ShardManifest;
 import io.sampo.cluster.snapshot.SnapshotEntry;
 import io.sampo.cluster.snapshot.SnapshotScope;
 import io.sampo.cluster.snapshot.SnapshotSettings;
@@ -63,7 +64,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -177,6 +177,12 @@ class LocalSnapshotsTest {
     var fetched = folder.resolve("snapshots/fetched");
     try (var content = await(node().snapshots().file(C, snapshot.name())).content().get()) {
       assertThat(Files.copy(content, fetched)).isEqualTo(snapshot.sizeBytes());
+    }
+    var stored =
+        Objects.requireNonNull(await(node().snapshots().file(C, snapshot.name())).stored());
+    try (var rest = stored.ranges().open(5000, snapshot.sizeBytes() - 5000)) {
+      var whole = Files.readAllBytes(fetched);
+      assertThat(rest.readAllBytes()).isEqualTo(Arrays.copyOfRange(whole, 5000, whole.length));
     }
     await(node().snapshots().delete(C, snapshot.name()));
     assertThat(file(snapshot)).doesNotExist();
@@ -353,8 +359,8 @@ class LocalSnapshotsTest {
     var source = new SnapshotScope.OfShard("c", new ShardId(0));
     var target = new SnapshotScope.OfShard("d", new ShardId(0));
     follow(source, target);
-    var first = await(node().snapshots().keys(target));
-    assertThat(first).isEqualTo(await(node().snapshots().keys(source)));
+    var first = await(node().snapshots().manifest(target));
+    assertThat(first).isEqualTo(await(node().snapshots().manifest(source)));
     assertThat(await(node().snapshots().pass(source, first))).isEmpty();
 
     write("c", List.of(point(POINTS + 1, 7), point(POINTS + 2, 7), point(POINTS + 3, 7)));
@@ -362,7 +368,7 @@ class LocalSnapshotsTest {
     save(source, first, missed);
     follow(source, target);
 
-    assertThat(await(node().snapshots().pass(source, await(node().snapshots().keys(target)))))
+    assertThat(await(node().snapshots().pass(source, await(node().snapshots().manifest(target)))))
         .isEmpty();
     var copied = points("d");
     assertThat(points("c")).containsAll(copied);
@@ -374,16 +380,40 @@ class LocalSnapshotsTest {
     assertThat(points("d")).isEqualTo(before);
   }
 
+  @Test
+  void aPartialSnapshotBringsRedefinedAndDeletedPayloadIndexes() throws IOException {
+    create("d", 2, 2);
+    var source = new SnapshotScope.OfShard("c", new ShardId(0));
+    var target = new SnapshotScope.OfShard("d", new ShardId(0));
+    var year = JsonPath.of("year");
+    var collections = node().collections();
+
+    for (var type : List.of(FieldSchema.FieldType.INTEGER, FieldSchema.FieldType.KEYWORD)) {
+      await(collections.createFieldIndex("c", year, FieldSchema.of(type), WriteOptions.WAIT));
+      follow(source, target);
+      assertThat(await(collections.info("d")).payloadSchema())
+          .containsOnlyKeys(year)
+          .isEqualTo(await(collections.info("c")).payloadSchema());
+    }
+    await(collections.deleteFieldIndex("c", year, WriteOptions.WAIT));
+    follow(source, target);
+
+    assertThat(await(collections.info("d")).payloadSchema()).isEmpty();
+    assertThat(await(node().snapshots().pass(source, await(node().snapshots().manifest(target)))))
+        .isEmpty();
+  }
+
   /** As clients do: with what the one server says to the other. */
   private void follow(SnapshotScope.OfShard source, SnapshotScope.OfShard target)
       throws IOException {
     var file = folder.resolve("snapshots/partial");
-    save(source, await(node().snapshots().keys(target)), file);
+    save(source, await(node().snapshots().manifest(target)), file);
     recover(target, file, null);
     Files.delete(file);
   }
 
-  private void save(SnapshotScope.OfShard source, Set<String> known, Path file) throws IOException {
+  private void save(SnapshotScope.OfShard source, ShardManifest known, Path file)
+      throws IOException {
     var made = await(node().snapshots().pass(source, known)).orElseThrow();
     try (var content = made.content().get()) {
       assertThat(Files.copy(content, file)).isEqualTo(made.sizeBytes());
@@ -424,7 +454,7 @@ class LocalSnapshotsTest {
         call.sendResponseHeaders(401, -1);
         return;
       }
-      var made = await(node().snapshots().pass(source, known));
+      var made = await(node().snapshots().pass(source, new ShardManifest(known, null)));
       if (made.isEmpty()) {
         call.sendResponseHeaders(304, -1);
         return;

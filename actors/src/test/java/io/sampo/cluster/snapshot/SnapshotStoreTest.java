@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,6 +80,9 @@ class SnapshotStoreTest {
 
     assertThat(store.find("large/one")).map(Kept::sizeBytes).contains((long) LARGE);
     assertThat(content(store, "large/one")).isEqualTo(content);
+    try (var part = store.read("large/one", 1000, 77)) {
+      assertThat(part.readAllBytes()).isEqualTo(Arrays.copyOfRange(content, 1000, 1077));
+    }
   }
 
   @Test
@@ -93,6 +97,15 @@ class SnapshotStoreTest {
     assertThatThrownBy(
             () -> SnapshotLocation.inBucket(URI.create("s3://backups/eu/two/c/a"), settings))
         .hasMessageContaining("s3://backups/eu/one/");
+  }
+
+  @Test
+  void theHostOfAnEndpointMayHaveAnUnderscore() throws IOException {
+    var store = BucketStore.open(bucket.settings("secret", "low", LoopbackNames.WITH_UNDERSCORE));
+
+    store.write("c/a", bytes("signed for that host"));
+
+    assertThat(content(store("bucket"), "low/c/a")).isEqualTo(bytes("signed for that host"));
   }
 
   @Test

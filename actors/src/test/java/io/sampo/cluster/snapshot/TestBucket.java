@@ -40,13 +40,18 @@ public final class TestBucket implements AutoCloseable {
 
   /** For somebody who knows this secret. */
   public BucketSettings settings(String secret, String prefix) {
+    return settings(secret, prefix, "127.0.0.1");
+  }
+
+  /** The same under another name of this machine. */
+  BucketSettings settings(String secret, String prefix, String host) {
     return new BucketSettings(
         NAME,
         prefix,
         "us-east-1",
         "key",
         secret,
-        Optional.of(URI.create("http://127.0.0.1:" + server.getPort())));
+        Optional.of(URI.create("http://" + host + ":" + server.getPort())));
   }
 
   /** For somebody who knows the right one. */

@@ -1,9 +1,9 @@
 package io.sampo.http.json;
 
+import io.sampo.cluster.snapshot.ShardManifest;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Readers of requests about parts of snapshots, and of those about backups. */
@@ -14,10 +14,11 @@ public final class PartialReader {
   public record Source(URI server, @Nullable String apiKey) {}
 
   /** What a server says that it has of a shard. */
-  public static Set<String> manifest(Json json) {
-    return new HashSet<>(
-        Fields.of(json, "SnapshotManifest")
-            .required("files", files -> Read.list(files, Read::text)));
+  public static ShardManifest manifest(Json json) {
+    var fields = Fields.of(json, "SnapshotManifest");
+    return new ShardManifest(
+        new HashSet<>(fields.required("files", files -> Read.list(files, Read::text))),
+        fields.optional("indexes", Read::text));
   }
 
   /** The server from which a shard is to be brought up to date. */

@@ -3,8 +3,8 @@ package io.sampo.http.json;
 import io.sampo.cluster.snapshot.Recovery;
 import io.sampo.cluster.snapshot.Recovery.Priority;
 import io.sampo.cluster.snapshot.SnapshotSource;
+import io.sampo.cluster.snapshot.SnapshotUrls;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -35,15 +35,10 @@ public final class RecoveryReader {
 
   static URI location(Json json) {
     var text = Read.text(json);
-    try {
-      var uri = new URI(text);
-      if (uri.isAbsolute()) {
-        return uri;
-      }
-    } catch (URISyntaxException _) {
-      // told below
-    }
-    throw new FormatException("relative URL without a base: \"" + text + "\"");
+    var fault = text.contains("://") ? "invalid URL" : "relative URL without a base";
+    return SnapshotUrls.parse(text)
+        .orElseThrow(
+            () -> new FormatException(fault + ": \"" + SnapshotUrls.redacted(text) + "\""));
   }
 
   /** One of the words for it. */

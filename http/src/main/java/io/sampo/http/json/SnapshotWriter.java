@@ -2,12 +2,12 @@ package io.sampo.http.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.snapshot.BackupsApi.Backup;
+import io.sampo.cluster.snapshot.ShardManifest;
 import io.sampo.cluster.snapshot.SnapshotEntry;
 import java.io.IOException;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /** Snapshots as answers describe them. */
 public final class SnapshotWriter {
@@ -25,13 +25,14 @@ public final class SnapshotWriter {
   }
 
   /** What a server has of a shard, for {@link PartialReader#manifest}. */
-  public static void manifest(Set<String> keys, JsonGenerator out) throws IOException {
+  public static void manifest(ShardManifest manifest, JsonGenerator out) throws IOException {
     out.writeStartObject();
     out.writeArrayFieldStart("files");
-    for (var key : keys) {
+    for (var key : manifest.files()) {
       out.writeString(key);
     }
     out.writeEndArray();
+    out.writeStringField("indexes", manifest.indexes());
     out.writeEndObject();
   }
 

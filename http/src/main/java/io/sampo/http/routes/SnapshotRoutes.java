@@ -135,7 +135,7 @@ public final class SnapshotRoutes {
   }
 
   private CompletionStage<Answer> manifest(Call call) {
-    return Answers.later(snapshots.keys(shard(call)), SnapshotWriter::manifest);
+    return Answers.later(snapshots.manifest(shard(call)), SnapshotWriter::manifest);
   }
 
   private CompletionStage<Answer> passOthers(Call call) {

@@ -59,7 +59,8 @@ public final class Configuration {
       return new Loaded.Faulty(merged.faults());
     }
     var faults = new ArrayList<>(Certificates.faults(merged, workingFolder));
-    faults.addAll(SnapshotBucket.faults(merged));
+    var bucket = new SnapshotBucket(merged, environment);
+    faults.addAll(bucket.faults());
     faults.addAll(AccessKeys.faults(merged));
     faults.addAll(CollectionKeys.faults(merged));
     if (!faults.isEmpty()) {
@@ -73,7 +74,7 @@ public final class Configuration {
     return new Loaded.Usable(
         new NodeSettings(
             log(merged, workingFolder),
-            storage(merged, workingFolder),
+            storage(merged, workingFolder, bucket),
             service(merged, workingFolder),
             cluster(merged, workingFolder)),
         notes,
@@ -150,12 +151,12 @@ public final class Configuration {
     return warnings;
   }
 
-  private static StorageSettings storage(Merged from, Path workingFolder) {
+  private static StorageSettings storage(Merged from, Path workingFolder, SnapshotBucket bucket) {
     var limit = from.wholeOrNull("storage.performance.update_rate_limit");
     return new StorageSettings(
         workingFolder.resolve(from.text("storage.storage_path")).normalize(),
         workingFolder.resolve(from.text("storage.snapshots_path")).normalize(),
-        SnapshotBucket.of(from),
+        bucket.settings(),
         from.text("storage.snapshots_config.snapshots_storage").equals("links"),
         from.optionalText("storage.temp_path").map(path -> workingFolder.resolve(path).normalize()),
         Fsync.valueOf(from.text("storage.wal.fsync").toUpperCase(Locale.ROOT)),

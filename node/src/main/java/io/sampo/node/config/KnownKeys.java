@@ -51,7 +51,7 @@ final class KnownKeys {
         EFFECTIVE);
     optional("storage.snapshots_config.s3_config.bucket", new Kind.Text(), EFFECTIVE);
     optional("storage.snapshots_config.s3_config.prefix", new Kind.Text(), EFFECTIVE);
-    add("storage.snapshots_config.s3_config.region", new Kind.Text(), "us-east-1", EFFECTIVE);
+    optional("storage.snapshots_config.s3_config.region", new Kind.Text(), EFFECTIVE);
     secret("storage.snapshots_config.s3_config.access_key", EFFECTIVE);
     secret("storage.snapshots_config.s3_config.secret_key", EFFECTIVE);
     optional("storage.snapshots_config.s3_config.endpoint_url", new Kind.Text(), EFFECTIVE);

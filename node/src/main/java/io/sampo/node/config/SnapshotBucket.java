@@ -1,68 +1,99 @@
 package io.sampo.node.config;
 
 import io.sampo.cluster.snapshot.BucketSettings;
+import io.sampo.cluster.snapshot.SnapshotUrls;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The bucket of S3 that the section {@code storage.snapshots_config} names. */
-final class SnapshotBucket {
+/**
+ * The bucket of S3 that the section {@code storage.snapshots_config} names. As in Qdrant, the usual
+ * {@code AWS_} variables supply what the section leaves out.
+ */
+record SnapshotBucket(Merged from, Map<String, String> environment) {
   private static final String SECTION = "storage.snapshots_config.";
   private static final String S3 = SECTION + "s3_config.";
+  private static final String DEFAULT_REGION = "us-east-1";
   private static final List<String> NEEDED = List.of("bucket", "access_key", "secret_key");
 
-  private SnapshotBucket() {}
+  /** By key; the first variable that is set wins. */
+  private static final Map<String, List<String>> VARIABLES =
+      Map.of(
+          "region", List.of("AWS_REGION", "AWS_DEFAULT_REGION"),
+          "endpoint_url", List.of("AWS_ENDPOINT", "AWS_ENDPOINT_URL"),
+          "access_key", List.of("AWS_ACCESS_KEY_ID"),
+          "secret_key", List.of("AWS_SECRET_ACCESS_KEY"));
 
   /** Why no snapshot could be kept there. */
-  static List<Fault> faults(Merged from) {
+  List<Fault> faults() {
     var faults = new ArrayList<Fault>();
-    if (isWanted(from)) {
+    if (isWanted()) {
       for (var key : NEEDED) {
-        if (from.optionalText(S3 + key).isEmpty()) {
+        if (value(key).isEmpty()) {
           faults.add(
               new Fault(
                   SECTION + "snapshots_storage is \"s3\", but " + S3 + key + " is not given"));
         }
       }
-      from.optionalText(S3 + "endpoint_url")
-          .filter(url -> !isEndpoint(url))
-          .ifPresent(
-              url ->
-                  faults.add(
-                      new Fault(
-                          S3
-                              + "endpoint_url is \""
-                              + url
-                              + "\", but must be an http or https URL")));
+      var url = value("endpoint_url");
+      if (url.isPresent() && endpoint().isEmpty()) {
+        var source =
+            from.optionalText(S3 + "endpoint_url").isPresent()
+                ? S3 + "endpoint_url"
+                : "AWS_ENDPOINT or AWS_ENDPOINT_URL";
+        faults.add(
+            new Fault(
+                "%s is \"%s\", but must be an http or https URL"
+                    .formatted(source, SnapshotUrls.redacted(url.get()))));
+      }
     }
     return faults;
   }
 
-  private static boolean isEndpoint(String url) {
-    try {
-      var uri = URI.create(url);
-      return uri.getHost() != null && List.of("http", "https").contains(uri.getScheme());
-    } catch (IllegalArgumentException _) {
-      return false;
-    }
-  }
-
   /** Empty where snapshots lie in a folder. */
-  static Optional<BucketSettings> of(Merged from) {
-    return isWanted(from)
+  Optional<BucketSettings> settings() {
+    return isWanted()
         ? Optional.of(
             new BucketSettings(
-                from.text(S3 + "bucket"),
-                from.optionalText(S3 + "prefix").orElse(""),
-                from.text(S3 + "region"),
-                from.text(S3 + "access_key"),
-                from.text(S3 + "secret_key"),
-                from.optionalText(S3 + "endpoint_url").map(URI::create)))
+                value("bucket").orElseThrow(),
+                value("prefix").orElse(""),
+                value("region").orElse(DEFAULT_REGION),
+                value("access_key").orElseThrow(),
+                value("secret_key").orElseThrow(),
+                sessionToken(),
+                endpoint()))
         : Optional.empty();
   }
 
-  private static boolean isWanted(Merged from) {
+  private Optional<URI> endpoint() {
+    return value("endpoint_url").flatMap(SnapshotUrls::parse).filter(SnapshotUrls::isHttp);
+  }
+
+  /** A token is valid only with its own key, which the configuration may have overridden. */
+  private Optional<String> sessionToken() {
+    var owner = variable("AWS_ACCESS_KEY_ID");
+    return variable("AWS_SESSION_TOKEN")
+        .filter(_ -> owner.isEmpty() || owner.equals(value("access_key")));
+  }
+
+  private Optional<String> value(String key) {
+    return Stream.concat(
+            from.optionalText(S3 + key).stream(),
+            VARIABLES.getOrDefault(key, List.of()).stream()
+                .flatMap(name -> variable(name).stream()))
+        .findFirst();
+  }
+
+  private Optional<String> variable(String name) {
+    return Optional.of(Objects.requireNonNullElse(environment.get(name), "").strip())
+        .filter(text -> !text.isEmpty());
+  }
+
+  private boolean isWanted() {
     return from.text(SECTION + "snapshots_storage").equals("s3");
   }
 }

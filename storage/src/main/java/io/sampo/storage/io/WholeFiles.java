@@ -39,11 +39,20 @@ public final class WholeFiles {
 
   /** Reads a part of a file, which must have it. */
   public static InputStream read(Path file, long offsetBytes, long lengthBytes) {
-    var in = read(file);
+    return part(read(file), file, offsetBytes, lengthBytes);
+  }
+
+  /** A part of the content of a file; closes {@code in} when it is closed or fails. */
+  public static InputStream part(InputStream in, Path file, long offsetBytes, long lengthBytes) {
     try {
       in.skipNBytes(offsetBytes);
       return new FirstBytes(in, lengthBytes);
     } catch (IOException e) {
+      try {
+        in.close();
+      } catch (IOException also) {
+        e.addSuppressed(also);
+      }
       throw StorageException.of(file, e);
     }
   }

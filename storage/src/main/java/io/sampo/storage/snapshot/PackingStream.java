@@ -22,6 +22,8 @@ import java.util.function.Supplier;
  * file is open at a time. One thread.
  */
 final class PackingStream extends InputStream {
+  private static final int SKIP_BYTES = 256 << 10;
+
   private final Queue<Supplier<InputStream>> parts = new ArrayDeque<>();
   private final Map<String, MessageDigest> digests = new LinkedHashMap<>();
   private InputStream part = nullInputStream();
@@ -87,6 +89,21 @@ final class PackingStream extends InputStream {
       read = part.read(to, offset, length);
     }
     return read;
+  }
+
+  /** Skipped bytes are read all the same, because the checksums at the end cover them. */
+  @Override
+  public long skip(long bytes) throws IOException {
+    var buffer = new byte[Math.clamp(bytes, 0, SKIP_BYTES)];
+    long left = bytes;
+    while (left > 0) {
+      int read = read(buffer, 0, (int) Math.min(left, buffer.length));
+      if (read < 0) {
+        break;
+      }
+      left -= read;
+    }
+    return bytes - left;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.sampo.storage.snapshot;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.WriteBehind;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.snapshot.Tar.BadHeader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,8 +19,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link SnapshotWriter} wrote, once from its beginning to its end, at the same memory
- * whatever its size. One thread.
+ * Reads what {@link SnapshotWriter} wrote, once from its beginning to its end, with memory that
+ * depends only on its number of files. One thread.
  */
 public final class SnapshotReader {
   /** Far above what describes any collection, far below what fills a heap. */
@@ -28,7 +29,11 @@ public final class SnapshotReader {
   /** Relative, and without elements that begin with a dot. */
   private static final Pattern NAME = Pattern.compile("\\w[\\w.-]*(/\\w[\\w.-]*)*");
 
+  /** A name of 100 bytes and its checksum: in the map, and in two lists of checksums. */
+  private static final int BYTES_PER_NAME = 1 << 10;
+
   private final InputStream in;
+  private final Reservation memory;
   private final Pieces pieces = new Pieces();
   private final WriteBehind behind = new WriteBehind(LocalDisk.INSTANCE);
 
@@ -37,8 +42,13 @@ public final class SnapshotReader {
 
   private final Set<String> folders = new HashSet<>();
 
-  /** At the beginning of an archive. */
-  public SnapshotReader(InputStream in) {
+  /**
+   * At the beginning of an archive.
+   *
+   * @param memory grows by the first file and by what is remembered of the others
+   */
+  public SnapshotReader(InputStream in, Reservation memory) {
+    this.memory = memory;
     this.in = in;
   }
 
@@ -107,17 +117,19 @@ public final class SnapshotReader {
       throw new BadSnapshotException("a file in it is named `" + name + "`");
     }
     boolean taken = found.containsKey(name) || folders.contains(name);
-    boolean newFolder = folders.isEmpty();
+    int knownFolders = folders.size();
     for (int end = name.indexOf('/'); end >= 0; end = name.indexOf('/', end + 1)) {
       var parent = name.substring(0, end);
       taken |= found.containsKey(parent);
-      newFolder |= folders.add(parent);
+      folders.add(parent);
     }
     if (taken) {
       throw new BadSnapshotException("the name of `" + name + "` is used twice in it");
     }
+    int newFolders = folders.size() - knownFolders;
+    memory.grow((1L + newFolders) * BYTES_PER_NAME);
     var file = root.resolve(name);
-    if (newFolder) {
+    if (newFolders > 0 || knownFolders == 0) {
       LocalDisk.INSTANCE.createFolder(file.resolveSibling(""));
     }
     return file;
@@ -127,6 +139,7 @@ public final class SnapshotReader {
     if (entry.lengthBytes() > MAX_SMALL_BYTES) {
       throw new BadSnapshotException(entry.name() + " in it is too large");
     }
+    memory.grow(2 * entry.lengthBytes());
     var content = new ByteArrayOutputStream((int) entry.lengthBytes());
     copy(entry, content);
     return content.toByteArray();

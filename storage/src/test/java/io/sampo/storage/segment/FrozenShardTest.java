@@ -7,6 +7,7 @@ import io.sampo.storage.io.WholeFiles;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateOperation.DeletePoints;
 import io.sampo.storage.model.UpdateOperation.Reset;
 import io.sampo.storage.model.UpdateOperation.Upsert;
@@ -56,7 +57,7 @@ class FrozenShardTest {
       writer.finish();
     }
     try (var in = WholeFiles.read(archive)) {
-      new SnapshotReader(in).extract(folder.resolve("copy"));
+      new SnapshotReader(in, Reservation.UNLIMITED).extract(folder.resolve("copy"));
     }
     return rig("copy");
   }

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.Reservation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
@@ -42,7 +47,7 @@ class SnapshotReaderTest {
 
   private void extract() throws IOException, BadSnapshotException {
     try (var in = WholeFiles.read(file)) {
-      new SnapshotReader(in).extract(extracted);
+      new SnapshotReader(in, Reservation.UNLIMITED).extract(extracted);
     }
   }
 
@@ -57,7 +62,7 @@ class SnapshotReaderTest {
     }
 
     try (var in = WholeFiles.read(file)) {
-      var reader = new SnapshotReader(in);
+      var reader = new SnapshotReader(in, Reservation.UNLIMITED);
       assertThat(reader.first("first.json")).asString(StandardCharsets.UTF_8).isEqualTo("{}");
       reader.extract(extracted);
     }
@@ -143,8 +148,24 @@ class SnapshotReaderTest {
     }
 
     for (var bytes : List.of(Files.readAllBytes(file), compressed.toByteArray())) {
-      assertThatThrownBy(() -> new SnapshotReader(new ByteArrayInputStream(bytes)).first("a"))
+      assertThatThrownBy(
+              () ->
+                  new SnapshotReader(new ByteArrayInputStream(bytes), Reservation.UNLIMITED)
+                      .first("a"))
           .hasMessageStartingWith("it is a snapshot of Qdrant");
+    }
+  }
+
+  @Test
+  void theSizeThatAHeaderAnnouncesIsReservedBeforeItIsAllocated() {
+    var header = Tar.header(new Tar.Entry("a", 60 << 20));
+
+    try (var memory = new MemoryBudget(1 << 20, Duration.ZERO).open(MemoryBudget.Use.REQUEST)) {
+      assertThatThrownBy(
+              () -> new SnapshotReader(new ByteArrayInputStream(header), memory).first("a"))
+          .isInstanceOfSatisfying(
+              RefusedException.class,
+              e -> assertThat(e.refusal()).isInstanceOf(Refusal.TooLarge.class));
     }
   }
 
@@ -160,7 +181,10 @@ class SnapshotReaderTest {
     Files.writeString(file, "no archive ".repeat(100));
 
     assertThatThrownBy(
-            () -> new SnapshotReader(new ByteArrayInputStream(Files.readAllBytes(file))).first("a"))
+            () ->
+                new SnapshotReader(
+                        new ByteArrayInputStream(Files.readAllBytes(file)), Reservation.UNLIMITED)
+                    .first("a"))
         .isInstanceOf(BadSnapshotException.class)
         .hasMessageStartingWith("it is no tar archive");
   }

@@ -160,11 +160,6 @@ public final class LocalCollections implements CollectionsApi {
   @Override
   public CompletionStage<Boolean> create(
       String collection, NewCollection settings, @Nullable Duration timeout) {
-    if (collection.equals(".") || collection.equals("..")) {
-      return CompletableFuture.failedStage(
-          new RefusedException(
-              new Refusal.BadInput("a collection cannot be named `" + collection + "`")));
-    }
     return create(
         collection,
         dependencies
@@ -331,6 +326,12 @@ public final class LocalCollections implements CollectionsApi {
             entry ->
                 StrictMode.of(entry.config(), entry.indexes())
                     .ifPresent(mode -> mode.checkNewIndex(entry.indexes().size())));
+    return putFieldIndex(collection, field, schema, options);
+  }
+
+  /** The same without the limits of strict mode, for a definition that is known to be valid. */
+  public CompletionStage<UpdateResult> putFieldIndex(
+      String collection, JsonPath field, FieldSchema schema, WriteOptions options) {
     dependencies.quotas().check(Optional.empty());
     return agreeThenApply(
         collection,

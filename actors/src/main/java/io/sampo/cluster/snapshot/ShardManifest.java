@@ -1,0 +1,36 @@
+package io.sampo.cluster.snapshot;
+
+import io.sampo.cluster.catalog.CatalogCodec;
+import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.storage.segment.ShardFile;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a server has of a shard, by which another server decides what a partial snapshot holds.
+ *
+ * @param files the keys of its files
+ * @param indexes a hash of the definitions of its payload indexes; {@code null} = not known
+ */
+public record ShardManifest(Set<String> files, @Nullable String indexes) {
+  public ShardManifest {
+    files = Set.copyOf(files);
+  }
+
+  static ShardManifest of(List<ShardFile> files, CollectionEntry collection) {
+    var definitions = CatalogCodec.write(new TreeMap<>(collection.indexes()), Map.class);
+    return new ShardManifest(
+        files.stream().map(ShardFile::key).collect(Collectors.toSet()),
+        UUID.nameUUIDFromBytes(definitions).toString());
+  }
+
+  /** Whether the server with this manifest needs nothing from {@code source}. */
+  boolean isUpToDateWith(ShardManifest source) {
+    return files.equals(source.files) && (indexes == null || indexes.equals(source.indexes));
+  }
+}
