@@ -6,7 +6,7 @@
   <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Sampo</name>
-  <description>A distributed vector database on Apache Pekko, wire-compatible with Qdrant 1.19.</description>
+  <description>A distributed vector database on Apache Pekko, wire-compatible with Qdrant 1.20.</description>
   <licenses>
     <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license>
   </licenses>
@@ -52,6 +52,9 @@
     <!-- Flags that every Sampo JVM needs: the server, the tests and the tools. -->
     <jvm.flags>--add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <test.jvm.flags/>
+
+    <format.mode>check</format.mode>
+    <format.skip>false</format.skip>
   </properties>
 
   <dependencyManagement>
@@ -207,7 +210,8 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
+          <!-- With several forks, 3.5 loads the test classes in Maven's own JVM, which may be too old for them. -->
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
             <argLine>${jvm.flags} ${test.jvm.flags} -ea</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -235,25 +239,38 @@
         <executions><execution><goals><goal>select-jdk-toolchain</goal></goals>
           <configuration><version>[25,)</version></configuration></execution></executions>
       </plugin>
+      <!-- The formatter runs once for all modules, in a JVM of its own. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+        <inherited>false</inherited>
+        <executions><execution>
+          <id>formatter</id><phase>initialize</phase><goals><goal>copy</goal></goals>
+          <configuration>
+            <skip>${format.skip}</skip>
+            <artifactItems><artifactItem>
+              <groupId>com.google.googlejavaformat</groupId><artifactId>google-java-format</artifactId>
+              <version>${google-java-format.version}</version><classifier>all-deps</classifier>
+            </artifactItem></artifactItems>
+            <outputDirectory>${project.build.directory}</outputDirectory>
+          </configuration>
+        </execution></executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+        <inherited>false</inherited>
+        <executions><execution>
+          <id>format</id><phase>process-sources</phase><goals><goal>exec</goal></goals>
+          <configuration>
+            <skip>${format.skip}</skip>
+            <executable>bash</executable>
+            <arguments>
+              <argument>${project.basedir}/.ci/format</argument>
+              <argument>${format.mode}</argument>
+              <argument>${project.build.directory}/google-java-format-${google-java-format.version}-all-deps.jar</argument>
+            </arguments>
+          </configuration>
+        </execution></executions>
+      </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <!-- The formatter runs inside Maven's own JVM and needs JDK 25 there; ./dev and .ci/run see to that. -->
-      <id>format</id>
-      <activation><jdk>[25,)</jdk></activation>
-      <build><plugins>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.11.0</version>
-        <configuration>
-          <java>
-            <googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat>
-            <removeUnusedImports/>
-          </java>
-        </configuration>
-        <executions><execution><phase>process-sources</phase><goals><goal>check</goal></goals></execution></executions>
-      </plugin>
-      </plugins></build>
-    </profile>
-  </profiles>
 </project>

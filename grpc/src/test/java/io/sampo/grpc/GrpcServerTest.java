@@ -184,11 +184,13 @@ class GrpcServerTest {
   void streamsAcceptAFewKibAfterDecompression() {
     var request =
         io.grpc.health.v1.HealthCheckRequest.newBuilder().setService("x".repeat(100_000)).build();
-    for (var encoding : List.of("identity", "gzip")) {
-      var health = io.grpc.health.v1.HealthGrpc.newBlockingStub(channel).withCompression(encoding);
-      assertThatThrownBy(() -> health.watch(request).next())
-          .hasMessageContainingAll("RESOURCE_EXHAUSTED", "4096 bytes");
-    }
+    var health = io.grpc.health.v1.HealthGrpc.newBlockingStub(channel);
+
+    assertThatThrownBy(() -> health.withCompression("gzip").watch(request).next())
+        .hasMessageContainingAll("RESOURCE_EXHAUSTED", "4096 bytes");
+    // A stream that is still sending is cancelled, which may overtake the status.
+    assertThatThrownBy(() -> health.watch(request).next())
+        .hasMessageMatching("(RESOURCE_EXHAUSTED|CANCELLED).*");
   }
 
   @Test
