@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
  * {@code ./dev mixed [--seed S]}: peers of the released build and of this one in one cluster. While
  * clients of all of them write and read, one of each build is killed and started again, and the old
  * ones are replaced by new ones in turn. Nothing that was acknowledged may be lost, all replicas
- * must end equal, and all peers must answer reads of every kind alike. A change that the released
- * build could not read is refused as long as one of its peers is there.
+ * must end equal, and all peers must answer reads of every kind alike. Both builds must apply a
+ * change that is packed in the log.
  */
 public final class MixedBuilds {
   private static final int PEERS = 3;
@@ -69,34 +69,21 @@ public final class MixedBuilds {
     var answers = SameAnswers.create(cluster);
     answers.check();
     told("same answers");
-    refusesLarge();
-    told("large change refused");
+    takesLarge();
+    told("large change made");
     var settings = new RoundSettings(seed, PEERS, 2, 1, "mixed", CALM, Set.of());
     var report = HistoryRound.run(cluster, settings, () -> trouble(answers));
     told("all replicas equal");
     answers.check();
     told("same answers");
-    takesLarge();
-    told("large change made");
     System.out.println(report);
     return report.isWell();
-  }
-
-  /** Peers of the released build could not read it in their log. */
-  private void refusesLarge() {
-    var refused = createLarge();
-    if (!(refused instanceof Answer.Given given)
-        || given.isOk()
-        || old.stream().noneMatch(peer -> given.text().contains(peer.uri()))) {
-      throw new AssertionError("a large change, with old peers: " + refused);
-    }
-    cluster.awaitAgreement(START_LIMIT);
   }
 
   private void takesLarge() {
     var made = createLarge();
     if (!made.isOk()) {
-      throw new AssertionError("a large change, without old peers: " + made);
+      throw new AssertionError("a large change: " + made);
     }
     cluster.awaitTrue(
         "the large collection everywhere",
@@ -107,7 +94,7 @@ public final class MixedBuilds {
                     peer -> peer.collections().filter(names -> names.contains(LARGE)).isPresent()));
   }
 
-  /** Its definition is longer than an entry of the released build's log may be. */
+  /** Its definition is so long that its entry in the log is packed. */
   private Answer createLarge() {
     return cluster
         .peer(0)

@@ -1,6 +1,7 @@
 package io.sampo.fault;
 
 import io.sampo.contract.SampoProcess;
+import io.sampo.peers.Answer;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.nio.file.Files;
@@ -12,12 +13,15 @@ import java.util.List;
 /**
  * {@code ./dev upgrade}: three peers of the released build, with two replicas of each shard, are
  * replaced by peers of this build one after the other, and then each is started once more. Clients
- * write and read meanwhile: no request may fail, and nothing may be lost.
+ * write and read meanwhile: no request may fail, and nothing may be lost. All peers have an API key
+ * and keep their configuration: their ports must demand the key once the last one is upgraded.
  */
 public final class RollingUpgrade {
   private static final int PEERS = 3;
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final int TOLD = 10;
+  private static final String API_KEY = "rolling-upgrade";
+  private static final String ENFORCED = "The peer ports demand the API key";
 
   private RollingUpgrade() {}
 
@@ -37,6 +41,8 @@ public final class RollingUpgrade {
   private static List<String> upgrade(LocalCluster cluster, Path released)
       throws InterruptedException {
     cluster.peers().forEach(peer -> peer.process().launcher(released));
+    cluster.peers().forEach(peer -> peer.set("service.api_key", API_KEY));
+    System.setProperty(Answer.API_KEY_PROPERTY, API_KEY);
     cluster.start();
     var collection = ReplicatedCollection.create(cluster, PEERS, 2, 1);
     var load = FailoverLoad.start(collection, cluster.peers());
@@ -47,6 +53,10 @@ public final class RollingUpgrade {
         start(cluster, peer, collection);
         System.out.println(peer + " upgraded: " + load.report());
       }
+      cluster.awaitTrue(
+          "ports that demand the key",
+          START_LIMIT,
+          () -> cluster.peers().stream().allMatch(peer -> peer.logs(ENFORCED)));
       for (var peer : cluster.peers()) {
         peer.terminate();
         start(cluster, peer, collection);
@@ -62,6 +72,7 @@ public final class RollingUpgrade {
   private static void start(LocalCluster cluster, Peer peer, ReplicatedCollection collection) {
     peer.start(START_LIMIT);
     cluster.awaitAgreement(START_LIMIT);
+    cluster.awaitTrue("control cluster", START_LIMIT, cluster::areInControlCluster);
     collection.awaitActive();
   }
 }

@@ -9,10 +9,15 @@ import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** What came of a request. */
 public sealed interface Answer {
+  /** The system property with the API key that all requests of this process send. */
+  String API_KEY_PROPERTY = "sampo.api-key";
+
   /** The server answered. */
   record Given(int status, String text) implements Answer {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -46,7 +51,10 @@ public sealed interface Answer {
   /** Sends one request on a connection of its own, once. */
   static Answer to(URI server, String method, String path, Optional<String> body, Duration limit) {
     try (var http = new WireHttp(server, limit)) {
-      var response = http.send(method, path, body);
+      var headers = new HashMap<>(Map.of("Content-Type", "application/json"));
+      Optional.ofNullable(System.getProperty(API_KEY_PROPERTY))
+          .ifPresent(key -> headers.put("api-key", key));
+      var response = http.send(method, path, headers, body);
       return new Given(response.status(), response.text());
     } catch (ConnectException e) {
       return new Unsent(String.valueOf(e.getMessage()));
