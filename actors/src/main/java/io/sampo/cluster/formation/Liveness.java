@@ -35,6 +35,7 @@ public final class Liveness {
   private static final Duration CLOCK_WINDOW = Duration.ofSeconds(5);
 
   private final Duration silenceLimit;
+  private final PeerClocks clocks = new PeerClocks();
   private final Map<Long, Heard> heard = new HashMap<>();
   private final Map<Long, MemberId> incarnations = new HashMap<>();
   private final List<Runnable> stallListeners = new CopyOnWriteArrayList<>();
@@ -101,6 +102,11 @@ public final class Liveness {
     return silenceLimit;
   }
 
+  /** The clocks in the heartbeats. */
+  public PeerClocks clocks() {
+    return clocks;
+  }
+
   /**
    * Takes a heartbeat.
    *
@@ -113,6 +119,7 @@ public final class Liveness {
     known.heartbeat = heartbeat;
     known.ledNanos = heartbeat.led() ? nowNanos : known.ledNanos;
     known.clock(clockMillis - heartbeat.clockMillis(), nowNanos);
+    clocks.heard(heartbeat.from().peer(), heartbeat.clockMillis(), clockMillis, nowNanos);
     heartbeat.control().ifPresent(control -> incarnations.put(control.uid(), heartbeat.from()));
   }
 

@@ -5,6 +5,7 @@ import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.shard.actor.DesiredReplica;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.core.ShardTime;
 import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -167,7 +168,8 @@ public final class DepartingReplicas {
   }
 
   private boolean isPast(Replica now) {
-    var last = Instant.ofEpochMilli(now.latestHlt() >> COUNTER_BITS);
+    long shiftMillis = ShardTime.shiftMillis(now.latestHlt(), peers.now().toEpochMilli());
+    var last = Instant.ofEpochMilli((now.latestHlt() >> COUNTER_BITS) - shiftMillis);
     return last.plus(LONGEST_ABSENCE).isBefore(peers.now());
   }
 

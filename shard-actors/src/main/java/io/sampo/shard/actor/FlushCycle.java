@@ -1,17 +1,21 @@
 package io.sampo.shard.actor;
 
+import io.sampo.shard.core.ShardTime;
 import io.sampo.shard.model.Replica;
 import io.sampo.storage.shard.FrozenFiles;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The flushes of one replica's engine, one at a time: when one is due, the machine's state that is
  * kept with it, and what of the log is not needed after it. Of the replica's actor.
  */
 final class FlushCycle {
+  private static final Logger LOG = LoggerFactory.getLogger(FlushCycle.class);
 
   /** How a flush ended. */
   sealed interface Outcome {
@@ -30,6 +34,7 @@ final class FlushCycle {
   private final ReplicaSettings settings;
   private final ApplyWorker worker;
   private final Consumer<Outcome> onOutcome;
+  private final ShardTime shardTime = new ShardTime();
   private boolean flushing;
   private long bytesSinceFlush;
 
@@ -84,7 +89,7 @@ final class FlushCycle {
     bytesSinceFlush = 0;
     replica
         .engine()
-        .forgetDeletions(settings.deletions().forgettable(replica.id(), settings.time().millis()));
+        .forgetDeletions(settings.deletions().forgettable(replica.id(), tombstoneMillis(state)));
     flushBehind(
         state,
         flush ->
@@ -94,6 +99,18 @@ final class FlushCycle {
                         failure == null
                             ? new Outcome.Flushed(state, operation)
                             : new Outcome.Failed(failure))));
+  }
+
+  private long tombstoneMillis(Replica state) {
+    boolean wasShifted = shardTime.isShifted();
+    long millis = shardTime.forTombstones(state.latestHlt(), settings.time().millis());
+    if (shardTime.isShifted() && !wasShifted) {
+      LOG.warn(
+          "{} holds timestamps from the future: a clock was far ahead, or is far behind now. New"
+              + " writes are ordered after them, and by the current time among themselves",
+          worker.folder());
+    }
+    return millis;
   }
 
   /** The flush ended; after a good one the log may go up to what is durable. */

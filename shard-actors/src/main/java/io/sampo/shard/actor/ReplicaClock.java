@@ -1,6 +1,7 @@
 package io.sampo.shard.actor;
 
 import io.sampo.shard.core.ReplicaMachine;
+import io.sampo.shard.core.ShardTime;
 import io.sampo.shard.model.Draft;
 import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaCommand;
@@ -24,6 +25,7 @@ final class ReplicaClock {
   private final PeerId self;
   private final InstantSource time;
   private final IntUnaryOperator next;
+  private final ShardTime shardTime = new ShardTime();
   private Clock clock;
 
   /**
@@ -52,7 +54,7 @@ final class ReplicaClock {
 
   /** What the machine in that state is told of the draft, which is resolved. */
   ReplicaCommand.Take take(Replica state, Draft draft) {
-    long now = time.millis();
+    long now = shardTime.forWrites(state.latestHlt(), time.millis());
     return switch (draft) {
       case Draft.Resolved(var update) ->
           new ReplicaCommand.Take(

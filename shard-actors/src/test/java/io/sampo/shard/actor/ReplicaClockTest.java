@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.shard.model.Draft;
 import io.sampo.shard.model.Replica;
 import io.sampo.storage.model.Stamp;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,29 @@ class ReplicaClockTest {
     var draft = new Draft.Conditional(_ -> ReplicaFixture.operation(1));
     assertThatThrownBy(() -> clock.take(Replica.NEW, draft))
         .isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  void theLaterWriteOfSeparatedReplicasWinsAfterAClockWasAYearAhead() {
+    long spoiled = now.plus(Duration.ofDays(365)).toEpochMilli() << 16;
+
+    var lastOfMany = writeAfterRestart(spoiled, 4);
+    now = now.plusSeconds(1);
+    var lastOfFew = writeAfterRestart(spoiled, 2);
+
+    assertThat(lastOfMany.hlt()).isGreaterThan(spoiled);
+    assertThat(lastOfFew.hlt()).isGreaterThan(lastOfMany.hlt());
+  }
+
+  private Stamp writeAfterRestart(long latestHlt, int writes) {
+    var clock = clock(least -> least);
+    var stamp = new Stamp(ReplicaFixture.SELF, 1, 1, latestHlt);
+    var state = Replica.NEW;
+    for (int i = 1; i <= writes; i++) {
+      state = state.after(i, state.versionVector(), stamp.hlt(), state.coverage());
+      stamp = stamp(clock, state);
+    }
+    return stamp;
   }
 
   private ReplicaClock clock(IntUnaryOperator next) {
