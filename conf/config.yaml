@@ -105,6 +105,7 @@ service:
   alt_api_key: null # another one for the same, so that keys can be changed without a break
   read_only_api_key: null # one for what changes nothing
   jwt_rbac: false # true: tokens (JWT) that are signed with api_key or alt_api_key open what they name
+  enforce_internal_auth: true # the ports between peers demand api_key or alt_api_key, if one is set
   enable_tls: false # of REST and gRPC; then tls.cert and tls.key are needed
   verify_https_client_certificate: false # clients of REST must show a certificate of tls.ca_cert
   metrics_port: null # a port for /metrics alone; http_port has it in any case

@@ -15,6 +15,7 @@ import io.sampo.cluster.upkeep.Upkeep;
 import io.sampo.cluster.wire.LineSecurity;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerAuth;
 import io.sampo.grpc.GrpcSettings;
 import io.sampo.http.RestSettings;
 import io.sampo.http.json.ConfigWriter;
@@ -101,6 +102,7 @@ final class Wiring {
   /** This peer's part in a cluster; its control plane is an actor system of its own. */
   static ClusterSetup cluster(NodeSettings settings, Peering peering) throws StartFailure {
     var cluster = settings.cluster();
+    var network = network(settings, peering.self());
     return new ClusterSetup(
         text(peering.self()),
         peering.bootstrap().map(Wiring::text),
@@ -109,7 +111,7 @@ final class Wiring {
         cluster.compactEntries(),
         cluster.bootstrapTimeout(),
         Version.WIRE,
-        network(settings, peering.self()),
+        network,
         cluster.transferBytesPerSecond(),
         cluster.balance(),
         () ->
@@ -117,7 +119,8 @@ final class Wiring {
                 Behaviors.empty(),
                 "sampo-control",
                 PekkoConfig.setup(
-                    PekkoConfig.control(settings, peering.self().host(), cluster.controlPort()))));
+                    PekkoConfig.control(settings, peering.self().host(), cluster.controlPort()),
+                    network)));
   }
 
   static NetworkSettings network(NodeSettings settings, PeerUri self) throws StartFailure {
@@ -127,7 +130,10 @@ final class Wiring {
         cluster.host(),
         cluster.port(),
         cluster.connectTimeout(),
-        cluster.tls().isPresent() ? Optional.of(security(cluster.tls().get())) : Optional.empty());
+        cluster.tls().isPresent() ? Optional.of(security(cluster.tls().get())) : Optional.empty(),
+        cluster.keys().isEmpty()
+            ? PeerAuth.NONE
+            : new PeerAuth(cluster.keys(), cluster.enforceKeys(), System::nanoTime));
   }
 
   private static LineSecurity security(ClusterSettings.Tls tls) throws StartFailure {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.sampo.cluster.balance.BalanceSettings;
 import io.sampo.cluster.wire.FreePorts;
+import io.sampo.cluster.wire.PeerKeys;
 import io.sampo.node.config.ClusterSettings;
 import io.sampo.node.config.PeerUri;
 import java.net.InetAddress;
@@ -61,6 +62,8 @@ class OwnAddressTest {
         0,
         BalanceSettings.DEFAULTS,
         tls,
+        PeerKeys.NONE,
+        true,
         Duration.ofMillis(100),
         128,
         Duration.ofMillis(300),

@@ -145,23 +145,6 @@ class LauncherTest {
   }
 
   @Test
-  void whatProtectsAndIsNotServedYetEndsTheStart() throws IOException {
-    var run =
-        Run.of(
-            folder,
-            Map.of(
-                "QDRANT__CLUSTER__ENABLED",
-                "true",
-                "QDRANT__SERVICE__ENFORCE_INTERNAL_AUTH",
-                "true",
-                "QDRANT__SERVICE__API_KEY",
-                "geheim"));
-
-    assertThat(run.exitCode()).isEqualTo(1);
-    assertThat(run.output()).contains("service.enforce_internal_auth").doesNotContain("geheim");
-  }
-
-  @Test
   void aPeerThatCannotBeginEndsWithTheExitCodeOfConsensus() throws IOException {
     var enabled = Map.of("QDRANT__CLUSTER__ENABLED", "true");
 

@@ -122,6 +122,8 @@ final class MetadataBoot {
   }
 
   private MetadataPlane clustered(ClusterSetup setup, Executor joins) {
+    KeyEnforcement.start(
+        setup.network().auth(), self, metadata, disk, settings.storagePath(), joins);
     var network = PeerNetwork.start(setup.network(), settings.nanoTime());
     try {
       return clustered(setup, network, joins);

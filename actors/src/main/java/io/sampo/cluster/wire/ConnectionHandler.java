@@ -10,17 +10,19 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection, at one of its ends: greets, puts together what comes, and leaves what is to be
- * sent to its {@link Outbox}. A connection over which nothing comes back ends: the network may have
- * forgotten it. {@link #send} and {@link #close} may be called by any thread, the rest by the
- * connection's.
+ * One connection, at one of its ends: greets, authenticates, puts together what comes, and leaves
+ * what is to be sent to its {@link Outbox}. A connection over which nothing comes back ends: the
+ * network may have forgotten it. {@link #send} and {@link #close} may be called by any thread, the
+ * rest by the connection's.
  */
 final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
@@ -30,6 +32,14 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
 
   /** Of these without anything read the last ends the connection. */
   private static final int MOST_SILENCES = 3;
+
+  private static final int MAX_FRAME_BYTES = (4 << 20) + Frame.HEAD_BYTES;
+
+  /** The limits of a connection that has not greeted, or has not authenticated where it must. */
+  private static final int MAX_HANDSHAKE_FRAME_BYTES = 1 << 10;
+
+  private static final int MAX_HANDSHAKE_FRAMES = 4;
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
   /** Who takes part in conversations. */
   interface Party {
@@ -48,11 +58,15 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private final Optional<PeerAddress> self;
   private final Assembly assembly;
   private final Outbox outbox;
+  private final Handshake handshake;
   private @Nullable PeerAddress peer;
   private int silences;
+  private int untrustedFrames;
+  private int protocol = Protocol.FIRST;
 
   private ConnectionHandler(
       Party party,
+      PeerAuth auth,
       Channel channel,
       Optional<PeerAddress> self,
       @Nullable PeerAddress peer,
@@ -62,6 +76,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     this.channel = channel;
     this.self = self;
     this.peer = peer;
+    this.handshake = new Handshake(auth, self.isPresent());
     this.assembly = new Assembly(mostBytes);
     this.outbox = new Outbox(channel, DirectChannel.unencrypted(channel), mostBytes);
   }
@@ -72,13 +87,18 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
    * @param mostBytes that wait to be sent, and of messages of which parts are missing
    */
   static ConnectionHandler begun(
-      Party party, Channel channel, PeerAddress self, PeerAddress peer, long mostBytes) {
-    return new ConnectionHandler(party, channel, Optional.of(self), peer, mostBytes);
+      Party party,
+      PeerAuth auth,
+      Channel channel,
+      PeerAddress self,
+      PeerAddress peer,
+      long mostBytes) {
+    return new ConnectionHandler(party, auth, channel, Optional.of(self), peer, mostBytes);
   }
 
   /** That another peer begins; otherwise the same. */
-  static ConnectionHandler taken(Party party, Channel channel, long mostBytes) {
-    return new ConnectionHandler(party, channel, Optional.empty(), null, mostBytes);
+  static ConnectionHandler taken(Party party, PeerAuth auth, Channel channel, long mostBytes) {
+    return new ConnectionHandler(party, auth, channel, Optional.empty(), null, mostBytes);
   }
 
   /**
@@ -94,18 +114,41 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     channel.close();
   }
 
+  /** The longest frame that the other end may send now. */
+  int maxFrameBytes() {
+    return isTrusted() ? MAX_FRAME_BYTES : MAX_HANDSHAKE_FRAME_BYTES;
+  }
+
+  private boolean isTrusted() {
+    return peer != null && handshake.trustsOther();
+  }
+
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    self.map(ConnectionHandler::greeting)
-        .map(this::write)
-        .orElseGet(channel::newSucceededFuture)
-        .addListener(
-            greeted -> {
-              if (greeted.isSuccess()) {
-                outbox.open();
-              }
-            });
+    if (self.isPresent()) {
+      write(greeting(self.get()))
+          .addListener(
+              greeted -> {
+                if (greeted.isSuccess() && handshake.maySend()) {
+                  outbox.open();
+                }
+              });
+    } else {
+      outbox.open();
+      var timeout =
+          context
+              .executor()
+              .schedule(
+                  this::closeUnlessTrusted, HANDSHAKE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      channel.closeFuture().addListener(_ -> timeout.cancel(false));
+    }
     context.fireChannelActive();
+  }
+
+  private void closeUnlessTrusted() {
+    if (!isTrusted()) {
+      close();
+    }
   }
 
   private ChannelFuture write(Frame frame) {
@@ -130,17 +173,52 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     silences = 0;
     var sender = peer == null ? greeted(frame) : peer;
     peer = sender;
-    party.heard(sender);
+    if (handshake.trustsOther()) {
+      party.heard(sender);
+    } else if (handshake.isRejected() || ++untrustedFrames > MAX_HANDSHAKE_FRAMES) {
+      closeSoon();
+      return;
+    }
     switch (frame.kind()) {
       case GREETING -> {
-        party.understands(sender, Math.toIntExact(frame.number()));
-        send(List.of(Frame.echo()));
+        protocol = Math.toIntExact(frame.number());
+        proceed(sender, Optional.of(handshake.challenge()));
       }
-      case ECHO -> party.understands(sender, Math.toIntExact(frame.number()));
+      case ECHO -> {
+        protocol = Math.toIntExact(frame.number());
+        proceed(sender, handshake.onEcho(frame.body(), sender));
+      }
+      case PROOF -> proceed(sender, handshake.onProof(frame.body(), sender));
       case PROBE -> send(List.of(Frame.echo()));
-      case MESSAGE, QUESTION, ANSWER, FAILURE ->
-          assembly.add(frame).ifPresent(body -> party.received(frame, body, sender, this));
+      case MESSAGE, QUESTION, ANSWER, FAILURE -> onMessage(frame, sender);
     }
+  }
+
+  /** Acts on a step of the handshake. The initiator's outbox is shut until the last one. */
+  private void proceed(PeerAddress sender, Optional<Frame> response) {
+    if (handshake.trustsOther()) {
+      party.understands(sender, protocol);
+    }
+    response.ifPresent(self.isPresent() ? this::write : frame -> send(List.of(frame)));
+    if (handshake.isRejected()) {
+      closeSoon();
+    } else if (handshake.maySend()) {
+      outbox.open();
+    }
+  }
+
+  private void onMessage(Frame frame, PeerAddress sender) {
+    if (handshake.trustsOther()) {
+      assembly.add(frame).ifPresent(body -> party.received(frame, body, sender, this));
+    } else {
+      handshake.onUntrustedMessage(sender);
+      closeSoon();
+    }
+  }
+
+  /** Closes after the last frame of the handshake is written, which tells the other end why. */
+  private void closeSoon() {
+    channel.eventLoop().execute(this::close);
   }
 
   private static PeerAddress greeted(Frame frame) {

@@ -39,7 +39,9 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     /** Asks whether the connection still leads anywhere. */
     PROBE('p'),
     /** It does; also the answer to a greeting. */
-    ECHO('e');
+    ECHO('e'),
+    /** Responds to a challenge, see {@link Handshake}. */
+    PROOF('k');
 
     private final byte letter;
 
@@ -91,7 +93,21 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
 
   /** Answers a greeting or a probe. */
   static Frame echo() {
-    return new Frame(Kind.ECHO, (byte) 0, Protocol.CURRENT, 0, 1, NOTHING);
+    return echo(NOTHING);
+  }
+
+  /** Answers a greeting with a challenge. */
+  static Frame echo(byte[] challenge) {
+    return new Frame(Kind.ECHO, (byte) 0, Protocol.CURRENT, 0, 1, challenge);
+  }
+
+  static Frame proof(byte[] body) {
+    return new Frame(Kind.PROOF, (byte) 0, 0, 0, 1, body);
+  }
+
+  /** The same head with another body. */
+  Frame with(ByteBuffer body) {
+    return new Frame(kind, service, number, part, parts, body);
   }
 
   int bytes() {
@@ -113,12 +129,14 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
   }
 
   /**
-   * Reads the start, length and head; the body is as long as it says, and has yet to be filled.
+   * Reads the start, length and head; the body has yet to be filled.
    *
    * @param places where the answer of that number is wanted; empty = in a new array
+   * @param maxNewBytes a new array is no longer than this, even if the body is
    * @throws IllegalArgumentException where it is none
    */
-  static Frame begun(ByteBuffer start, LongFunction<Optional<ByteBuffer>> places) {
+  static Frame begun(
+      ByteBuffer start, LongFunction<Optional<ByteBuffer>> places, long maxNewBytes) {
     int bodyBytes = start.getInt() - HEAD_BYTES;
     var kind = Kind.of(start.get());
     byte service = start.get();
@@ -131,7 +149,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
         place
             .filter(room -> room.capacity() >= bodyBytes)
             .map(room -> room.slice(0, bodyBytes))
-            .orElseGet(() -> ByteBuffer.allocate(bodyBytes));
+            .orElseGet(() -> ByteBuffer.allocate((int) Math.min(bodyBytes, maxNewBytes)));
     return new Frame(kind, service, number, part, parts, content);
   }
 

@@ -7,19 +7,20 @@ import io.netty.handler.codec.TooLongFrameException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Frames from bytes, however these come in pieces. Copies what comes to where it stays and keeps no
- * buffer of the connection; a frame that is announced takes its memory before it comes. What is no
- * frame, or a longer one, ends the connection: nothing behind it is read. On the connection's
- * thread.
+ * buffer of the connection; a body's array is at most twice as long as all that the connection has
+ * delivered, whatever length is announced. What is no frame, or a longer one, ends the connection:
+ * nothing behind it is read. On the connection's thread.
  */
 final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-  private final int longest;
+  private final IntSupplier longest;
   private final LongFunction<Optional<ByteBuffer>> places;
 
   /** What stands before a body; the limit is behind the length until that is found good. */
@@ -31,15 +32,19 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   /** What of its body is still to come. */
   private ByteBuffer rest = NOTHING;
 
+  /** The announced length of that body. Its array may still be shorter. */
+  private int bodyBytes;
+
+  private long receivedBytes;
   private boolean failed;
 
   /**
    * At the start of a frame.
    *
-   * @param longest bytes of head and body
+   * @param longest bytes of head and body; asked for each frame
    * @param places see {@link Frame#begun}
    */
-  FrameDecoder(int longest, LongFunction<Optional<ByteBuffer>> places) {
+  FrameDecoder(IntSupplier longest, LongFunction<Optional<ByteBuffer>> places) {
     super(ByteBuf.class);
     this.places = places;
     this.longest = longest;
@@ -51,6 +56,7 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
       return;
     }
     failed = true; // unless all of it can be read
+    receivedBytes += in.readableBytes();
     while (in.isReadable()) {
       readOn(in).ifPresent(context::fireChannelRead);
     }
@@ -86,13 +92,14 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
       start.limit(Frame.START_BYTES);
       return null;
     }
-    var begun = Frame.begun(start.flip(), places);
+    bodyBytes = start.getInt(0) - Frame.HEAD_BYTES;
+    var begun = Frame.begun(start.flip(), places, 2 * receivedBytes);
     rest = begun.content().duplicate();
     return begun;
   }
 
   private void check(int length) {
-    if (length < 0 || length > longest) {
+    if (length < 0 || length > longest.getAsInt()) {
       throw new TooLongFrameException("a frame of " + length + " bytes");
     }
     if (length < Frame.HEAD_BYTES) {
@@ -104,7 +111,18 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
     int end = rest.limit();
     in.readBytes(rest.limit(Math.min(end, rest.position() + in.readableBytes())));
     rest.limit(end);
+    if (!rest.hasRemaining() && end < bodyBytes) {
+      grow(begun);
+      return Optional.empty();
+    }
     return whole(begun);
+  }
+
+  /** Only the first large frames of a connection are copied like this. */
+  private void grow(Frame begun) {
+    var larger = ByteBuffer.allocate((int) Math.min(bodyBytes, 2 * receivedBytes));
+    frame = begun.with(larger);
+    rest = larger.duplicate().put(rest.flip());
   }
 
   private Optional<Frame> whole(Frame begun) {

@@ -10,11 +10,23 @@ import java.util.Optional;
  * @param bindHost of the interface that it listens on
  * @param bindPort 0 = any free one
  * @param connectTimeout for a connection to be made
- * @param security empty = whoever reaches the port is taken for a peer
+ * @param security empty = no TLS
+ * @param auth the API keys between peers
  */
 public record NetworkSettings(
     PeerAddress self,
     String bindHost,
     int bindPort,
     Duration connectTimeout,
-    Optional<LineSecurity> security) {}
+    Optional<LineSecurity> security,
+    PeerAuth auth) {
+  /** Without API keys. */
+  public NetworkSettings(
+      PeerAddress self,
+      String bindHost,
+      int bindPort,
+      Duration connectTimeout,
+      Optional<LineSecurity> security) {
+    this(self, bindHost, bindPort, connectTimeout, security, PeerAuth.NONE);
+  }
+}

@@ -39,6 +39,7 @@ public final class PeerNetwork implements AutoCloseable {
 
   private final LongSupplier nanoTime;
   private final Inbound inbound = new Inbound();
+  private final PeerAuth auth;
   private final Sockets sockets;
   private final PeerAddress self;
   private final Services services = new Services();
@@ -54,10 +55,11 @@ public final class PeerNetwork implements AutoCloseable {
 
   private PeerNetwork(NetworkSettings settings, LongSupplier nanoTime) {
     this.failureDetector = new FailureDetector(nanoTime, Thread::startVirtualThread);
+    this.auth = settings.auth();
     this.sockets =
         new Sockets(
             settings,
-            channel -> ConnectionHandler.taken(inbound, channel, MOST_PENDING_BYTES),
+            channel -> ConnectionHandler.taken(inbound, auth, channel, MOST_PENDING_BYTES),
             number -> Optional.ofNullable(places.remove(number)));
     var self = settings.self();
     this.self = self.port() == 0 ? new PeerAddress(self.host(), sockets.port()) : self;
@@ -273,7 +275,8 @@ public final class PeerNetwork implements AutoCloseable {
                     sockets,
                     MOST_PENDING_BYTES,
                     channel ->
-                        ConnectionHandler.begun(inbound, channel, self, to, MOST_PENDING_BYTES),
+                        ConnectionHandler.begun(
+                            inbound, auth, channel, self, to, MOST_PENDING_BYTES),
                     Thread::startVirtualThread,
                     nanoTime),
                 this::lost));
@@ -310,7 +313,7 @@ public final class PeerNetwork implements AutoCloseable {
                     });
         case ANSWER -> answered(frame, body);
         case FAILURE -> lost(frame.number(), new String(Frame.array(body), UTF_8));
-        case GREETING, PROBE, ECHO -> {}
+        case GREETING, PROBE, ECHO, PROOF -> {}
       }
     }
 

@@ -51,8 +51,6 @@ final class Sockets implements AutoCloseable {
    */
   private static final int MOST_READ_BYTES = 64 << 10;
 
-  private static final int LONGEST_FRAME = (4 << 20) + Frame.HEAD_BYTES;
-
   private static final long LONGEST_END_MILLIS = 2_000;
 
   private final NetworkSettings settings;
@@ -159,12 +157,13 @@ final class Sockets implements AutoCloseable {
       protected void initChannel(SocketChannel channel) {
         open.add(channel);
         engine.apply(channel).map(SslHandler::new).ifPresent(channel.pipeline()::addLast);
+        var handler = conversation.apply(channel);
         channel
             .pipeline()
             .addLast(
                 new IdleStateHandler(SILENCE_SECONDS, 0, 0),
-                new FrameDecoder(LONGEST_FRAME, places),
-                conversation.apply(channel));
+                new FrameDecoder(handler::maxFrameBytes, places),
+                handler);
       }
     };
   }

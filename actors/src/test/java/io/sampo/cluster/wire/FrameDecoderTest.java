@@ -9,6 +9,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.TooLongFrameException;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,7 +28,7 @@ class FrameDecoderTest {
   private static final Frame BARE = Frame.probe();
 
   private final EmbeddedChannel channel =
-      new EmbeddedChannel(new FrameDecoder(LONGEST, _ -> Optional.empty()));
+      new EmbeddedChannel(new FrameDecoder(() -> LONGEST, _ -> Optional.empty()));
   private final List<ByteBuf> given = new ArrayList<>();
 
   @AfterEach
@@ -131,6 +132,19 @@ class FrameDecoderTest {
   @Test
   void aLengthThatCannotBeIsRefusedAsSoonAsItIsKnown() {
     assertThatThrownBy(() -> give(length(LONGEST + 1))).isInstanceOf(TooLongFrameException.class);
+  }
+
+  @Test
+  void anAnnouncedLengthIsNotAllocated() {
+    var unlimited =
+        new EmbeddedChannel(new FrameDecoder(() -> Integer.MAX_VALUE, _ -> Optional.empty()));
+    var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+    var announcement = bytes(SHORT).setInt(0, 64 << 20);
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    unlimited.writeInbound(announcement);
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8 << 20);
   }
 
   @Test

@@ -41,7 +41,8 @@ final class ScriptedChannel extends EmbeddedChannel implements Outbox.Socket {
 
   /** Numbers of the whole frames that the socket has taken. */
   List<Long> numbers() {
-    var reader = new EmbeddedChannel(new FrameDecoder(Integer.MAX_VALUE, _ -> Optional.empty()));
+    var reader =
+        new EmbeddedChannel(new FrameDecoder(() -> Integer.MAX_VALUE, _ -> Optional.empty()));
     reader.writeInbound(taken.copy());
     var numbers = new ArrayList<Long>();
     for (Frame frame = reader.readInbound(); frame != null; frame = reader.readInbound()) {

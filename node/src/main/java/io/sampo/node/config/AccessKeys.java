@@ -1,6 +1,7 @@
 package io.sampo.node.config;
 
 import io.sampo.cluster.access.ApiKeys;
+import io.sampo.cluster.wire.PeerKeys;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,20 +17,17 @@ final class AccessKeys {
               "service.jwt_rbac is true, but service.api_key, with which tokens are signed, is not"
                   + " given"));
     }
-    if (from.flag("service.enforce_internal_auth")
-        && from.flag("cluster.enabled")
-        && of(from).areNeeded()) {
-      return List.of(
-          new Fault(
-              "service.enforce_internal_auth is true, but peers know each other by certificates, not by"
-                  + " API keys: set cluster.p2p.enable_tls in its place"));
-    }
     return List.of();
   }
 
   static ApiKeys of(Merged from) {
     return ApiKeys.of(
         full(from), from.optionalText("service.read_only_api_key"), from.flag("service.jwt_rbac"));
+  }
+
+  /** The read-only key and tokens do not open the ports between peers. */
+  static PeerKeys ofPeers(Merged from) {
+    return new PeerKeys(full(from));
   }
 
   private static List<String> full(Merged from) {

@@ -1,6 +1,7 @@
 package io.sampo.node.config;
 
 import io.sampo.cluster.balance.BalanceSettings;
+import io.sampo.cluster.wire.PeerKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,6 +17,8 @@ import java.util.OptionalLong;
  * @param transferBytesPerSecond most that comes as files of replicas; 0 = no limit
  * @param balance how replicas are kept whole and evenly spread
  * @param tls what peers show each other; empty = they talk in plain text
+ * @param keys the API keys with which peers authenticate
+ * @param enforceKeys whether its ports demand one of them
  * @param tick the unit of time of consensus
  * @param compactEntries applied entries after which the log of consensus is cut; 0 = never
  * @param bootstrapTimeout how long a peer to join is waited for
@@ -34,6 +37,8 @@ public record ClusterSettings(
     long transferBytesPerSecond,
     BalanceSettings balance,
     Optional<Tls> tls,
+    PeerKeys keys,
+    boolean enforceKeys,
     Duration tick,
     long compactEntries,
     Duration bootstrapTimeout,

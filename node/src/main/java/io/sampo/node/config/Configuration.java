@@ -97,6 +97,8 @@ public final class Configuration {
             (int) from.whole("cluster.balance.max_transfers"),
             from.optionalText("cluster.zone").orElse("")),
         Certificates.ofPeers(from, workingFolder),
+        AccessKeys.ofPeers(from),
+        from.flag("service.enforce_internal_auth"),
         Duration.ofMillis(from.whole("cluster.consensus.tick_period_ms")),
         from.whole("cluster.consensus.compact_wal_entries"),
         Duration.ofSeconds(from.whole("cluster.consensus.bootstrap_timeout_sec")),
@@ -143,10 +145,11 @@ public final class Configuration {
     var warnings = new ArrayList<>(from.unknown());
     if (AccessKeys.of(from).areNeeded()
         && from.flag("cluster.enabled")
-        && !from.flag("cluster.p2p.enable_tls")) {
+        && !from.flag("cluster.p2p.enable_tls")
+        && (AccessKeys.ofPeers(from).isEmpty() || !from.flag("service.enforce_internal_auth"))) {
       warnings.add(
-          "API keys protect what clients reach; the ports between peers take whoever reaches them,"
-              + " unless cluster.p2p.enable_tls is set");
+          "The ports between peers accept any connection. To protect them, set service.api_key and"
+              + " service.enforce_internal_auth, or cluster.p2p.enable_tls");
     }
     return warnings;
   }

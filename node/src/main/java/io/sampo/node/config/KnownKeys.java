@@ -159,7 +159,7 @@ final class KnownKeys {
     secret("service.read_only_api_key", EFFECTIVE);
     add("service.jwt_rbac", new Kind.Flag(), false, EFFECTIVE);
     optional("service.hide_jwt_dashboard", new Kind.Flag(), LATER);
-    add("service.enforce_internal_auth", new Kind.Flag(), false, EFFECTIVE);
+    add("service.enforce_internal_auth", new Kind.Flag(), true, EFFECTIVE);
     add("service.hardware_reporting", new Kind.Flag(), false, EFFECTIVE);
     add("service.slow_query_secs", new Kind.Decimal(0, 86_400), 1.2, EFFECTIVE);
     optional("service.enable_static_content", new Kind.Flag(), LATER);

@@ -2,6 +2,7 @@ package io.sampo.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.node.config.ClusterSettings.Tls;
 import java.time.Duration;
 import java.util.HashMap;
@@ -10,6 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.setup.ActorSystemSetup;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 
 /**
  * The configurations of the actor systems: the libraries' defaults, {@code application.conf} over
@@ -43,12 +46,27 @@ public final class PekkoConfig {
   /** A peer that was restarted introduces itself, and learns from the answer who the other is. */
   private static final String INTRODUCE_AGAIN = "10s";
 
+  /** Bounds the buffers of connections to the control port; a member needs about six. */
+  private static final int MAX_CONTROL_CONNECTIONS = 512;
+
+  /** The actors that members address by path: those of the cluster and of the two singletons. */
+  private static final List<String> TRUSTED_PATHS =
+      List.of(
+          "/system/cluster/core/daemon",
+          "/system/cluster/heartbeatReceiver",
+          "/system/remote-watcher",
+          "/system/singletonManagerbalancer",
+          "/system/singletonManagerbalancer/balancer",
+          "/system/singletonManagercoordinator",
+          "/system/singletonManagercoordinator/coordinator");
+
   private static final String SERIALIZERS = "pekko.actor.serializers";
   private static final String BINDINGS = "pekko.actor.serialization-bindings";
 
   /** Every actor system would make them at its start. */
   private static final Set<String> UNUSED_SERIALIZERS =
       Set.of(
+          "daemon-create",
           "pekko-cluster-client",
           "pekko-data-replication",
           "pekko-pubsub",
@@ -65,6 +83,16 @@ public final class PekkoConfig {
   /** Has an actor system begin with that configuration. */
   public static BootstrapSetup setup(Config config) {
     return BootstrapSetup.create(config).withClassloader(LibraryDefaults.loader());
+  }
+
+  /** Has a control plane begin with that configuration, and demand the network's API keys. */
+  public static ActorSystemSetup setup(Config control, NetworkSettings network) {
+    if (network.auth().keys().isEmpty()) {
+      return ActorSystemSetup.create(setup(control));
+    }
+    return ActorSystemSetup.create(
+        setup(compose(Map.of("pekko.remote.artery.transport", "tls-tcp"), control)),
+        SSLEngineProviderSetup.create(_ -> new KeyedEngines(network.auth(), network.security())));
   }
 
   /** What all libraries begin with. */
@@ -123,7 +151,13 @@ public final class PekkoConfig {
     own.put("pekko.actor.allow-java-serialization", "off");
     own.put("pekko.coordinated-shutdown.exit-jvm", "off");
     own.put("pekko.coordinated-shutdown.run-by-actor-system-terminate", "off");
+    own.put("pekko.remote.deployment.enable-allow-list", "on");
+    own.put("pekko.remote.deployment.allowed-actor-classes", List.of());
+    own.put("pekko.io.tcp.max-channels", MAX_CONTROL_CONNECTIONS);
     var artery = "pekko.remote.artery.";
+    // Drops PoisonPill, Kill and all system messages. Singletons move by the events of the cluster.
+    own.put(artery + "untrusted-mode", "on");
+    own.put(artery + "trusted-selection-paths", TRUSTED_PATHS);
     own.put(artery + "transport", cluster.tls().isPresent() ? "tls-tcp" : "tcp");
     own.put(artery + "canonical.hostname", host);
     own.put(artery + "canonical.port", port);

@@ -9,6 +9,7 @@ import io.sampo.cluster.access.Verdict;
 import io.sampo.cluster.balance.BalanceSettings;
 import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.cluster.snapshot.BucketSettings;
+import io.sampo.cluster.wire.PeerKeys;
 import io.sampo.node.tls.TestCertificates;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.transfer.model.TransferMethod;
@@ -193,18 +194,22 @@ class ConfigurationTest {
   }
 
   @Test
-  void whatProtectsDataAndIsNotServedStopsTheStart() {
-    var variable = "QDRANT__SERVICE__ENFORCE_INTERNAL_AUTH";
+  void peersAuthenticateWithBothFullKeysAndOpenPortsGetAWarning() {
     var key = "QDRANT__SERVICE__API_KEY";
     var cluster = "QDRANT__CLUSTER__ENABLED";
-    assertThat(faults(Map.of(variable, "true", key, "k", cluster, "true")))
-        .singleElement()
-        .asString()
-        .contains("cluster.p2p.enable_tls");
-    assertThat(usable(Map.of(variable, "true", key, "k")).warnings()).as("without peers").isEmpty();
-    assertThat(usable(Map.of(variable, "true", cluster, "true")).warnings())
-        .as("without keys")
-        .isEmpty();
+    var keyed = usable(Map.of(cluster, "true", key, "k", "QDRANT__SERVICE__ALT_API_KEY", "next"));
+    assertThat(keyed.settings().cluster().keys()).isEqualTo(new PeerKeys(List.of("k", "next")));
+    assertThat(keyed.settings().cluster().enforceKeys()).isTrue();
+    assertThat(keyed.warnings()).isEmpty();
+    for (var open :
+        List.of(
+            Map.of(cluster, "true", key, "k", "QDRANT__SERVICE__ENFORCE_INTERNAL_AUTH", "false"),
+            Map.of(cluster, "true", "QDRANT__SERVICE__READ_ONLY_API_KEY", "k"))) {
+      assertThat(usable(open).warnings())
+          .singleElement()
+          .asString()
+          .contains("accept any connection");
+    }
   }
 
   @Test
@@ -286,11 +291,7 @@ class ConfigurationTest {
     assertThat(judge(keys, "old")).isEqualTo(Verdict.WRONG_KEY);
     assertThat(loaded.toString()).doesNotContain("geheim", "reader");
     assertThat(loaded.warnings()).isEmpty();
-
-    assertThat(usable(Map.of("QDRANT__CLUSTER__ENABLED", "true")).warnings())
-        .singleElement()
-        .asString()
-        .contains("cluster.p2p.enable_tls");
+    assertThat(loaded.settings().cluster().keys()).isEqualTo(new PeerKeys(List.of("geheim")));
   }
 
   @Test
@@ -391,6 +392,8 @@ class ConfigurationTest {
                 0,
                 BalanceSettings.DEFAULTS,
                 Optional.empty(),
+                PeerKeys.NONE,
+                true,
                 Duration.ofMillis(100),
                 128,
                 Duration.ofSeconds(15),

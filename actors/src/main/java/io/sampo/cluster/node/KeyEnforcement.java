@@ -1,0 +1,60 @@
+package io.sampo.cluster.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sampo.cluster.metadata.Metadata;
+import io.sampo.cluster.metadata.Peers;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerAuth;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.model.PeerId;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells {@link PeerAuth} who the members are, and makes its enforcement survive restarts. */
+final class KeyEnforcement {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyEnforcement.class);
+  private static final byte[] TEXT =
+      "All peers have authenticated, so this peer's ports demand the API key.\n".getBytes(UTF_8);
+
+  private KeyEnforcement() {}
+
+  /**
+   * To be called before the ports listen and before any metadata are published.
+   *
+   * @param writes runs a blocking write
+   */
+  static void start(
+      PeerAuth auth, PeerId self, Metadata metadata, Disk disk, Path storage, Executor writes) {
+    var mark = storage.resolve("peer_auth");
+    if (!auth.isEnabled()) {
+      disk.delete(mark);
+    } else if (disk.exists(mark)) {
+      auth.enforce();
+    } else {
+      auth.whenEnforced()
+          .thenRunAsync(() -> disk.replace(mark, TEXT), writes)
+          .exceptionally(
+              failure -> {
+                LOG.warn("Cannot write {}: {}", mark, failure.getMessage());
+                return null;
+              });
+    }
+    if (!auth.keys().isEmpty()) {
+      metadata.listen(state -> tellMembers(auth, self, state.peers()));
+    }
+  }
+
+  private static void tellMembers(PeerAuth auth, PeerId self, Peers peers) {
+    if (peers.of(self).isPresent()) {
+      auth.members(
+          peers.known().values().stream()
+              .filter(peer -> !peer.memberId().peer().equals(self))
+              .map(peer -> PeerAddress.of(peer.uri()))
+              .collect(Collectors.toSet()));
+    }
+  }
+}

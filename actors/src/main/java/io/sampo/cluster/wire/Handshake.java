@@ -1,0 +1,140 @@
+package io.sampo.cluster.wire;
+
+import io.sampo.cluster.wire.PeerAuth.Outcome;
+import io.sampo.cluster.wire.PeerKeys.Purpose;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+
+/// Mutual authentication at one end of one connection. Only the connection's thread may call it.
+///
+/// | frame | from | body |
+/// |---|---|---|
+/// | greeting | initiator | its address |
+/// | echo | acceptor | whether it enforces, and its nonce; empty without a key |
+/// | proof | initiator | its nonce, and its proof over both nonces |
+/// | proof | acceptor | its proof over both nonces; empty if the initiator's was wrong |
+///
+/// Earlier builds ignore the body of an echo and send none, so they never get a proof.
+final class Handshake {
+  private static final byte[] NOTHING = new byte[0];
+  private static final String HINT =
+      "All peers need the same service.api_key or service.alt_api_key";
+
+  private final PeerAuth auth;
+  private final boolean initiates;
+  private final byte[] ownNonce;
+  private byte[] nonces = NOTHING;
+  private Stage stage = Stage.BEGUN;
+  private boolean otherEnforces;
+
+  private enum Stage {
+    BEGUN,
+    AWAITING_PROOF,
+    AUTHENTICATED,
+    UNAUTHENTICATED
+  }
+
+  Handshake(PeerAuth auth, boolean initiates) {
+    this.auth = auth;
+    this.initiates = initiates;
+    this.ownNonce = auth.keys().isEmpty() ? NOTHING : PeerKeys.nonce();
+  }
+
+  /** Whether the other end may send messages. Turns false if enforcement begins later. */
+  boolean trustsOther() {
+    return stage == Stage.AUTHENTICATED || !auth.isEnforced();
+  }
+
+  /** Whether this end may send messages. An initiator with a key waits for the result. */
+  boolean maySend() {
+    return auth.keys().isEmpty()
+        || stage == Stage.AUTHENTICATED
+        || (stage == Stage.UNAUTHENTICATED && !isRejected());
+  }
+
+  /** Whether authentication has failed, and one of the two ends demands it. */
+  boolean isRejected() {
+    return stage == Stage.UNAUTHENTICATED && (otherEnforces || auth.isEnforced());
+  }
+
+  /** Returns the acceptor's response to the greeting. */
+  Frame challenge() {
+    if (auth.keys().isEmpty() || stage != Stage.BEGUN) {
+      return Frame.echo();
+    }
+    stage = Stage.AWAITING_PROOF;
+    return Frame.echo(concat(new byte[] {(byte) (auth.isEnforced() ? 1 : 0)}, ownNonce));
+  }
+
+  /** Takes an echo, of which only the initiator's first matters, and returns what to send. */
+  Optional<Frame> onEcho(byte[] body, PeerAddress other) {
+    if (!initiates || stage != Stage.BEGUN) {
+      return Optional.empty();
+    }
+    boolean challenged = body.length == 1 + PeerKeys.NONCE_BYTES;
+    otherEnforces = challenged && body[0] != 0;
+    if (challenged && !auth.keys().isEmpty()) {
+      stage = Stage.AWAITING_PROOF;
+      nonces = concat(Arrays.copyOfRange(body, 1, body.length), ownNonce);
+      return Optional.of(Frame.proof(concat(ownNonce, auth.keys().prove(Purpose.CONNECT, nonces))));
+    }
+    end(false, other);
+    if (otherEnforces) {
+      auth.warn("Peer %s demands an API key, and this peer has none. %s".formatted(other, HINT));
+    } else if (auth.isEnabled()) {
+      warn(other, "has no API key, or runs an earlier build");
+    }
+    return Optional.empty();
+  }
+
+  /** Takes the other end's proof, and returns what to send. One attempt per connection. */
+  Optional<Frame> onProof(byte[] body, PeerAddress other) {
+    if (stage != Stage.AWAITING_PROOF) {
+      throw new IllegalArgumentException("a proof without a challenge");
+    }
+    boolean valid = initiates ? auth.keys().verify(Purpose.ACCEPT, nonces, body) : accepts(body);
+    end(valid, other);
+    if (!valid) {
+      warn(other, "has a different API key");
+    }
+    return initiates
+        ? Optional.empty()
+        : Optional.of(Frame.proof(valid ? auth.keys().prove(Purpose.ACCEPT, nonces) : NOTHING));
+  }
+
+  /** The other end has sent a message although it is not trusted. */
+  void onUntrustedMessage(PeerAddress other) {
+    stage = Stage.UNAUTHENTICATED;
+    warn(other, "has not authenticated with the API key");
+  }
+
+  private boolean accepts(byte[] body) {
+    if (body.length != PeerKeys.NONCE_BYTES + PeerKeys.PROOF_BYTES) {
+      return false;
+    }
+    nonces = concat(ownNonce, Arrays.copyOf(body, PeerKeys.NONCE_BYTES));
+    var proof = Arrays.copyOfRange(body, PeerKeys.NONCE_BYTES, body.length);
+    return auth.keys().verify(Purpose.CONNECT, nonces, proof);
+  }
+
+  private void end(boolean valid, PeerAddress other) {
+    stage = valid ? Stage.AUTHENTICATED : Stage.UNAUTHENTICATED;
+    if (initiates && !auth.keys().isEmpty()) {
+      var authenticated = otherEnforces ? Outcome.ENFORCING : Outcome.AUTHENTICATED;
+      auth.connected(other, valid ? authenticated : Outcome.UNAUTHENTICATED);
+    }
+  }
+
+  private void warn(PeerAddress other, String what) {
+    var result =
+        isRejected()
+            ? "The connection is closed"
+            : "The peer ports stay open until all peers authenticate";
+    auth.warn("Peer %s %s. %s. %s".formatted(other, what, result, HINT));
+  }
+
+  private static byte[] concat(byte[] first, byte[] second) {
+    return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
+  }
+}

@@ -1,0 +1,36 @@
+package io.sampo.node.config;
+
+import io.sampo.cluster.wire.LineSecurity;
+import io.sampo.cluster.wire.PeerAuth;
+import io.sampo.node.tls.ChallengeEngine;
+import io.sampo.node.tls.PlainEngine;
+import java.util.Optional;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import scala.Option;
+
+/** Engines of remoting for a peer with an API key: the challenge, then TLS or plain TCP. */
+record KeyedEngines(PeerAuth auth, Optional<LineSecurity> tls) implements SSLEngineProvider {
+  @Override
+  public SSLEngine createServerSSLEngine(String hostname, int port) {
+    return ChallengeEngine.accepting(
+        auth, tls.map(engines -> engines.accepting(hostname, port)).orElseGet(PlainEngine::new));
+  }
+
+  @Override
+  public SSLEngine createClientSSLEngine(String hostname, int port) {
+    return ChallengeEngine.connecting(
+        auth, tls.map(engines -> engines.connecting(hostname, port)).orElseGet(PlainEngine::new));
+  }
+
+  @Override
+  public Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
+    return Option.empty();
+  }
+
+  @Override
+  public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
+    return Option.empty();
+  }
+}
