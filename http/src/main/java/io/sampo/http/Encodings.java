@@ -17,6 +17,10 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Compression;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.util.ByteString;
 import org.brotli.dec.BrotliInputStream;
 
 /**
@@ -82,6 +86,15 @@ enum Encodings {
       throw new IllegalStateException("memory cannot fail", e);
     }
     return bytes.toByteArray();
+  }
+
+  /** The same for a body that is streamed. */
+  Flow<ByteString, ByteString, NotUsed> compression() {
+    return switch (this) {
+      case GZIP -> Compression.gzip(Deflater.BEST_SPEED);
+      case DEFLATE -> Compression.deflate(Deflater.BEST_SPEED, /* nowrap= */ false);
+      case BR, ZSTD -> throw new IllegalStateException("responses are not written in " + token());
+    };
   }
 
   private OutputStream encoder(OutputStream out) throws IOException {

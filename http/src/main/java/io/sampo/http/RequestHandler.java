@@ -164,7 +164,7 @@ final class RequestHandler {
             answer ->
                 new Responses(settings.nanoClock(), asked.usage()).success(request, answer, start))
         .exceptionally(failure -> answers.error(request, ErrorAnswer.of(failure), start))
-        .thenApply(response -> releasing(response, asked.memory()))
+        .thenApply(response -> Responses.framedFor(request, releasing(response, asked.memory())))
         .thenApply(
             response -> {
               record(route.name(), asked.collection(), response, start);

@@ -1,30 +1,27 @@
 package io.sampo.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.collection.api.PointPages;
 import io.sampo.cluster.snapshot.SnapshotsApi.Download;
 import io.sampo.http.error.ErrorAnswer;
 import io.sampo.http.json.JsonBody;
-import io.sampo.http.json.PointWriter;
+import io.sampo.http.json.JsonPage;
 import io.sampo.http.routes.Answer;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UsageAccount;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpProtocols;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.apache.pekko.util.ByteString;
@@ -38,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 record Responses(LongSupplier nanoClock, @Nullable UsageAccount usage) {
   /** Smaller answers are not worth compressing. */
   private static final int MIN_COMPRESSED_BYTES = 1 << 10;
+
+  /** Compressing copies the text twice, so a longer result is compressed chunk by chunk. */
+  private static final int MAX_COMPRESSED_AT_ONCE_BYTES = 4 << 20;
 
   /** Of a file, read and sent at a time. */
   private static final int PIECE_BYTES = 128 << 10;
@@ -56,12 +56,7 @@ record Responses(LongSupplier nanoClock, @Nullable UsageAccount usage) {
                 body.write(out);
                 end(start, out);
               });
-      case Answer.Pages(var whole) when whole.more() == null ->
-          success(request, new Answer.Result(out -> PointWriter.page(whole.page(), out)), start);
-      case Answer.Pages(var first) ->
-          HttpResponse.create()
-              .withEntity(
-                  HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, parts(first, start)));
+      case Answer.Pages(var first, var memory) -> paged(request, first, memory, start);
       case Answer.Bare(var body) -> json(request, 200, body);
       case Answer.Accepted() ->
           json(
@@ -87,56 +82,43 @@ record Responses(LongSupplier nanoClock, @Nullable UsageAccount usage) {
     };
   }
 
-  /**
-   * The same as of one page, while no more than a few parts are in memory. One that cannot be read
-   * breaks the connection off: the status is long sent.
-   */
-  private Source<ByteString, NotUsed> parts(PointPages first, long start) {
-    var begin = new Part(() -> CompletableFuture.completedStage(first), false);
-    return Source.single(ByteString.fromString("{\"result\":{\"points\":["))
-        .concat(
-            Source.unfoldAsync(
-                Optional.of(begin),
-                next ->
-                    next.isEmpty()
-                        ? CompletableFuture.completedStage(Optional.empty())
-                        : next.get()
-                            .points()
-                            .get()
-                            .thenApply(
-                                part ->
-                                    Optional.of(
-                                        Pair.create(
-                                            Optional.ofNullable(part.more())
-                                                .map(more -> new Part(more, true)),
-                                            part(part, next.get().isLater(), start))))));
+  /** A result of one page is sent like any other, and a longer one is streamed. */
+  private HttpResponse paged(HttpRequest request, JsonPage result, Reservation memory, long start) {
+    var begin =
+        JsonPage.of(
+            out -> {
+              out.writeStartObject();
+              out.writeFieldName("result");
+            });
+    var json = new JsonStream(begin.then(result).then(JsonPage.of(out -> end(start, out))), memory);
+    if (!json.isComplete()) {
+      return streamed(request, json.source());
+    }
+    var text = json.text();
+    if (text.length() > MAX_COMPRESSED_AT_ONCE_BYTES
+        && encoding(request, text.length()).isPresent()) {
+      return streamed(request, json.source());
+    }
+    return json(request, 200, text);
   }
 
-  /**
-   * What is to be written next.
-   *
-   * @param isLater whether there are points before
-   */
-  private record Part(Supplier<CompletionStage<PointPages>> points, boolean isLater) {}
+  private static HttpResponse streamed(HttpRequest request, Source<ByteString, NotUsed> text) {
+    var encoding = encoding(request, Integer.MAX_VALUE);
+    var chunks = text.filter(ByteString::nonEmpty);
+    var body = encoding.isEmpty() ? chunks : chunks.via(encoding.get().compression());
+    var response =
+        HttpResponse.create()
+            .withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, body));
+    return encoding.isEmpty() ? response : encoded(response, encoding.get());
+  }
 
-  private ByteString part(PointPages part, boolean isLater, long start) {
-    JsonBody array = out -> PointWriter.records(part.page().points(), out);
-    var bytes = ByteString.fromArrayUnsafe(array.toBytes());
-    var points = bytes.slice(1, bytes.size() - 1); // without the brackets
-    var text = isLater && !points.isEmpty() ? ByteString.fromString(",").concat(points) : points;
-    if (part.more() != null) {
-      return text;
-    }
-    JsonBody next = out -> PointWriter.offset(part.page().next(), out);
-    JsonBody rest =
-        out -> {
-          out.writeStartObject();
-          end(start, out);
-        };
-    return text.concat(ByteString.fromString("],\"next_page_offset\":"))
-        .concat(ByteString.fromArrayUnsafe(next.toBytes()))
-        .concat(ByteString.fromString("},"))
-        .concat(ByteString.fromArrayUnsafe(rest.toBytes()).drop(1)); // without its first brace
+  /** HTTP/1.0 has no chunks, so a streamed response ends by closing the connection. */
+  static HttpResponse framedFor(HttpRequest request, HttpResponse response) {
+    var entity = response.entity();
+    return entity.isChunked() && request.protocol().equals(HttpProtocols.HTTP_1_0)
+        ? response.withEntity(
+            HttpEntities.createCloseDelimited(entity.getContentType(), entity.getDataBytes()))
+        : response;
   }
 
   /** What follows the result in the envelope. */
@@ -193,21 +175,27 @@ record Responses(LongSupplier nanoClock, @Nullable UsageAccount usage) {
   }
 
   private static HttpResponse json(HttpRequest request, int status, JsonBody body) {
-    var bytes = body.toBytes();
-    var encoding = encoding(request, bytes.length);
+    return json(request, status, ByteString.fromArrayUnsafe(body.toBytes()));
+  }
+
+  private static HttpResponse json(HttpRequest request, int status, ByteString text) {
+    var encoding = encoding(request, text.length());
     var response = HttpResponse.create().withStatus(status);
     if (encoding.isEmpty()) {
-      return response.withEntity(entity(bytes));
+      return response.withEntity(entity(text));
     }
+    var compressed = ByteString.fromArrayUnsafe(encoding.get().encode(text.toArrayUnsafe()));
+    return encoded(response.withEntity(entity(compressed)), encoding.get());
+  }
+
+  private static HttpResponse encoded(HttpResponse response, Encodings encoding) {
     return response
-        .withEntity(entity(encoding.get().encode(bytes)))
-        .addHeader(RawHeader.create("content-encoding", encoding.get().token()))
+        .addHeader(RawHeader.create("content-encoding", encoding.token()))
         .addHeader(RawHeader.create("vary", "accept-encoding"));
   }
 
-  /** Shares the array, which nobody writes to any more. */
-  private static HttpEntity.Strict entity(byte[] bytes) {
-    return HttpEntities.create(ContentTypes.APPLICATION_JSON, ByteString.fromArrayUnsafe(bytes));
+  private static HttpEntity.Strict entity(ByteString text) {
+    return HttpEntities.create(ContentTypes.APPLICATION_JSON, text);
   }
 
   private static Optional<Encodings> encoding(HttpRequest request, int length) {

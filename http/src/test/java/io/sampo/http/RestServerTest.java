@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.access.Entrance;
 import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.cluster.collection.api.PointPages;
 import io.sampo.cluster.collection.api.PointsApi;
+import io.sampo.cluster.collection.api.ResultPage;
 import io.sampo.cluster.snapshot.SnapshotsApi;
 import io.sampo.cluster.telemetry.ResponseRecorder;
 import io.sampo.http.routes.ServiceRoutes.Identity;
@@ -145,6 +145,35 @@ class RestServerTest {
         .startsWith(
             "{\"result\":{\"points\":[{\"id\":1},{\"id\":2}],\"next_page_offset\":3},\"status\":\"ok\"")
         .endsWith("}");
+  }
+
+  @Test
+  void aStreamedResultIsCompressedOnRequest() throws Exception {
+    for (var encoding : List.of(Encodings.GZIP, Encodings.DEFLATE)) {
+      var scroll =
+          request("/collections/c/points/scroll")
+              .header("Accept-Encoding", encoding.token())
+              .POST(BodyPublishers.ofString("{}"));
+
+      var response = CLIENT.send(scroll.build(), BodyHandlers.ofByteArray());
+
+      assertThat(response.headers().firstValue("content-encoding")).contains(encoding.token());
+      assertThat(new String(EncodingsTest.decode(encoding, response.body(), 1 << 20), UTF_8))
+          .contains("[{\"id\":1},{\"id\":2}]");
+    }
+  }
+
+  @Test
+  void anHttp10ClientGetsAStreamedResultWithoutChunks() throws Exception {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout(30_000);
+      var request =
+          "POST /collections/c/points/scroll HTTP/1.0\r\nContent-Type: application/json\r\nContent-Length: 2\r\n\r\n{}";
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .contains("\r\n\r\n{\"result\":{\"points\":[{\"id\":1},{\"id\":2}]");
+    }
   }
 
   @Test
@@ -487,7 +516,7 @@ class RestServerTest {
               if (method.getName().equals("update")) {
                 return ON_UPDATE.get().apply((UpdateRequest) arguments[1]);
               }
-              if (method.getName().equals("pages")) {
+              if (method.getName().equals("scrollPages")) {
                 return CompletableFuture.completedFuture(page(1, 3));
               }
               throw new UnsupportedOperationException(method.getName());
@@ -495,11 +524,11 @@ class RestServerTest {
   }
 
   /** A point in each part, and none in the last. */
-  private static PointPages page(long id, long last) {
+  private static ResultPage<ScrollPage> page(long id, long last) {
     var point = new PointRecord(PointId.num(id), null, null, null, null);
     return id == last
-        ? new PointPages(new ScrollPage(List.of(), PointId.num(id)), null)
-        : new PointPages(
+        ? new ResultPage<>(new ScrollPage(List.of(), PointId.num(id)), null)
+        : new ResultPage<>(
             new ScrollPage(List.of(point), PointId.num(id + 1)),
             () -> CompletableFuture.completedFuture(page(id + 1, last)));
   }

@@ -2,8 +2,9 @@ package io.sampo.cluster.collection;
 
 import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.catalog.CollectionEntry;
-import io.sampo.cluster.collection.api.PointPages;
+import io.sampo.cluster.collection.api.PageItems;
 import io.sampo.cluster.collection.api.PointsApi;
+import io.sampo.cluster.collection.api.ResultPage;
 import io.sampo.cluster.collection.write.VisibilityWait;
 import io.sampo.cluster.strict.Cost;
 import io.sampo.cluster.strict.RateLimits;
@@ -256,34 +257,44 @@ final class GuardedPoints implements PointsApi {
   @Override
   public CompletionStage<List<PointRecord>> retrieve(
       String collection, ReadRequest.Retrieve request, ReadOptions options) {
+    return guard(collection, request, options, () -> points.retrieve(collection, request, options));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<List<PointRecord>>> retrievePages(
+      String collection, ReadRequest.Retrieve request, ReadOptions options) {
+    return guard(
+        collection, request, options, () -> points.retrievePages(collection, request, options));
+  }
+
+  private <T> CompletionStage<T> guard(
+      String collection,
+      ReadRequest.Retrieve request,
+      ReadOptions options,
+      Supplier<CompletionStage<T>> read) {
     return read(
-        collection,
-        options,
-        Collections.nCopies(request.ids().size(), Filter.ALL),
-        _ -> {},
-        () -> points.retrieve(collection, request, options));
+        collection, options, Collections.nCopies(request.ids().size(), Filter.ALL), _ -> {}, read);
   }
 
   @Override
   public CompletionStage<ScrollPage> scroll(
       String collection, ReadRequest.Scroll request, ReadOptions options) {
-    return read(
-        collection,
-        options,
-        stage(request.filter()),
-        mode -> mode.check(request),
-        () -> points.scroll(collection, request, options));
+    return guard(collection, request, options, () -> points.scroll(collection, request, options));
   }
 
   @Override
-  public CompletionStage<PointPages> pages(
+  public CompletionStage<ResultPage<ScrollPage>> scrollPages(
       String collection, ReadRequest.Scroll request, ReadOptions options) {
-    return read(
-        collection,
-        options,
-        stage(request.filter()),
-        mode -> mode.check(request),
-        () -> points.pages(collection, request, options));
+    return guard(
+        collection, request, options, () -> points.scrollPages(collection, request, options));
+  }
+
+  private <T> CompletionStage<T> guard(
+      String collection,
+      ReadRequest.Scroll request,
+      ReadOptions options,
+      Supplier<CompletionStage<T>> read) {
+    return read(collection, options, stage(request.filter()), mode -> mode.check(request), read);
   }
 
   @Override
@@ -300,23 +311,44 @@ final class GuardedPoints implements PointsApi {
   @Override
   public CompletionStage<List<ScoredPoint>> query(
       String collection, QueryRequest request, ReadOptions options) {
-    return search(
-        collection,
-        options,
-        List.of(request),
-        mode -> mode.check(request),
-        () -> points.query(collection, request, options));
+    return guard(collection, request, options, () -> points.query(collection, request, options));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<List<ScoredPoint>>> queryPages(
+      String collection, QueryRequest request, ReadOptions options) {
+    return guard(
+        collection, request, options, () -> points.queryPages(collection, request, options));
+  }
+
+  private <T> CompletionStage<T> guard(
+      String collection,
+      QueryRequest request,
+      ReadOptions options,
+      Supplier<CompletionStage<T>> read) {
+    return search(collection, options, List.of(request), mode -> mode.check(request), read);
   }
 
   @Override
   public CompletionStage<List<PointGroup>> queryGroups(
       String collection, GroupRequest request, ReadOptions options) {
-    return search(
-        collection,
-        options,
-        List.of(request.query()),
-        mode -> mode.check(request),
-        () -> points.queryGroups(collection, request, options));
+    return guard(
+        collection, request, options, () -> points.queryGroups(collection, request, options));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<PageItems<PointGroup>>> queryGroupsPages(
+      String collection, GroupRequest request, ReadOptions options) {
+    return guard(
+        collection, request, options, () -> points.queryGroupsPages(collection, request, options));
+  }
+
+  private <T> CompletionStage<T> guard(
+      String collection,
+      GroupRequest request,
+      ReadOptions options,
+      Supplier<CompletionStage<T>> read) {
+    return search(collection, options, List.of(request.query()), mode -> mode.check(request), read);
   }
 
   @Override
@@ -333,22 +365,43 @@ final class GuardedPoints implements PointsApi {
   @Override
   public CompletionStage<DistanceMatrix> matrix(
       String collection, MatrixRequest request, ReadOptions options) {
-    return read(
-        collection,
-        options,
-        stage(request.filter()),
-        mode -> mode.check(request),
-        () -> points.matrix(collection, request, options));
+    return guard(collection, request, options, () -> points.matrix(collection, request, options));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<DistanceMatrix>> matrixPages(
+      String collection, MatrixRequest request, ReadOptions options) {
+    return guard(
+        collection, request, options, () -> points.matrixPages(collection, request, options));
+  }
+
+  private <T> CompletionStage<T> guard(
+      String collection,
+      MatrixRequest request,
+      ReadOptions options,
+      Supplier<CompletionStage<T>> read) {
+    return read(collection, options, stage(request.filter()), mode -> mode.check(request), read);
   }
 
   @Override
   public CompletionStage<List<List<ScoredPoint>>> queryBatch(
       String collection, List<QueryRequest> requests, ReadOptions options) {
-    return search(
-        collection,
-        options,
-        requests,
-        mode -> mode.checkBatch(requests),
-        () -> points.queryBatch(collection, requests, options));
+    return guard(
+        collection, requests, options, () -> points.queryBatch(collection, requests, options));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> queryBatchPages(
+      String collection, List<QueryRequest> requests, ReadOptions options) {
+    return guard(
+        collection, requests, options, () -> points.queryBatchPages(collection, requests, options));
+  }
+
+  private <T> CompletionStage<T> guard(
+      String collection,
+      List<QueryRequest> requests,
+      ReadOptions options,
+      Supplier<CompletionStage<T>> read) {
+    return search(collection, options, requests, mode -> mode.checkBatch(requests), read);
   }
 }

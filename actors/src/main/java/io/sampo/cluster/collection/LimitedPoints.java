@@ -1,7 +1,8 @@
 package io.sampo.cluster.collection;
 
-import io.sampo.cluster.collection.api.PointPages;
+import io.sampo.cluster.collection.api.PageItems;
 import io.sampo.cluster.collection.api.PointsApi;
+import io.sampo.cluster.collection.api.ResultPage;
 import io.sampo.cluster.collection.write.UpdatePermits;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
@@ -51,12 +52,6 @@ record LimitedPoints(PointsApi points, UpdatePermits permits) implements PointsA
   }
 
   @Override
-  public CompletionStage<PointPages> pages(
-      String collection, ReadRequest.Scroll request, ReadOptions options) {
-    return points.pages(collection, request, options);
-  }
-
-  @Override
   public CompletionStage<Long> count(
       String collection, ReadRequest.Count request, ReadOptions options) {
     return points.count(collection, request, options);
@@ -90,5 +85,41 @@ record LimitedPoints(PointsApi points, UpdatePermits permits) implements PointsA
   public CompletionStage<List<List<ScoredPoint>>> queryBatch(
       String collection, List<QueryRequest> requests, ReadOptions options) {
     return points.queryBatch(collection, requests, options);
+  }
+
+  @Override
+  public CompletionStage<ResultPage<List<PointRecord>>> retrievePages(
+      String collection, ReadRequest.Retrieve request, ReadOptions options) {
+    return points.retrievePages(collection, request, options);
+  }
+
+  @Override
+  public CompletionStage<ResultPage<ScrollPage>> scrollPages(
+      String collection, ReadRequest.Scroll request, ReadOptions options) {
+    return points.scrollPages(collection, request, options);
+  }
+
+  @Override
+  public CompletionStage<ResultPage<List<ScoredPoint>>> queryPages(
+      String collection, QueryRequest request, ReadOptions options) {
+    return points.queryPages(collection, request, options);
+  }
+
+  @Override
+  public CompletionStage<ResultPage<PageItems<PointGroup>>> queryGroupsPages(
+      String collection, GroupRequest request, ReadOptions options) {
+    return points.queryGroupsPages(collection, request, options);
+  }
+
+  @Override
+  public CompletionStage<ResultPage<DistanceMatrix>> matrixPages(
+      String collection, MatrixRequest request, ReadOptions options) {
+    return points.matrixPages(collection, request, options);
+  }
+
+  @Override
+  public CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> queryBatchPages(
+      String collection, List<QueryRequest> requests, ReadOptions options) {
+    return points.queryBatchPages(collection, requests, options);
   }
 }

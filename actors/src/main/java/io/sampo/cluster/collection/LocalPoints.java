@@ -1,18 +1,19 @@
 package io.sampo.cluster.collection;
 
-import io.sampo.cluster.collection.api.PointPages;
+import io.sampo.cluster.collection.api.PageItems;
 import io.sampo.cluster.collection.api.PointsApi;
+import io.sampo.cluster.collection.api.ResultPage;
 import io.sampo.cluster.collection.read.DividedReads;
 import io.sampo.cluster.collection.read.Gatherings;
 import io.sampo.cluster.collection.read.GroupedQueries;
-import io.sampo.cluster.collection.read.InputVectors;
+import io.sampo.cluster.collection.read.PagedRead;
 import io.sampo.cluster.collection.read.QueryExecutor;
+import io.sampo.cluster.collection.read.RecordReads;
 import io.sampo.cluster.collection.read.Scatter;
 import io.sampo.cluster.collection.read.VectorChecks;
-import io.sampo.cluster.collection.routing.ReadShard;
+import io.sampo.cluster.collection.read.WholeResults;
 import io.sampo.cluster.collection.routing.RoutingTable;
 import io.sampo.cluster.collection.write.DividedUpdates;
-import io.sampo.cluster.query.Merges;
 import io.sampo.cluster.strict.Sizes;
 import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.replication.PeerView;
@@ -23,12 +24,10 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.GroupRequest;
 import io.sampo.storage.model.MatrixRequest;
 import io.sampo.storage.model.PointGroup;
-import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
-import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.ScrollPage;
@@ -39,25 +38,25 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardRead;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Points of collections, wherever their shards are. */
 final class LocalPoints implements PointsApi {
-  /** Points of a page that are read at a time; with large vectors a few megabytes. */
-  private static final int PART = 500;
+  /** Points that a streamed scroll by id finds at a time. */
+  private static final int SCROLL_STEP = 500;
 
   private final RoutingTable routes;
   private final DividedUpdates updates;
   private final DividedReads divided;
+  private final RecordReads records;
   private final QueryExecutor queries;
   private final GroupedQueries grouped;
   private final Gatherings gatherings;
@@ -78,8 +77,9 @@ final class LocalPoints implements PointsApi {
     this.routes = routes;
     this.updates = new DividedUpdates(routes, SystemScheduler.INSTANCE);
     this.divided = new DividedReads(routes, peers, SystemScheduler.INSTANCE);
+    this.records = new RecordReads(routes, divided);
     this.queries = new QueryExecutor(routes, seeds, reads);
-    this.grouped = new GroupedQueries(queries, this::lookedUp);
+    this.grouped = new GroupedQueries(queries, records);
     this.gatherings = new Gatherings(routes, seeds, reads);
     this.searchTimeout = searchTimeout;
   }
@@ -120,101 +120,33 @@ final class LocalPoints implements PointsApi {
   @Override
   public CompletionStage<List<PointRecord>> retrieve(
       String collection, ReadRequest.Retrieve request, ReadOptions options) {
-    return divided.read(
-        collection,
-        () -> {
-          var target = routes.of(collection);
-          VectorChecks.selected(target.entry().config().params(), request.vectors());
-          var ids = new LinkedHashSet<>(request.ids());
-          var holders = target.holders(request.shardKey(), ids);
-          return Scatter.over(holders.keySet(), options)
-              .ask(
-                  source ->
-                      new ShardRead.Retrieve(
-                          holders.getOrDefault(source.shard(), List.of()),
-                          request.payload(),
-                          request.vectors()),
-                  ReadShard::keyed,
-                  deadline("Retrieve", options))
-              .thenApply(
-                  shards -> {
-                    var found = new HashMap<PointId, PointRecord>();
-                    shards.forEach(
-                        points -> points.forEach(point -> found.putIfAbsent(point.id(), point)));
-                    return ids.stream().map(found::get).filter(Objects::nonNull).toList();
-                  });
-        });
+    return records
+        .retrieve(collection, request, options, begin("Retrieve", options))
+        .thenCompose(page -> WholeResults.records(page, options.memory()));
   }
 
   @Override
-  public CompletionStage<PointPages> pages(
-      String collection, ReadRequest.Scroll request, ReadOptions options) {
-    var deadline = deadline("Scroll", options);
-    return request.orderBy() == null
-        ? part(collection, request, options, deadline)
-        : scroll(collection, request, options, deadline)
-            .thenApply(page -> new PointPages(page, null));
-  }
-
-  private CompletionStage<PointPages> part(
-      String collection, ReadRequest.Scroll rest, ReadOptions options, Deadline deadline) {
-    int left = rest.limit() - PART;
-    if (left <= 0) {
-      return scroll(collection, rest, options, deadline)
-          .thenApply(page -> new PointPages(page, null));
-    }
-    return scroll(collection, rest.from(rest.offset(), PART), options, deadline)
-        .thenApply(
-            page -> {
-              var next = page.next();
-              return new PointPages(
-                  page,
-                  next == null
-                      ? null
-                      : () -> part(collection, rest.from(next, left), options, deadline));
-            });
+  public CompletionStage<ResultPage<List<PointRecord>>> retrievePages(
+      String collection, ReadRequest.Retrieve request, ReadOptions options) {
+    var read = begin("Retrieve", options);
+    return records.retrieve(collection, request, options, read).thenCompose(read::stream);
   }
 
   @Override
   public CompletionStage<ScrollPage> scroll(
       String collection, ReadRequest.Scroll request, ReadOptions options) {
-    return scroll(collection, request, options, deadline("Scroll", options));
+    return records
+        .scroll(collection, request, options, begin("Scroll", options), Integer.MAX_VALUE)
+        .thenCompose(page -> WholeResults.scroll(page, options.memory()));
   }
 
-  private CompletionStage<ScrollPage> scroll(
-      String collection, ReadRequest.Scroll request, ReadOptions options, Deadline deadline) {
-    return divided.read(
-        collection,
-        () -> {
-          var target = routes.of(collection);
-          VectorChecks.selected(target.entry().config().params(), request.vectors());
-          int limit = Math.min(request.limit(), Integer.MAX_VALUE - 1);
-          var order = request.orderBy();
-          if (order != null && request.offset() != null) {
-            throw new RefusedException(
-                new Refusal.BadInput(
-                    "Cannot use an `offset` when using `order_by`. The alternative for paging is to"
-                        + " use `order_by.start_from` and a filter to exclude the IDs that you've"
-                        + " already seen for the `order_by.start_from` value"));
-          }
-          var read =
-              order == null
-                  ? new ShardRead.Scroll(
-                      request.offset(),
-                      limit + 1,
-                      filter(request.filter()),
-                      request.payload(),
-                      request.vectors())
-                  : new ShardRead.Ordered(
-                      order, limit, filter(request.filter()), request.payload(), request.vectors());
-          return Scatter.over(target.readers(request.shardKey()), options)
-              .ask(_ -> read, ReadShard::keyed, deadline)
-              .thenApply(
-                  shards ->
-                      order == null
-                          ? Merges.page(shards, limit)
-                          : new ScrollPage(Merges.ordered(shards, order.direction(), limit), null));
-        });
+  @Override
+  public CompletionStage<ResultPage<ScrollPage>> scrollPages(
+      String collection, ReadRequest.Scroll request, ReadOptions options) {
+    var read = begin("Scroll", options);
+    return records
+        .scroll(collection, request, options, read, SCROLL_STEP)
+        .thenCompose(read::stream);
   }
 
   @Override
@@ -234,59 +166,94 @@ final class LocalPoints implements PointsApi {
   @Override
   public CompletionStage<List<ScoredPoint>> query(
       String collection, QueryRequest request, ReadOptions options) {
+    var read = begin("Query", options);
     return divided.read(
-        collection, () -> queries.query(collection, request, options, deadline("Query", options)));
+        collection,
+        () ->
+            queries
+                .query(collection, request, options, read)
+                .thenCompose(page -> WholeResults.hits(page, options.memory())));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<List<ScoredPoint>>> queryPages(
+      String collection, QueryRequest request, ReadOptions options) {
+    return stream(collection, options, read -> queries.query(collection, request, options, read));
   }
 
   @Override
   public CompletionStage<List<PointGroup>> queryGroups(
       String collection, GroupRequest request, ReadOptions options) {
+    var read = begin("Query", options);
     return divided.read(
-        collection, () -> grouped.query(collection, request, options, deadline("Query", options)));
+        collection,
+        () ->
+            grouped
+                .query(collection, request, options, read)
+                .thenCompose(page -> WholeResults.groups(page, options.memory())));
   }
 
-  /** Of a collection that another request names. */
-  private CompletionStage<List<PointRecord>> lookedUp(
-      String collection, ReadRequest.Retrieve request, ReadOptions options) {
-    return refusable(
-        () -> {
-          options.checkLookup(collection);
-          InputVectors.lookedUp(routes, collection);
-          return retrieve(collection, request, options);
-        });
+  @Override
+  public CompletionStage<ResultPage<PageItems<PointGroup>>> queryGroupsPages(
+      String collection, GroupRequest request, ReadOptions options) {
+    return stream(collection, options, read -> grouped.query(collection, request, options, read));
   }
 
   @Override
   public CompletionStage<List<FacetHit>> facet(
       String collection, FacetRequest request, ReadOptions options) {
+    var read = begin("Facet", options);
     return divided.read(
-        collection,
-        () -> gatherings.facet(collection, request, options, deadline("Facet", options)));
+        collection, () -> gatherings.facet(collection, request, options, read.deadline()));
   }
 
   @Override
   public CompletionStage<DistanceMatrix> matrix(
       String collection, MatrixRequest request, ReadOptions options) {
+    var read = begin("Query", options);
     return divided.read(
         collection,
-        () -> gatherings.matrix(collection, request, options, deadline("Query", options)));
+        () ->
+            gatherings
+                .matrix(collection, request, options, read)
+                .thenCompose(page -> WholeResults.matrix(page, options.memory())));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<DistanceMatrix>> matrixPages(
+      String collection, MatrixRequest request, ReadOptions options) {
+    return stream(
+        collection, options, read -> gatherings.matrix(collection, request, options, read));
   }
 
   @Override
   public CompletionStage<List<List<ScoredPoint>>> queryBatch(
       String collection, List<QueryRequest> requests, ReadOptions options) {
+    var read = begin("Query", options);
     return divided.read(
         collection,
-        () -> {
-          routes.of(collection);
-          var deadline = deadline("Query", options);
-          var all = new ArrayList<CompletableFuture<List<ScoredPoint>>>();
-          for (var request : requests) {
-            all.add(queries.query(collection, request, options, deadline).toCompletableFuture());
-          }
-          return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-              .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
-        });
+        () ->
+            queries
+                .batch(collection, requests, options, read)
+                .thenCompose(page -> WholeResults.batch(page, options.memory())));
+  }
+
+  @Override
+  public CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> queryBatchPages(
+      String collection, List<QueryRequest> requests, ReadOptions options) {
+    return stream(collection, options, read -> queries.batch(collection, requests, options, read));
+  }
+
+  private <T> CompletionStage<ResultPage<T>> stream(
+      String collection,
+      ReadOptions options,
+      Function<PagedRead, CompletionStage<ResultPage<T>>> query) {
+    var read = begin("Query", options);
+    return divided.pages(collection, () -> query.apply(read)).thenCompose(read::stream);
+  }
+
+  private PagedRead begin(String operation, ReadOptions options) {
+    return new PagedRead(deadline(operation, options));
   }
 
   private Deadline deadline(String operation, ReadOptions options) {

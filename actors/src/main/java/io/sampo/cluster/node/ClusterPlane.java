@@ -255,7 +255,8 @@ final class ClusterPlane implements MetadataPlane {
             client(self, executors.gathers()),
             throttle,
             new DifferingReplicas(self, issues, settings.metrics()::foundDifference),
-            settings.nanoTime())
+            settings.nanoTime(),
+            settings.memory())
         .start(replicas, replication, files, updates, executors);
     liveness.onStall(replication.caughtUp()::mayLack);
     liveness.onBeat(replication.partitionHealing()::look);

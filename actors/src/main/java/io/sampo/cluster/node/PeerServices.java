@@ -19,6 +19,7 @@ import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.replication.DigestAntiEntropy;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.Replication;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.shard.ShardRead;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -31,7 +32,8 @@ record PeerServices(
     ReplicaClient client,
     Throttle throttle,
     DigestAntiEntropy.Listener differences,
-    LongSupplier nanoTime) {
+    LongSupplier nanoTime,
+    MemoryBudget memory) {
   /**
    * Where the work is done.
    *
@@ -69,7 +71,8 @@ record PeerServices(
             executors.moves()),
         updates,
         executors.reads(),
-        executors.management());
+        executors.management(),
+        memory);
     CopyServer.start(network, replicas, replication.sets(), catalog, gathers);
     new DigestAntiEntropy(
             new DigestAntiEntropy.Dependencies(

@@ -2,48 +2,113 @@ package io.sampo.cluster.query;
 
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.DistanceMatrix.Cell;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.vector.Scores;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
 
-/** The nearest to each other of some points that have their vectors. */
+/**
+ * The nearest neighbours of some points among each other. The cells are numbered row by row and
+ * computed in blocks of rows, of which only the latest is in memory. One thread at a time.
+ */
 public final class Distances {
-  private Distances() {}
+  /** A {@link Cell} in its lists. */
+  public static final long CELL_BYTES = 32;
 
-  /** At most so many others for each point. */
-  public static DistanceMatrix among(
-      List<ScoredPoint> points, String using, Distance distance, int limit, Deadline deadline) {
-    if (points.size() < 2) {
-      return new DistanceMatrix(List.of(), List.of());
-    }
-    var sorted = points.stream().sorted(Comparator.comparing(ScoredPoint::id)).toList();
-    var values = sorted.stream().map(point -> vector(point, using)).toList();
+  /** A matrix up to this size is computed completely before its first cell is returned. */
+  private static final int BLOCK_CELLS = 1 << 20;
+
+  private static final int PAGE_CELLS = 1 << 14;
+
+  private final List<PointId> ids;
+  private final List<VectorValue> values;
+  private final Distance distance;
+  private final int cellsPerRow;
+  private final int[] columns;
+  private final float[] scores;
+
+  /** The number of the first cell in {@link #columns} and {@link #scores}; -1 = none yet. */
+  private long blockStart = -1;
+
+  /**
+   * At most {@code limit} neighbours for each point. Fewer than two points give an empty matrix.
+   *
+   * @param points with their vector named {@code using}
+   */
+  public Distances(
+      List<ScoredPoint> points, String using, Distance distance, int limit, Reservation memory) {
+    var sorted =
+        points.size() < 2
+            ? List.<ScoredPoint>of()
+            : points.stream().sorted(Comparator.comparing(ScoredPoint::id)).toList();
+    this.ids = List.copyOf(sorted.stream().map(ScoredPoint::id).toList());
+    this.values = sorted.stream().map(point -> vector(point, using)).toList();
+    this.distance = distance;
+    cellsPerRow = Math.max(1, Math.min(limit, ids.size() - 1));
+    int blockCells = Math.min(ids.size(), Math.max(1, BLOCK_CELLS / cellsPerRow)) * cellsPerRow;
+    memory.grow(
+        (long) blockCells * (Integer.BYTES + Float.BYTES)
+            + Math.min(blockCells, PAGE_CELLS) * CELL_BYTES);
+    columns = new int[blockCells];
+    scores = new float[blockCells];
+  }
+
+  /** The number of cells. */
+  public long size() {
+    return (long) ids.size() * cellsPerRow;
+  }
+
+  /** All ids, and a bounded number of cells beginning with cell number {@code from}. */
+  public DistanceMatrix page(long from, Deadline deadline) {
     var cells = new ArrayList<Cell>();
-    var similarities = new float[sorted.size()];
-    try (var vectors = new VectorSet(distance, values)) {
-      for (int row = 0; row < sorted.size(); row++) {
-        deadline.check();
-        vectors.compare(row, similarities);
-        int from = row;
-        IntStream.range(0, sorted.size())
-            .filter(column -> column != from)
-            .boxed()
-            .sorted(Comparator.comparingDouble((Integer column) -> -similarities[column]))
-            .limit(limit)
-            .forEach(
-                column ->
-                    cells.add(
-                        new Cell(from, column, Scores.displayed(distance, similarities[column]))));
+    if (from < size()) {
+      long start = from - from % columns.length;
+      if (start != blockStart) {
+        compute(start, deadline);
+      }
+      long end = Math.min(size(), Math.min(from + PAGE_CELLS, start + columns.length));
+      for (long cell = from; cell < end; cell++) {
+        int at = (int) (cell - start);
+        cells.add(new Cell((int) (cell / cellsPerRow), columns[at], scores[at]));
       }
     }
-    return new DistanceMatrix(sorted.stream().map(ScoredPoint::id).toList(), cells);
+    return new DistanceMatrix(ids, cells);
+  }
+
+  private void compute(long start, Deadline deadline) {
+    blockStart = -1;
+    var similarities = new float[ids.size()];
+    var keys = new long[ids.size()];
+    try (var vectors = new VectorSet(distance, values)) {
+      int at = 0;
+      for (int row = (int) (start / cellsPerRow); row < ids.size() && at < columns.length; row++) {
+        vectors.compare(row, similarities, deadline);
+        for (int column = 0; column < keys.length; column++) {
+          keys[column] = column == row ? Long.MAX_VALUE : sortKey(similarities[column], column);
+        }
+        Arrays.sort(keys);
+        for (int i = 0; i < cellsPerRow; i++, at++) {
+          columns[at] = (int) keys[i];
+          scores[at] = Scores.displayed(distance, similarities[columns[at]]);
+        }
+      }
+    }
+    blockStart = start;
+  }
+
+  /** Ascends as the similarity descends, and then with the column, which is its lower half. */
+  private static long sortKey(float similarity, int column) {
+    int bits = Float.floatToIntBits(-similarity);
+    bits ^= (bits >> 31) & Integer.MAX_VALUE;
+    return ((long) bits << Integer.SIZE) | column;
   }
 
   private static VectorValue vector(ScoredPoint point, String using) {

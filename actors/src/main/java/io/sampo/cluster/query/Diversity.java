@@ -3,6 +3,7 @@ package io.sampo.cluster.query;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.vector.Scores;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,13 +21,14 @@ import java.util.Objects;
 public record Diversity(String using, Distance distance, float share) {
 
   /** At most so many of the candidates, which have their vectors; scores stay as they are. */
-  public List<ScoredPoint> choose(List<ScoredPoint> candidates, int limit) {
+  public List<ScoredPoint> choose(List<ScoredPoint> candidates, int limit, Deadline deadline) {
     try (var vectors = new VectorSet(distance, candidates.stream().map(this::vector).toList())) {
-      return choose(candidates, vectors, limit);
+      return choose(candidates, vectors, limit, deadline);
     }
   }
 
-  private List<ScoredPoint> choose(List<ScoredPoint> candidates, VectorSet vectors, int limit) {
+  private List<ScoredPoint> choose(
+      List<ScoredPoint> candidates, VectorSet vectors, int limit, Deadline deadline) {
     var similarities = new float[candidates.size()];
     var nearestChosen = new float[candidates.size()];
     Arrays.fill(nearestChosen, Float.NEGATIVE_INFINITY);
@@ -44,7 +46,7 @@ public record Diversity(String using, Distance distance, float share) {
       }
       isChosen[best] = true;
       chosen.add(candidates.get(best));
-      vectors.compare(best, similarities);
+      vectors.compare(best, similarities, deadline);
       for (int i = 0; i < isChosen.length; i++) {
         nearestChosen[i] = Math.max(nearestChosen[i], similarities[i]);
       }

@@ -7,20 +7,28 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.shard.HeapSizes;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Groups of hits, gathered in rounds: each asks for more hits than the last one, first of groups
  * that are not full to find enough of them, then of those found to fill them. Ends when nothing
- * better can come, so that the groups are the best there are. One thread at a time.
+ * better can come, so that the groups are the best there are.
+ *
+ * <p>A query with a prefetch sees only the prefetch's candidates, so a higher limit finds no more.
+ * Each of its rounds takes all candidates and excludes the hits of earlier rounds, and the number
+ * of rounds is bounded as in Qdrant. One thread at a time.
  */
 public final class Grouping {
   /** By how many times more hits are asked for in each round. */
@@ -28,29 +36,46 @@ public final class Grouping {
 
   private static final int MOST = Integer.MAX_VALUE - 1;
 
+  /** Over a prefetch: rounds to find groups, and as many again to fill them. */
+  private static final int MAX_PREFETCH_ROUNDS = 5;
+
+  /** A group without its hits and the text of its id, up to the response. */
+  private static final long GROUP_BYTES = 400;
+
   private final JsonPath groupBy;
   private final GroupIds ids;
   private final int wanted;
   private final int size;
-  private final boolean atOnce;
+  private final boolean overPrefetch;
+  private final Reservation memory;
   private final Map<PointGroup.Id, Map<PointId, ScoredPoint>> groups = new LinkedHashMap<>();
+
+  /** The hits of all rounds over a prefetch. */
+  private final Set<PointId> seen = new HashSet<>();
+
   private int limit;
-  private boolean isFirst = true;
-  private boolean isEverythingSeen;
+  private int rounds;
+
+  /** Rounds that began with enough groups. */
+  private int fillRounds;
+
+  private boolean isFilling;
+  private boolean isExhausted;
 
   /**
    * Groups by that field.
    *
    * @param wanted how many, each with up to {@code size} hits
-   * @param atOnce whether one round is to see all hits, since others would score them differently
    */
-  public Grouping(JsonPath groupBy, int wanted, int size, boolean atOnce) {
+  public Grouping(
+      JsonPath groupBy, int wanted, int size, boolean overPrefetch, Reservation memory) {
     this.groupBy = groupBy;
     this.wanted = wanted;
     this.size = size;
-    this.atOnce = atOnce;
+    this.overPrefetch = overPrefetch;
+    this.memory = memory;
     ids = new GroupIds(groupBy);
-    limit = atOnce ? MOST : times(wanted, size);
+    limit = overPrefetch ? MOST : times(wanted, size);
   }
 
   private static int times(int one, int other) {
@@ -64,15 +89,21 @@ public final class Grouping {
 
   /** Whether another round can change anything. */
   public boolean isDone() {
-    return isEverythingSeen || (groups.size() >= wanted && unfilled().isEmpty());
+    return isExhausted || ((isFilling || groups.size() >= wanted) && unfilled().isEmpty());
   }
 
   /** What the hits of this round must be like, beside what the query says. */
   public Filter filter() {
-    if (groups.size() >= wanted) {
+    return seen.isEmpty()
+        ? groupFilter()
+        : groupFilter().and(Filter.mustNot(new Condition.HasId(Set.copyOf(seen))));
+  }
+
+  private Filter groupFilter() {
+    if (isFilling) {
       return new Filter(matches(unfilled()), null, null, null);
     }
-    if (isFirst && !atOnce) {
+    if (rounds == 0 && !overPrefetch) {
       return Filter.ALL;
     }
     var others = others(full());
@@ -81,27 +112,60 @@ public final class Grouping {
         : new Filter(null, others, null, null);
   }
 
-  /** Takes in what a round has found, best first, with the payload at the path. */
+  /** Takes in the next hits of this round, best first, with the payload at the path. */
   public void add(List<ScoredPoint> hits) {
     for (var hit : hits) {
+      if (overPrefetch && seen.add(hit.id())) {
+        memory.grow(HeapSizes.HIT_BYTES);
+      }
+      var bare = hit.bare();
       for (var id : ids.of(Objects.requireNonNullElse(hit.payload(), Payload.EMPTY))) {
-        var group = groups.computeIfAbsent(id, _ -> new LinkedHashMap<>());
-        if (group.size() < size) {
-          group.putIfAbsent(hit.id(), hit.bare());
+        var group = group(id);
+        if (group != null && group.size() < size && group.putIfAbsent(hit.id(), bare) == null) {
+          memory.grow(HeapSizes.RANKED_HIT_BYTES);
         }
       }
     }
-    isFirst = false;
-    isEverythingSeen = hits.size() < limit;
+  }
+
+  /** The hits of a group, {@code null} if enough groups have better hits. */
+  private @Nullable Map<PointId, ScoredPoint> group(PointGroup.Id id) {
+    if (groups.size() < wanted && !groups.containsKey(id)) {
+      memory.grow(
+          GROUP_BYTES + (id instanceof PointGroup.Id.Text(var text) ? 2L * text.length() : 0));
+      groups.put(id, new LinkedHashMap<>());
+    }
+    return groups.get(id);
+  }
+
+  /** Ends the round, for which the query returned {@code found} hits. */
+  public void endRound(int found) {
+    rounds++;
+    fillRounds += isFilling ? 1 : 0;
+    isExhausted = overPrefetch ? found == 0 || fillRounds == MAX_PREFETCH_ROUNDS : found < limit;
+    isFilling = groups.size() >= wanted || (overPrefetch && rounds >= MAX_PREFETCH_ROUNDS);
     limit = times(limit, GROWTH);
   }
 
-  /** The groups, that with the best hit first. */
-  public List<PointGroup> groups() {
-    return groups.entrySet().stream()
-        .limit(wanted)
-        .map(group -> new PointGroup(group.getKey(), List.copyOf(group.getValue().values()), null))
-        .toList();
+  /**
+   * The groups, that with the best hit first.
+   *
+   * @param order of the query; over a prefetch a later round may find better hits
+   */
+  public List<PointGroup> groups(Comparator<ScoredPoint> order) {
+    var result = new ArrayList<PointGroup>(groups.size());
+    groups.forEach(
+        (id, group) -> {
+          var hits = new ArrayList<>(group.values());
+          if (overPrefetch) {
+            hits.sort(order);
+          }
+          result.add(new PointGroup(id, hits, null));
+        });
+    if (overPrefetch && size > 0) {
+      result.sort(Comparator.comparing(group -> group.hits().getFirst(), order));
+    }
+    return result;
   }
 
   private Set<PointGroup.Id> full() {
@@ -117,7 +181,6 @@ public final class Grouping {
 
   private List<PointGroup.Id> unfilled() {
     return groups.entrySet().stream()
-        .limit(wanted)
         .filter(group -> group.getValue().size() < size)
         .map(Map.Entry::getKey)
         .toList();

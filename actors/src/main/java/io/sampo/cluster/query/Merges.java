@@ -32,19 +32,36 @@ public final class Merges {
     }
     Comparator<ScoredPoint> order =
         largerIsBetter
-            ? Comparator.<ScoredPoint>comparingDouble(hit -> -hit.score())
-                .thenComparing(ScoredPoint::id, Comparator.reverseOrder())
-            : Comparator.<ScoredPoint>comparingDouble(ScoredPoint::score)
-                .thenComparing(ScoredPoint::id);
+            ? byScore(true).thenComparing(ScoredPoint::id, Comparator.reverseOrder())
+            : byScore(false).thenComparing(ScoredPoint::id);
     return distinct(shards, order, ScoredPoint::id, limit);
+  }
+
+  /** Compares hits of that request, best first; all are equal if their values do not order them. */
+  static Comparator<ScoredPoint> order(Question question) {
+    return switch (question) {
+      case Question.Nearest nearest -> byScore(nearest.largerIsBetter());
+      case Question.Scored _ -> byScore(true);
+      case Question.Ordered(var order, _) -> {
+        Comparator<ScoredPoint> ascending =
+            Comparator.comparing(hit -> Objects.requireNonNull(hit.orderValue()), Merges::compare);
+        yield order.direction() == OrderBy.Direction.ASC ? ascending : ascending.reversed();
+      }
+      case Question.ById _, Question.Sampled _ -> (_, _) -> 0;
+    };
+  }
+
+  static Comparator<ScoredPoint> byScore(boolean largerIsBetter) {
+    return Comparator.comparingDouble(hit -> largerIsBetter ? -hit.score() : hit.score());
   }
 
   /** A page by id; each shard was asked for one more than {@code limit}. */
   public static ScrollPage page(List<List<PointRecord>> shards, int limit) {
+    int withNext = (int) Math.min(limit + 1L, Integer.MAX_VALUE);
     var merged =
         shards.size() == 1
-            ? first(shards.getFirst(), limit + 1)
-            : distinct(shards, Comparator.comparing(PointRecord::id), PointRecord::id, limit + 1);
+            ? first(shards.getFirst(), withNext)
+            : distinct(shards, Comparator.comparing(PointRecord::id), PointRecord::id, withNext);
     return merged.size() > limit
         ? new ScrollPage(merged.subList(0, limit), merged.get(limit).id())
         : new ScrollPage(merged, null);

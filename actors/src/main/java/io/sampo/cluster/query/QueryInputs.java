@@ -47,6 +47,21 @@ public final class QueryInputs {
     return points;
   }
 
+  /** The collections that {@code lookup_from} names at any stage, whether or not it is used. */
+  public static Set<String> lookups(QueryRequest request) {
+    var collections = new LinkedHashSet<String>();
+    addLookups(request.lookupFrom(), request.prefetch(), collections);
+    return collections;
+  }
+
+  private static void addLookups(
+      @Nullable LookupLocation lookup, List<Prefetch> prefetches, Set<String> collections) {
+    if (lookup != null) {
+      collections.add(lookup.collection());
+    }
+    prefetches.forEach(inner -> addLookups(inner.lookupFrom(), inner.prefetch(), collections));
+  }
+
   /** The same query by the vectors that were found for all of them. */
   public static QueryRequest resolved(
       QueryRequest request, Map<Place, Map<PointId, VectorValue>> found) {

@@ -104,7 +104,14 @@ public final class QueryPlan {
     if (request.query() instanceof Query.Nearest(_, var mmr) && mmr != null) {
       return request.limit();
     }
-    return (int) Math.min(Integer.MAX_VALUE - 1L, (long) request.limit() + request.offset());
+    return (int) Math.min(Integer.MAX_VALUE - 1L, (long) request.limit() + offset(request));
+  }
+
+  /** How many of the best hits are skipped. A random sample of all points has no order to skip. */
+  public static int offset(QueryRequest request) {
+    return request.query() instanceof Query.Sample && request.prefetch().isEmpty()
+        ? 0
+        : request.offset();
   }
 
   /**
@@ -153,7 +160,7 @@ public final class QueryPlan {
       return asking(asked, inner);
     }
     var limit = mmr.candidatesLimit();
-    int candidates = limit == null ? asked.limit() : Math.toIntExact(limit);
+    int candidates = limit == null ? asked.limit() : Math.clamp(limit, 0, Integer.MAX_VALUE);
     var found =
         asking(
             new Prefetch(

@@ -3,6 +3,7 @@ package io.sampo.cluster.query;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.ScoredPoint;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,33 @@ import org.jspecify.annotations.Nullable;
  * all shards together, so that answers do not depend on how many there are.
  */
 public sealed interface Stage {
+  /** The most hits that this stage returns. */
+  int limit();
+
+  /** The most hits that this stage and the stages inside it return together. */
+  default long totalLimit() {
+    var inner =
+        switch (this) {
+          case Find _ -> List.<Stage>of();
+          case Rescore rescore -> rescore.inner();
+          case Fuse fuse -> fuse.inner();
+          case Compute compute -> compute.inner();
+          case Diversify diversify -> List.of(diversify.candidates());
+          case Shuffle shuffle -> shuffle.inner();
+        };
+    return limit() + inner.stream().mapToLong(Stage::totalLimit).sum();
+  }
+
+  /** Compares hits of this stage, best first; all are equal if their values do not order them. */
+  default Comparator<ScoredPoint> order() {
+    return switch (this) {
+      case Find(var question, _) -> Merges.order(question);
+      case Rescore(_, var question, _) -> Merges.order(question);
+      case Fuse _, Compute _ -> Merges.byScore(true);
+      case Diversify _, Shuffle _ -> (_, _) -> 0;
+    };
+  }
+
   /** The best that there are. */
   record Find(Question question, int limit) implements Stage {}
 

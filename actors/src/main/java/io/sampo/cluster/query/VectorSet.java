@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
 
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.vector.Kernels;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * One thread.
  */
 final class VectorSet implements AutoCloseable {
+  /** Comparing two sparse vectors takes little longer than reading the clock. */
+  private static final int SPARSE_CHECK_EVERY = 64;
+
   private final Arena arena = Arena.ofConfined();
   private final Distance distance;
   private final List<VectorValue> vectors;
@@ -42,13 +46,17 @@ final class VectorSet implements AutoCloseable {
   }
 
   /** The inner similarities of all to one of them. */
-  void compare(int with, float[] similarities) {
+  void compare(int with, float[] similarities, Deadline deadline) {
+    deadline.check();
     if (rows != null && vectors.get(with) instanceof VectorValue.Dense(var values)) {
       Kernels.best().scan(distance, values, rows, 0, vectors.size(), similarities);
       return;
     }
     var similarity = new Similarity(distance);
     for (int i = 0; i < vectors.size(); i++) {
+      if (!(vectors.get(i) instanceof VectorValue.Sparse) || i % SPARSE_CHECK_EVERY == 0) {
+        deadline.check();
+      }
       similarities[i] = similarity.between(vectors.get(i), vectors.get(with));
     }
   }

@@ -77,9 +77,9 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
   @Override
   public ShardView view(PeerId peer, ReplicaId replica) {
     return new RemoteView(
-        (question, operation, limit) -> {
+        (question, operation, limit, limits) -> {
           var running = calls.search(peer, replica);
-          return ask(peer, replica, question, operation, limit)
+          return ask(peer, replica, question, operation, limit, limits)
               .whenComplete((_, failure) -> running.end(failure == null));
         });
   }
@@ -121,8 +121,18 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
       ShardQuestion.Ask question,
       String operation,
       Duration limit) {
+    return ask(peer, replica, question, operation, limit, ReadLimits.NONE);
+  }
+
+  private CompletionStage<ShardAnswer> ask(
+      PeerId peer,
+      ReplicaId replica,
+      ShardQuestion.Ask question,
+      String operation,
+      Duration limit,
+      ReadLimits limits) {
     if (question instanceof ShardQuestion.Metered(var read) && protocolOf(peer) < Protocol.USAGE) {
-      return ask(peer, replica, read, operation, limit);
+      return ask(peer, replica, read, operation, limit, limits);
     }
     if (ShardQuestion.protocol(question) > protocolOf(peer)) {
       return CompletableFuture.failedFuture(
@@ -132,8 +142,13 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
     }
     var whole =
         new ShardQuestion(
-            replica.collection(), replica.shard().value(), operation, limit.toMillis(), question);
-    return send(peer, ShardCodec.writeFor(protocolOf(peer), whole), limit);
+            replica.collection(),
+            replica.shard().value(),
+            operation,
+            limit.toMillis(),
+            question,
+            limits.contentLimit());
+    return send(peer, ShardCodec.writeFor(protocolOf(peer), whole), limit, limits);
   }
 
   /** One that has no address is found out when the question is sent. */
@@ -146,8 +161,17 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
         .orElse(Protocol.CURRENT);
   }
 
-  private CompletionStage<ShardAnswer> send(PeerId peer, byte[] body, Duration limit) {
+  private CompletionStage<ShardAnswer> send(
+      PeerId peer, byte[] body, Duration limit, ReadLimits limits) {
+    var memory = limits.memory();
+    memory.grow(body.length);
+    // This may be the connection's thread, which must not wait for memory.
     return ask(peer, Service.SHARD, body, limit)
+        .thenCompose(
+            answer ->
+                memory
+                    .growAsync(ResponseSizes.toDecode(answer.length, limits.maxItems()))
+                    .thenApply(_ -> answer))
         .thenApply(
             answer -> {
               var read = ShardCodec.read(answer, ShardAnswer.class);

@@ -16,7 +16,8 @@ record RemoteView(Asking asking) implements ShardView {
 
   /** How to ask. */
   interface Asking {
-    CompletionStage<ShardAnswer> ask(ShardQuestion.Ask question, String operation, Duration limit);
+    CompletionStage<ShardAnswer> ask(
+        ShardQuestion.Ask question, String operation, Duration limit, ReadLimits limits);
   }
 
   @Override
@@ -33,7 +34,8 @@ record RemoteView(Asking asking) implements ShardView {
         .ask(
             usage == null ? question : new ShardQuestion.Metered(question),
             deadline.operation(),
-            left.compareTo(SHORTEST) < 0 ? SHORTEST : left)
+            left.compareTo(SHORTEST) < 0 ? SHORTEST : left,
+            ReadLimits.of(request, deadline))
         .thenApply(
             answer -> {
               if (usage != null && answer instanceof ShardAnswer.Metered(_, var used)) {

@@ -134,6 +134,10 @@ final class SearchForms {
         case VectorSelector.All() -> out.put(ALL);
         case VectorSelector.Named _ -> part(out.put(OTHER), vectors, VectorSelector.class);
       }
+      // Last, where peers of older releases stop reading.
+      if (question.maxContentBytes() != null) {
+        out.putLong(question.maxContentBytes());
+      }
     }
     return out.toArray();
   }
@@ -165,7 +169,8 @@ final class SearchForms {
           };
       ask = new ShardQuestion.Find(search, payload, vectors);
     }
-    return new ShardQuestion(collection, shard, operation, limitMillis, ask);
+    return new ShardQuestion(
+        collection, shard, operation, limitMillis, ask, in.hasRemaining() ? in.getLong() : null);
   }
 
   private static void params(Bytes out, SearchParams params) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.remote;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.collection.routing.Handover;
 import io.sampo.cluster.collection.routing.ShardWrite;
 import io.sampo.cluster.transfer.FrozenReplicas;
@@ -29,8 +30,19 @@ import org.jspecify.annotations.Nullable;
  * @param collection identity of the collection
  * @param operation for the text of a time-out
  * @param limitMillis how long it may take
+ * @param maxContentBytes see {@link io.sampo.storage.shard.Deadline#maxContentBytes}; {@code null}
+ *     = all. Peers of older releases ignore it.
  */
-record ShardQuestion(UUID collection, int shard, String operation, long limitMillis, Ask ask) {
+record ShardQuestion(
+    UUID collection,
+    int shard,
+    String operation,
+    long limitMillis,
+    Ask ask,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long maxContentBytes) {
+  ShardQuestion(UUID collection, int shard, String operation, long limitMillis, Ask ask) {
+    this(collection, shard, operation, limitMillis, ask, null);
+  }
 
   /** The question itself. */
   sealed interface Ask {

@@ -17,11 +17,14 @@ import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.model.Draft;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.Replication;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.memory.ReservationScope;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.WriteOptions;
@@ -32,6 +35,7 @@ import io.sampo.storage.shard.ShardRead;
 import io.sampo.storage.shard.UsageSums;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -54,6 +58,7 @@ public final class ShardServer {
   private final LocalUpdates updates;
   private final Executor reads;
   private final Executor management;
+  private final MemoryBudget budget;
 
   /**
    * What transfers need: files for others, files of others, and points for other shards.
@@ -81,7 +86,8 @@ public final class ShardServer {
       Moves moves,
       LocalUpdates updates,
       Executor reads,
-      Executor management) {
+      Executor management,
+      MemoryBudget budget) {
     var server =
         new ShardServer(
             replicas,
@@ -90,7 +96,8 @@ public final class ShardServer {
             moves,
             updates,
             reads,
-            management);
+            management,
+            budget);
     network.onQuestion(Service.SHARD, server::answer);
   }
 
@@ -100,7 +107,9 @@ public final class ShardServer {
       Moves moves,
       LocalUpdates updates,
       Executor reads,
-      Executor management) {
+      Executor management,
+      MemoryBudget budget) {
+    this.budget = budget;
     this.moves = moves;
     this.replicas = replicas;
     this.among = among;
@@ -115,12 +124,27 @@ public final class ShardServer {
     boolean begunHere =
         (SearchForms.isQuestion(body) && body.length <= MOST_SEARCH_BYTES_HERE)
             || (WriteForms.isQuestion(body) && body.length <= MOST_WRITE_BYTES_HERE);
+    var reservation = budget.open(MemoryBudget.Use.REQUEST);
+    var memory = ReservationScope.buffered(reservation);
     var said =
         begunHere
-            ? come.thenCompose(this::begin)
-            : come.thenComposeAsync(this::begin, executor(body));
-    return said.exceptionally(ShardServer::refused)
-        .thenApply(answer -> ShardCodec.write(answer, ShardAnswer.class));
+            ? come.thenCompose(_ -> begin(body, memory))
+            : come.thenComposeAsync(_ -> begin(body, memory), executor(body));
+    return said.thenApply(answer -> encode(answer, memory))
+        .exceptionally(failure -> ShardCodec.write(refused(failure), ShardAnswer.class))
+        .whenComplete((_, _) -> reservation.close());
+  }
+
+  private static byte[] encode(ShardAnswer response, Reservation memory) {
+    memory.grow(ResponseSizes.toEncode(response));
+    var bytes = ShardCodec.write(response, ShardAnswer.class);
+    if (bytes.length > PeerNetwork.LARGEST_BYTES) {
+      throw new RefusedException(
+          new Refusal.TooLarge(
+              "the result of one shard exceeds the %d MiB that a peer can send; lower the limit"
+                  .formatted(PeerNetwork.LARGEST_BYTES >> 20)));
+    }
+    return bytes;
   }
 
   private Executor executor(byte[] body) {
@@ -130,8 +154,8 @@ public final class ShardServer {
     return ManagementQuestions.isOne(body) ? management : reads;
   }
 
-  private CompletionStage<ShardAnswer> begin(byte[] body) {
-    return answer(ShardCodec.read(body, ShardQuestion.class));
+  private CompletionStage<ShardAnswer> begin(byte[] body, Reservation memory) {
+    return answer(ShardCodec.read(body, ShardQuestion.class), memory);
   }
 
   private static ShardAnswer refused(Throwable failure) {
@@ -146,7 +170,7 @@ public final class ShardServer {
     return new ShardAnswer.Refused(new Refusal.Internal(String.valueOf(cause.getMessage())));
   }
 
-  private CompletionStage<ShardAnswer> answer(ShardQuestion question) {
+  private CompletionStage<ShardAnswer> answer(ShardQuestion question, Reservation memory) {
     var id = new ReplicaId(question.collection(), new ShardId(question.shard()));
     if (question.ask() instanceof ShardQuestion.Write ask) {
       return write(id, ask);
@@ -198,17 +222,22 @@ public final class ShardServer {
                         new Refusal.Precondition("no local replica of shard " + id.shard())));
     var arrival = replica.arrival().toCompletableFuture();
     if (arrival.isDone() || !question.ask().readsForClients()) {
-      return read(question, replica);
+      return read(question, replica, memory);
     }
     // Whoever asks a new replica knows that all have agreed on it, and this peer will in a moment.
     return SystemScheduler.INSTANCE
         .within(limit, arrival)
         .exceptionally(_ -> null)
-        .thenComposeAsync(_ -> read(question, replica), reads);
+        .thenComposeAsync(_ -> read(question, replica, memory), reads);
   }
 
-  private CompletionStage<ShardAnswer> read(ShardQuestion question, ReplicaHandle replica) {
-    var deadline = Deadline.in(question.operation(), Duration.ofMillis(question.limitMillis()));
+  private CompletionStage<ShardAnswer> read(
+      ShardQuestion question, ReplicaHandle replica, Reservation memory) {
+    var deadline =
+        Deadline.in(question.operation(), Duration.ofMillis(question.limitMillis()))
+            .reserving(memory)
+            .loadingAtMost(
+                Objects.requireNonNullElse(question.maxContentBytes(), Deadline.ALL_CONTENT));
     return read(question.ask(), replica, deadline);
   }
 

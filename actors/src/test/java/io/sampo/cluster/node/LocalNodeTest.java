@@ -360,17 +360,17 @@ class LocalNodeTest {
             PointId.num(10), 1200, null, PayloadSelector.ALL, VectorSelector.NONE, null, null);
     var ids = new ArrayList<Long>();
     int parts = 1;
-    var pages = await(node().points().pages("c", request, ReadOptions.DEFAULT));
-    for (var more = pages.more(); more != null; more = pages.more()) {
-      pages.page().points().forEach(point -> ids.add(number(point.id())));
+    var pages = await(node().points().scrollPages("c", request, ReadOptions.DEFAULT));
+    for (var more = pages.next(); more != null; more = pages.next()) {
+      pages.content().points().forEach(point -> ids.add(number(point.id())));
       pages = await(more.get());
       parts++;
     }
-    pages.page().points().forEach(point -> ids.add(number(point.id())));
+    pages.content().points().forEach(point -> ids.add(number(point.id())));
 
     assertThat(parts).isEqualTo(3);
     assertThat(ids).isEqualTo(LongStream.range(10, 1210).boxed().toList());
-    assertThat(pages.page().next()).isEqualTo(PointId.num(1210));
+    assertThat(pages.content().next()).isEqualTo(PointId.num(1210));
   }
 
   private static long number(PointId id) {

@@ -8,6 +8,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.payload.Payloads;
 import java.util.ArrayList;
@@ -32,6 +33,11 @@ class GroupingTest {
     return new ScoredPoint(PointId.num(id), 1, 1f / id, Payloads.encode(payload), null, null, null);
   }
 
+  private static void round(Grouping grouping, List<ScoredPoint> hits) {
+    grouping.add(hits);
+    grouping.endRound(hits.size());
+  }
+
   private static Map<Object, List<Long>> shown(List<PointGroup> groups) {
     var shown = new LinkedHashMap<Object, List<Long>>();
     for (var group : groups) {
@@ -48,9 +54,10 @@ class GroupingTest {
 
   @Test
   void aPointIsInTheGroupOfEachOfItsValuesUnlessOneIsOfNoUse() {
-    var grouping = new Grouping(KEY, 10, 2, true);
+    var grouping = new Grouping(KEY, 10, 2, false, Reservation.UNLIMITED);
 
-    grouping.add(
+    round(
+        grouping,
         List.of(
             hit(1, List.of("a", 5L)),
             hit(2, "a"),
@@ -61,16 +68,16 @@ class GroupingTest {
             hit(7, 1.5)));
 
     assertThat(grouping.isDone()).isTrue();
-    assertThat(shown(grouping.groups()))
+    assertThat(shown(grouping.groups(Merges.byScore(true))))
         .isEqualTo(Map.of("a", List.of(1L, 2L), 5L, List.of(1L, 6L)));
   }
 
   @Test
   void laterRoundsAskForWhatCanStillChange() {
-    var grouping = new Grouping(KEY, 2, 2, false);
+    var grouping = new Grouping(KEY, 2, 2, false, Reservation.UNLIMITED);
     assertThat(grouping.filter()).isEqualTo(Filter.ALL);
 
-    grouping.add(List.of(hit(1, "a"), hit(2, "a"), hit(3, "a"), hit(4, "a")));
+    round(grouping, List.of(hit(1, "a"), hit(2, "a"), hit(3, "a"), hit(4, "a")));
 
     assertThat(grouping.isDone()).isFalse();
     assertThat(grouping.limit()).isEqualTo(16);
@@ -81,14 +88,41 @@ class GroupingTest {
     for (long id = 10; id < 25; id++) {
       others.add(hit(id, "c"));
     }
-    grouping.add(others);
+    round(grouping, others);
 
     assertThat(grouping.isDone()).isFalse();
     assertThat(grouping.filter().should())
         .containsExactly(Condition.Field.match("k", new Match.AnyKeyword(Set.of("b"))));
-    grouping.add(List.of(hit(5, "b")));
+    round(grouping, List.of(hit(5, "b")));
     assertThat(grouping.isDone()).isTrue();
-    assertThat(shown(grouping.groups()).toString()).isEqualTo("{a=[1, 2], b=[5]}");
+    assertThat(shown(grouping.groups(Merges.byScore(true))).toString())
+        .isEqualTo("{a=[1, 2], b=[5]}");
+  }
+
+  @Test
+  void roundsOverAPrefetchExcludeEarlierHitsAndSortLaterOnesIn() {
+    var grouping = new Grouping(KEY, 2, 2, true, Reservation.UNLIMITED);
+
+    round(grouping, List.of(hit(2, "a"), hit(3, "a"), hit(4, "b")));
+
+    assertThat(grouping.isDone()).isFalse();
+    assertThat(grouping.filter().toString()).contains("AnyKeyword", "HasId");
+    round(grouping, List.of(hit(1, "b")));
+    assertThat(grouping.isDone()).isTrue();
+    assertThat(shown(grouping.groups(Merges.byScore(true))).toString())
+        .isEqualTo("{b=[1, 4], a=[2, 3]}");
+  }
+
+  @Test
+  void roundsOverAPrefetchAreBounded() {
+    var grouping = new Grouping(KEY, 2, 100, true, Reservation.UNLIMITED);
+    int rounds = 0;
+
+    while (!grouping.isDone()) {
+      round(grouping, List.of(hit(++rounds, "a")));
+    }
+
+    assertThat(rounds).isEqualTo(10);
   }
 
   /** Whatever the values, the groups are those of all hits in one list. */
@@ -109,20 +143,22 @@ class GroupingTest {
     }
     int wanted = 1 + random.nextInt(8);
     int size = 1 + random.nextInt(5);
-    var expected = new Grouping(KEY, wanted, size, true);
+    var expected = new Grouping(KEY, wanted, size, false, Reservation.UNLIMITED);
     expected.add(all);
 
-    var grouping = new Grouping(KEY, wanted, size, false);
+    var grouping = new Grouping(KEY, wanted, size, false, Reservation.UNLIMITED);
     while (!grouping.isDone()) {
       var filter = grouping.filter();
-      grouping.add(
+      round(
+          grouping,
           all.stream()
               .filter(hit -> matches(filter, values.get((int) id(hit) - 1)))
               .limit(grouping.limit())
               .toList());
     }
 
-    assertThat(shown(grouping.groups()).toString()).isEqualTo(shown(expected.groups()).toString());
+    assertThat(shown(grouping.groups(Merges.byScore(true))).toString())
+        .isEqualTo(shown(expected.groups(Merges.byScore(true))).toString());
   }
 
   private static long id(ScoredPoint hit) {

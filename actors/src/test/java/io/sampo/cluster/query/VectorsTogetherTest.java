@@ -1,10 +1,12 @@
 package io.sampo.cluster.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.sampo.storage.model.DistanceMatrix.Cell;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
@@ -12,10 +14,13 @@ import io.sampo.storage.shard.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** What compares or combines vectors outside of shards. */
 class VectorsTogetherTest {
+  private static final Deadline LATE = Deadline.in("test", Duration.ofDays(1));
+
   private static VectorValue dense(float... values) {
     return new VectorValue.Dense(values);
   }
@@ -69,8 +74,8 @@ class VectorsTogetherTest {
   void ofTwoEqualHitsTheSecondGivesWayToAnotherKind() {
     var hits = List.of(point(1, 0.9f, 1, 0), point(2, 0.89f, 1, 0), point(3, 0.5f, 0, 1));
 
-    var diverse = new Diversity("v", Distance.DOT, 0.5f).choose(hits, 2);
-    var relevant = new Diversity("v", Distance.DOT, 0).choose(hits, 2);
+    var diverse = new Diversity("v", Distance.DOT, 0.5f).choose(hits, 2, LATE);
+    var relevant = new Diversity("v", Distance.DOT, 0).choose(hits, 2, LATE);
 
     assertThat(Hits.ids(diverse)).containsExactly(1L, 3L);
     assertThat(diverse.getLast().score()).isEqualTo(0.5f);
@@ -78,17 +83,50 @@ class VectorsTogetherTest {
   }
 
   @Test
+  void diversityAndDistancesStopAtTheTimeout() {
+    var over = new Deadline("Query", Duration.ofSeconds(1), System.nanoTime() - 1);
+    var hits = List.of(point(1, 0.9f, 1, 0), point(2, 0.8f, 0, 1));
+
+    assertThatThrownBy(() -> new Diversity("v", Distance.DOT, 0.5f).choose(hits, 2, over))
+        .hasMessageContaining("timed out");
+    assertThatThrownBy(() -> distances(hits, 1).page(0, over)).hasMessageContaining("timed out");
+  }
+
+  @Test
+  void aMatrixOfSeveralBlocksHasEveryCellOnce() {
+    var points = LongStream.range(0, 1100).mapToObj(id -> point(id, 1, (float) id, 0)).toList();
+    var distances = distances(points, Integer.MAX_VALUE);
+    long cell = 0;
+    long wrong = 0;
+
+    while (cell < distances.size()) {
+      for (var one : distances.page(cell, LATE).cells()) {
+        boolean isRight =
+            one.row() == cell++ / 1099
+                && one.score() > 0
+                && one.score() == Math.abs(one.row() - one.column());
+        wrong += isRight ? 0 : 1;
+      }
+    }
+
+    assertThat(cell).isEqualTo(1100 * 1099);
+    assertThat(wrong).isZero();
+  }
+
+  private static Distances distances(List<ScoredPoint> points, int limit) {
+    return new Distances(points, "v", Distance.EUCLID, limit, Reservation.UNLIMITED);
+  }
+
+  @Test
   void distancesAreOfTheNearestOthers() {
-    var deadline = Deadline.in("test", Duration.ofDays(1));
     var points = List.of(point(3, 1, 4, 0), point(1, 1, 0, 0), point(2, 1, 1, 0));
 
-    var matrix = Distances.among(points, "v", Distance.EUCLID, 1, deadline);
+    var matrix = distances(points, 1).page(0, LATE);
 
     assertThat(matrix.ids()).containsExactly(PointId.num(1), PointId.num(2), PointId.num(3));
     assertThat(matrix.cells())
         .containsExactly(new Cell(0, 1, 1), new Cell(1, 0, 1), new Cell(2, 1, 3));
-    assertThat(Distances.among(points.subList(0, 1), "v", Distance.EUCLID, 1, deadline).ids())
-        .isEmpty();
+    assertThat(distances(points.subList(0, 1), 1).page(0, LATE).ids()).isEmpty();
     assertThat(new Similarity(Distance.COSINE).between(dense(0.6f, 0.8f), dense(1, 0)))
         .isEqualTo(0.6f, within(1e-6f));
   }

@@ -23,7 +23,7 @@ class RemoteViewTest {
   private final List<Duration> limits = new ArrayList<>();
   private final RemoteView view =
       new RemoteView(
-          (question, operation, limit) -> {
+          (question, operation, limit, _) -> {
             assertThat(question)
                 .isEqualTo(
                     new ShardQuestion.Retrieve(IDS, PayloadSelector.ALL, VectorSelector.NONE));

@@ -89,7 +89,7 @@ public final class Queries {
     var quantization = params.getQuantization();
     var acorn = params.getAcorn();
     return new SearchParams(
-        params.hasHnswEf() ? params.getHnswEf() : null,
+        params.hasHnswEf() ? saturated(params.getHnswEf()) : null,
         params.getExact(),
         params.getIndexedOnly(),
         params.hasQuantization()
@@ -258,5 +258,10 @@ public final class Queries {
                       () -> new BadCall("Unable to parse datetime: " + from.getDatetime())));
       case VALUE_NOT_SET -> throw new BadCall("No value set for start_from");
     };
+  }
+
+  /** An unsigned number, cut to the largest {@code long}. */
+  private static long saturated(long unsigned) {
+    return unsigned < 0 ? Long.MAX_VALUE : unsigned;
   }
 }

@@ -41,18 +41,20 @@ public enum VectorForm {
   /** An answer with records, as {@link #fit} says. */
   public static <A extends MessageLite> A ofRecords(
       Call<?> call, List<PointRecord> records, Function<VectorForm, A> answer) {
+    ResponseCost.reserveRecords(call.memory(), records);
     return fit(call, records.stream().map(PointRecord::vectors), answer);
   }
 
   /** An answer with hits, as {@link #fit} says. */
   public static <A extends MessageLite> A ofHits(
       Call<?> call, List<ScoredPoint> hits, Function<VectorForm, A> answer) {
-    return fit(call, hits.stream().map(ScoredPoint::vectors), answer);
+    return ofBatch(call, List.of(hits), answer);
   }
 
   /** An answer with the hits of several requests, as {@link #fit} says. */
   public static <A extends MessageLite> A ofBatch(
       Call<?> call, List<List<ScoredPoint>> batch, Function<VectorForm, A> answer) {
+    ResponseCost.reserveHits(call.memory(), batch);
     return fit(call, batch.stream().flatMap(List::stream).map(ScoredPoint::vectors), answer);
   }
 

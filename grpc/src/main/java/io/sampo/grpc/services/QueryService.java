@@ -14,6 +14,7 @@ import io.sampo.grpc.mapping.Gathered;
 import io.sampo.grpc.mapping.OlderQueries;
 import io.sampo.grpc.mapping.Options;
 import io.sampo.grpc.mapping.Queries;
+import io.sampo.grpc.mapping.ResponseCost;
 import io.sampo.grpc.mapping.Rules;
 import io.sampo.grpc.mapping.VectorForm;
 import io.sampo.storage.model.DistanceMatrix;
@@ -243,11 +244,13 @@ public final class QueryService {
     return points
         .queryGroups(collection, request, Options.read(call))
         .thenApply(
-            groups ->
-                VectorForm.ofBatch(
-                    call,
-                    groups.stream().map(PointGroup::hits).toList(),
-                    form -> answer.apply(Gathered.groups(groups, form))));
+            groups -> {
+              ResponseCost.reserveGroups(call.memory(), groups);
+              return VectorForm.ofBatch(
+                  call,
+                  groups.stream().map(PointGroup::hits).toList(),
+                  form -> answer.apply(Gathered.groups(groups, form)));
+            });
   }
 
   // ---- What is counted or compared over many points.
@@ -257,6 +260,7 @@ public final class QueryService {
     GatherRules.facet(m);
     return points
         .facet(m.getCollectionName(), Gathered.facet(m), Options.read(call))
+        .thenApply(hits -> ResponseCost.reserveFacet(call.memory(), hits))
         .thenApply(
             hits ->
                 Points.FacetResponse.newBuilder()
@@ -268,6 +272,7 @@ public final class QueryService {
   private CompletionStage<Points.SearchMatrixPairsResponse> pairs(
       Call<Points.SearchMatrixPoints> call) {
     return matrix(call)
+        .thenApply(matrix -> ResponseCost.reservePairs(call.memory(), matrix))
         .thenApply(
             matrix ->
                 Points.SearchMatrixPairsResponse.newBuilder()
@@ -279,6 +284,7 @@ public final class QueryService {
   private CompletionStage<Points.SearchMatrixOffsetsResponse> offsets(
       Call<Points.SearchMatrixPoints> call) {
     return matrix(call)
+        .thenApply(matrix -> ResponseCost.reserveOffsets(call.memory(), matrix))
         .thenApply(
             matrix ->
                 Points.SearchMatrixOffsetsResponse.newBuilder()

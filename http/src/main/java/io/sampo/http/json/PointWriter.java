@@ -6,7 +6,6 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
-import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.VectorValue;
@@ -41,27 +40,8 @@ public final class PointWriter {
     out.writeEndArray();
   }
 
-  /** Points in a list. */
-  public static void records(List<PointRecord> records, JsonGenerator out) throws IOException {
-    out.writeStartArray();
-    for (var point : records) {
-      record(point, out);
-    }
-    out.writeEndArray();
-  }
-
-  /** A page; the next offset is always there. */
-  public static void page(ScrollPage page, JsonGenerator out) throws IOException {
-    out.writeStartObject();
-    out.writeFieldName("points");
-    records(page.points(), out);
-    out.writeFieldName("next_page_offset");
-    offset(page.next(), out);
-    out.writeEndObject();
-  }
-
   /** Where the next page begins. */
-  public static void offset(@Nullable PointId next, JsonGenerator out) throws IOException {
+  static void offset(@Nullable PointId next, JsonGenerator out) throws IOException {
     if (next == null) {
       out.writeNull();
     } else {
@@ -78,47 +58,15 @@ public final class PointWriter {
     out.writeEndObject();
   }
 
-  /** Hits as a bare list, as the older endpoints answer. */
-  public static void hits(List<ScoredPoint> hits, JsonGenerator out) throws IOException {
-    out.writeStartArray();
-    for (var hit : hits) {
-      out.writeStartObject();
-      out.writeFieldName("id");
-      id(hit.id(), out);
-      out.writeNumberField("version", hit.version());
-      out.writeFieldName("score");
-      number(hit.score(), out);
-      rest(hit.payload(), hit.vectors(), hit.shardKey(), hit.orderValue(), out);
-      out.writeEndObject();
-    }
-    out.writeEndArray();
-  }
-
-  /** Bare lists of hits in a list. */
-  public static void hitLists(List<List<ScoredPoint>> lists, JsonGenerator out) throws IOException {
-    out.writeStartArray();
-    for (var hits : lists) {
-      hits(hits, out);
-    }
-    out.writeEndArray();
-  }
-
-  /** Answer to a query. */
-  public static void queryAnswer(List<ScoredPoint> hits, JsonGenerator out) throws IOException {
+  static void hit(ScoredPoint hit, JsonGenerator out) throws IOException {
     out.writeStartObject();
-    out.writeFieldName("points");
-    hits(hits, out);
+    out.writeFieldName("id");
+    id(hit.id(), out);
+    out.writeNumberField("version", hit.version());
+    out.writeFieldName("score");
+    number(hit.score(), out);
+    rest(hit.payload(), hit.vectors(), hit.shardKey(), hit.orderValue(), out);
     out.writeEndObject();
-  }
-
-  /** Answers to a batch of queries. */
-  public static void queryAnswers(List<List<ScoredPoint>> lists, JsonGenerator out)
-      throws IOException {
-    out.writeStartArray();
-    for (var hits : lists) {
-      queryAnswer(hits, out);
-    }
-    out.writeEndArray();
   }
 
   private static void rest(

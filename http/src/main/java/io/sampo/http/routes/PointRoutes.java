@@ -4,12 +4,14 @@ import io.sampo.cluster.access.Access;
 import io.sampo.cluster.collection.api.PointsApi;
 import io.sampo.http.json.CollectionWriter;
 import io.sampo.http.json.GatherReader;
-import io.sampo.http.json.GatherWriter;
+import io.sampo.http.json.JsonPage;
 import io.sampo.http.json.LegacyReader;
 import io.sampo.http.json.PointWriter;
 import io.sampo.http.json.QueryReader;
 import io.sampo.http.json.ReadReader;
+import io.sampo.http.json.ResultWriter;
 import io.sampo.http.json.UpdateReader;
+import io.sampo.storage.model.GroupRequest;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
@@ -21,6 +23,7 @@ import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.VectorSelector;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Endpoints that change and find points. */
 public final class PointRoutes {
@@ -46,25 +49,26 @@ public final class PointRoutes {
         routes.update("POST", "/payload/clear", UpdateReader::clearPayload),
         Route.withBody(Access.CHANGE_POINTS, "POST", POINTS + "/batch", routes::updateBatch),
         Route.bare(Access.READ, "GET", POINTS + "/{id}", routes::get),
-        read("", ReadReader::retrieve, points::retrieve, PointWriter::records),
-        Route.withBody(Access.READ, "POST", POINTS + "/scroll", routes::scroll),
-        read("/count", ReadReader::count, points::count, CollectionWriter::count),
-        read("/query", QueryReader::query, points::query, PointWriter::queryAnswer),
-        read("/query/batch", QueryReader::batch, points::queryBatch, PointWriter::queryAnswers),
-        read("/query/groups", GatherReader::queryGroups, points::queryGroups, GatherWriter::groups),
+        read("", ReadReader::retrieve, points::retrievePages, ResultWriter::records),
+        read("/scroll", ReadReader::scroll, points::scrollPages, ResultWriter::scroll),
         read(
-            "/search/groups",
-            GatherReader::searchGroups,
-            points::queryGroups,
-            GatherWriter::groups),
+            "/count",
+            ReadReader::count,
+            points::count,
+            count -> JsonPage.of(out -> CollectionWriter.count(count, out))),
+        read("/query", QueryReader::query, points::queryPages, ResultWriter::query),
+        read("/query/batch", QueryReader::batch, points::queryBatchPages, ResultWriter::queries),
+        routes.groups("/query/groups", GatherReader::queryGroups),
+        routes.groups("/search/groups", GatherReader::searchGroups),
+        routes.groups("/recommend/groups", GatherReader::recommendGroups),
         read(
-            "/recommend/groups",
-            GatherReader::recommendGroups,
-            points::queryGroups,
-            GatherWriter::groups),
-        read("/search/matrix/pairs", GatherReader::matrix, points::matrix, GatherWriter::pairs),
-        read("/search/matrix/offsets", GatherReader::matrix, points::matrix, GatherWriter::offsets),
-        found(ONE + "/facet", GatherReader::facet, points::facet, GatherWriter::facet),
+            "/search/matrix/pairs", GatherReader::matrix, points::matrixPages, ResultWriter::pairs),
+        read(
+            "/search/matrix/offsets",
+            GatherReader::matrix,
+            points::matrixPages,
+            ResultWriter::offsets),
+        found(ONE + "/facet", GatherReader::facet, points::facet, ResultWriter::facet),
         routes.search("/search", LegacyReader::search),
         routes.searchBatch("/search/batch", LegacyReader::searchBatch),
         routes.search("/recommend", LegacyReader::recommend),
@@ -99,20 +103,13 @@ public final class PointRoutes {
     CompletionStage<A> find(String collection, Q request, ReadOptions options);
   }
 
-  private CompletionStage<Answer> scroll(Call call) {
-    var collection = Params.collection(call);
-    var options = Params.readOptions(call);
-    var request = Bodies.read(call, ReadReader::scroll);
-    return points.pages(collection, request, options).thenApply(Answer.Pages::new);
-  }
-
   private static <Q, A> Route read(
-      String path, Bodies.Form<Q> form, Finder<Q, A> finder, Answers.Writer<A> writer) {
+      String path, Bodies.Form<Q> form, Finder<Q, A> finder, Function<A, JsonPage> writer) {
     return found(POINTS + path, form, finder, writer);
   }
 
   private static <Q, A> Route found(
-      String path, Bodies.Form<Q> form, Finder<Q, A> finder, Answers.Writer<A> writer) {
+      String path, Bodies.Form<Q> form, Finder<Q, A> finder, Function<A, JsonPage> writer) {
     return Route.withBody(
         Access.READ,
         "POST",
@@ -121,16 +118,26 @@ public final class PointRoutes {
           var collection = Params.collection(call);
           var options = Params.readOptions(call);
           var request = Bodies.read(call, form);
-          return Answers.later(finder.find(collection, request, options), writer);
+          return pages(finder.find(collection, request, options).thenApply(writer), options);
         });
   }
 
   private Route search(String path, Bodies.Form<QueryRequest> form) {
-    return read(path, form, points::query, PointWriter::hits);
+    return read(path, form, points::queryPages, ResultWriter::hits);
   }
 
   private Route searchBatch(String path, Bodies.Form<List<QueryRequest>> form) {
-    return read(path, form, points::queryBatch, PointWriter::hitLists);
+    return read(path, form, points::queryBatchPages, ResultWriter::hitLists);
+  }
+
+  private Route groups(String path, Bodies.Form<GroupRequest> form) {
+    return read(path, form, points::queryGroupsPages, ResultWriter::groups);
+  }
+
+  private static CompletionStage<Answer> pages(
+      CompletionStage<JsonPage> result, ReadOptions options) {
+    var memory = options.memory();
+    return result.thenApply(first -> new Answer.Pages(first, memory));
   }
 
   private CompletionStage<Answer> get(Call call) {
@@ -139,8 +146,9 @@ public final class PointRoutes {
     var id = id(call.variable("id"));
     var request =
         new ReadRequest.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.ALL, null);
-    var found = points.retrieve(collection, request, options);
-    return Answers.later(found.thenApply(list -> only(list, id)), PointWriter::record);
+    var found = points.retrieve(collection, request, options).thenApply(list -> only(list, id));
+    return pages(
+        found.thenApply(point -> JsonPage.of(out -> PointWriter.record(point, out))), options);
   }
 
   private static PointId id(String text) {

@@ -33,6 +33,17 @@ public record ScoredPoint(
     return new ScoredPoint(id, version, score, null, null, shardKey, orderValue);
   }
 
+  /** The same hit with this payload and these vectors. */
+  public ScoredPoint withContent(
+      @Nullable Payload content, @Nullable Map<String, VectorValue> values) {
+    return new ScoredPoint(id, version, score, content, values, shardKey, orderValue);
+  }
+
+  /** The same point without score and version. */
+  public PointRecord toRecord() {
+    return new PointRecord(id, payload, vectors, shardKey, orderValue);
+  }
+
   /** The same hit with another score. */
   public ScoredPoint with(float other) {
     return new ScoredPoint(id, version, other, payload, vectors, shardKey, orderValue);

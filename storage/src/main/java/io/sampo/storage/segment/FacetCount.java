@@ -9,6 +9,7 @@ import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.segment.UsageMeter.Tally;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.HeapSizes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +18,12 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** Counts the points that have each value of an indexed field. One thread. */
 final class FacetCount {
+  private static final int CHECK_EVERY = 1 << 8;
+
   private final JsonPath key;
   private final Filter filter;
   private final Map<FacetValue, Long> counts = new HashMap<>();
+  private int steps;
 
   FacetCount(JsonPath key, Filter filter) {
     this.key = key;
@@ -34,7 +38,7 @@ final class FacetCount {
               .count(
                   key,
                   matching(view, deadline, tally),
-                  (value, count) -> counts.merge(value, count, Long::sum));
+                  (value, count) -> add(value, count, deadline));
       if (!isCounted) {
         throw new RefusedException(noIndex(key));
       }
@@ -44,6 +48,15 @@ final class FacetCount {
         .sorted(FacetHit.ORDER)
         .limit(limit)
         .toList();
+  }
+
+  private void add(FacetValue value, long count, Deadline deadline) {
+    if (++steps % CHECK_EVERY == 0) {
+      deadline.check();
+    }
+    if (counts.merge(value, count, Long::sum) == count) {
+      deadline.memory().grow(HeapSizes.of(value));
+    }
   }
 
   /** {@code null} = all rows that there are and will ever be. */

@@ -12,6 +12,7 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.segment.UsageMeter.Tally;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.HeapSizes;
 import io.sampo.storage.shard.ShardRead;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,6 +34,7 @@ final class FormulaScan {
 
   /** The best of those candidates that are there. */
   List<ScoredPoint> of(List<SegmentView> views, Deadline deadline) {
+    deadline.memory().grow(asked.candidates().size() * HeapSizes.RANKED_HIT_BYTES);
     var rows = new Row[views.size()];
     var points = new ArrayList<ScoredPoint>();
     var threshold = asked.scoreThreshold();

@@ -18,6 +18,9 @@ import java.util.List;
 final class OrderedScroll {
   private static final int CHECK_EVERY = 1 << 12;
 
+  /** One of the rows that have equal values, in its list. */
+  private static final long TIE_BYTES = 32;
+
   private final OrderBy order;
   private final Deadline deadline;
   private final Comparator<OrderValue> values;
@@ -72,28 +75,43 @@ final class OrderedScroll {
     var records = new ArrayList<PointRecord>();
     while (records.size() < limit && !cursors.isEmpty()) {
       var value = cursors.stream().map(cursor -> cursor.rows.value()).min(values).orElseThrow();
-      var equal = withValue(value);
-      equal.sort(order.direction() == OrderBy.Direction.ASC ? Hit.BY_ID : Hit.BY_ID.reversed());
-      for (var hit : equal.subList(0, Math.min(equal.size(), limit - records.size()))) {
+      for (var hit : withValue(value, limit - records.size())) {
         records.add(reader.record(hit.view(), hit.row(), value));
       }
     }
     return records;
   }
 
-  private List<Hit> withValue(OrderValue value) {
+  /** Passes all rows with this value, and returns the first {@code limit} of them in order. */
+  private List<Hit> withValue(OrderValue value, int limit) {
+    var byId = order.direction() == OrderBy.Direction.ASC ? Hit.BY_ID : Hit.BY_ID.reversed();
     var hits = new ArrayList<Hit>();
+    int reserved = 0;
     for (var cursor : List.copyOf(cursors)) {
       var more = true;
       while (more && compare(cursor.rows.value(), value) == 0) {
+        if (hits.size() >= reserved + CHECK_EVERY) {
+          deadline.memory().grow(CHECK_EVERY * TIE_BYTES);
+          reserved += CHECK_EVERY;
+        }
         hits.add(new Hit(cursor.view, cursor.rows.row()));
+        if (hits.size() >= 2L * limit + CHECK_EVERY) {
+          keepFirst(hits, byId, limit);
+        }
         more = cursor.advance();
       }
       if (!more) {
         cursors.remove(cursor);
       }
     }
+    keepFirst(hits, byId, limit);
+    deadline.memory().shrink(reserved * TIE_BYTES);
     return hits;
+  }
+
+  private static void keepFirst(List<Hit> hits, Comparator<Hit> order, int limit) {
+    hits.sort(order);
+    hits.subList(Math.min(limit, hits.size()), hits.size()).clear();
   }
 
   private record Hit(SegmentView view, int row) {

@@ -4,44 +4,113 @@ import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.PayloadSelect;
 import io.sampo.storage.segment.UsageMeter.Tally;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.HeapSizes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads of a row what a request selects. One thread. */
+/**
+ * Reads the payload and vectors that a request selects, and reserves their memory first. Once
+ * {@link Deadline#maxContentBytes} is reached, further points come without content. One thread.
+ */
 final class PointReader {
+  private static final Content NO_CONTENT = new Content(null, null);
+
   private final PayloadSelect payload;
+  private final boolean selectsWholePayload;
   private final @Nullable List<VectorField> vectors;
+  private final Deadline deadline;
   private final Tally tally;
+  private long remainingBytes;
 
   /** Refuses names of vectors that the schema does not have. */
-  PointReader(VectorSchema schema, PayloadSelector payload, VectorSelector vectors, Tally tally) {
+  PointReader(
+      VectorSchema schema,
+      PayloadSelector payload,
+      VectorSelector vectors,
+      Deadline deadline,
+      Tally tally) {
+    this.deadline = deadline;
     this.tally = tally;
     this.payload = PayloadSelect.of(payload);
     this.vectors =
         switch (vectors) {
           case VectorSelector.All _ -> schema.fields();
           case VectorSelector.None _ -> null;
-          case VectorSelector.Named(var names) -> names.stream().map(schema::require).toList();
+          case VectorSelector.Named(var names) ->
+              names.stream().distinct().map(schema::require).toList();
         };
+    selectsWholePayload = payload instanceof PayloadSelector.All;
+    remainingBytes = deadline.maxContentBytes();
   }
 
+  private record Content(@Nullable Payload payload, @Nullable Map<String, VectorValue> vectors) {}
+
   PointRecord record(SegmentView view, int row, @Nullable OrderValue order) {
-    return new PointRecord(view.id(row), payload(view, row), vectors(view, row), null, order);
+    deadline.memory().grow(HeapSizes.RANKED_HIT_BYTES);
+    var content = content(view, row);
+    return new PointRecord(view.id(row), content.payload(), content.vectors(), null, order);
+  }
+
+  /** The hit with the content of its row. */
+  ScoredPoint complete(ScoredPoint hit, SegmentView view, int row) {
+    var content = content(view, row);
+    return hit.withContent(content.payload(), content.vectors());
+  }
+
+  private Content content(SegmentView view, int row) {
+    if (remainingBytes <= 0 || (payload.isNone() && vectors == null)) {
+      return NO_CONTENT;
+    }
+    long payloadBytes = payload.isNone() ? 0 : view.segment().rows().payloadLength(row);
+    long vectorBytes = storedVectorBytes(view, row);
+    if (vectorBytes + (selectsWholePayload ? payloadBytes : 0) > remainingBytes) {
+      remainingBytes = 0;
+      return NO_CONTENT;
+    }
+    deadline.check();
+    // A selection is copied out of the whole payload.
+    long reserved = vectorBytes + (selectsWholePayload ? payloadBytes : 2 * payloadBytes);
+    deadline.memory().grow(reserved);
+    var content = new Content(payload(view, row), vectors(view, row));
+    long bytes = HeapSizes.of(content.payload(), content.vectors());
+    remainingBytes -= bytes;
+    long retained = remainingBytes < 0 ? 0 : bytes;
+    if (retained > reserved) {
+      deadline.memory().grow(retained - reserved);
+    } else {
+      deadline.memory().shrink(reserved - retained);
+    }
+    return remainingBytes < 0 ? NO_CONTENT : content;
+  }
+
+  private long storedVectorBytes(SegmentView view, int row) {
+    long bytes = 0;
+    if (vectors != null) {
+      for (var field : vectors) {
+        int slot = view.slot(field);
+        if (slot >= 0 && view.segment().rows().hasVector(row, slot)) {
+          bytes += view.segment().vectors(slot).memory(row).byteSize();
+        }
+      }
+    }
+    return bytes;
   }
 
   /** {@code null} if none was asked for. */
-  @Nullable Payload payload(SegmentView view, int row) {
+  private @Nullable Payload payload(SegmentView view, int row) {
     return payload.isNone() ? null : payload.apply(view.segment().payload(row, tally));
   }
 
   /** {@code null} if none was asked for. */
-  @Nullable Map<String, VectorValue> vectors(SegmentView view, int row) {
+  private @Nullable Map<String, VectorValue> vectors(SegmentView view, int row) {
     if (vectors == null) {
       return null;
     }

@@ -5,6 +5,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.segment.UsageMeter.Tally;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.HeapSizes;
 import io.sampo.storage.shard.SampleOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -57,6 +58,8 @@ final class RandomSample {
       if ((!isFull || place < chosen.element().place()) && matching.candidateMatches(row)) {
         if (isFull) {
           chosen.remove();
+        } else {
+          deadline.memory().grow(HeapSizes.RANKED_HIT_BYTES);
         }
         chosen.add(new Chosen(place, ScoredPoint.unscored(id)));
       }

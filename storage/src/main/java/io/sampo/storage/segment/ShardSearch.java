@@ -1,6 +1,7 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.shard.HeapSizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -107,9 +108,16 @@ final class ShardSearch {
         return;
       }
       try (var tally = usage.tally()) {
-        var hits = new TopHits(views, query.limit(), query.largerIdFirst(), query.atLeast());
+        var hits =
+            new TopHits(
+                views,
+                query.limit(),
+                query.largerIdFirst(),
+                query.atLeast(),
+                query.deadline().memory());
         found.add(hits);
-        for (; number < parts.size(); number = next.getAndIncrement()) {
+        for (; number < parts.size() && !answer.isDone(); number = next.getAndIncrement()) {
+          query.deadline().check();
           var part = parts.get(number);
           part.searcher().search(part.from(), part.to(), hits, tally);
           tally.publish(); // another thread may give the answer
@@ -128,6 +136,7 @@ final class ShardSearch {
   }
 
   private List<ScoredPoint> answer(TopHits hits) {
+    query.deadline().memory().grow(hits.size() * HeapSizes.RANKED_HIT_BYTES);
     var points = new ArrayList<ScoredPoint>(hits.size());
     hits.sort();
     for (int i = 0; i < hits.size(); i++) {

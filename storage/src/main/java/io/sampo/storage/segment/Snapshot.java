@@ -94,7 +94,7 @@ record Snapshot(
     return request.answer(
         switch (request) {
           case ShardRead.Retrieve(var ids, var payload, var vectors) ->
-              retrieve(ids, payload, vectors);
+              retrieve(ids, payload, vectors, deadline);
           case ShardRead.Scroll(var from, var limit, var filter, var payload, var vectors) ->
               scroll(from, limit, filter, payload, vectors, deadline);
           case ShardRead.Ordered(var order, var limit, var filter, var payload, var vectors) ->
@@ -111,7 +111,7 @@ record Snapshot(
               states(after, limit, among, deadline);
           case ShardRead.Sum() -> digest(deadline);
           case ShardRead.Complete(var hits, var payload, var vectors) ->
-              complete(hits, payload, vectors);
+              complete(hits, payload, vectors, deadline);
         });
   }
 
@@ -138,7 +138,7 @@ record Snapshot(
     var hits = search(search.search(), deadline);
     return search.isBare()
         ? hits
-        : hits.thenApply(found -> complete(found, search.payload(), search.vectors()));
+        : hits.thenApply(found -> complete(found, search.payload(), search.vectors(), deadline));
   }
 
   /** Points that clients see. */
@@ -147,11 +147,12 @@ record Snapshot(
   }
 
   List<PointRecord> retrieve(
-      Collection<PointId> ids, PayloadSelector payload, VectorSelector vectors) {
+      Collection<PointId> ids, PayloadSelector payload, VectorSelector vectors, Deadline deadline) {
     try (var tally = usage.tally()) {
-      var reader = new PointReader(schema, payload, vectors, tally);
+      var reader = new PointReader(schema, payload, vectors, deadline, tally);
       var records = new ArrayList<PointRecord>(ids.size());
       for (var id : new LinkedHashSet<>(ids)) {
+        deadline.check();
         for (var view : seen.reversed()) {
           var row = view.find(id);
           if (row >= 0) {
@@ -172,7 +173,7 @@ record Snapshot(
       VectorSelector vectors,
       Deadline deadline) {
     try (var tally = usage.tally()) {
-      var reader = new PointReader(schema, payload, vectors, tally);
+      var reader = new PointReader(schema, payload, vectors, deadline, tally);
       var records = new ArrayList<PointRecord>();
       var scroll = new SegmentScroll(seen, filter, from, limit, deadline, tally);
       while (records.size() < limit
@@ -191,7 +192,7 @@ record Snapshot(
       VectorSelector vectors,
       Deadline deadline) {
     try (var tally = usage.tally()) {
-      var reader = new PointReader(schema, payload, vectors, tally);
+      var reader = new PointReader(schema, payload, vectors, deadline, tally);
       return new OrderedScroll(seen, order, filter, deadline, tally).read(limit, reader);
     }
   }
@@ -315,23 +316,15 @@ record Snapshot(
   }
 
   List<ScoredPoint> complete(
-      List<ScoredPoint> hits, PayloadSelector payload, VectorSelector vectors) {
+      List<ScoredPoint> hits, PayloadSelector payload, VectorSelector vectors, Deadline deadline) {
     try (var tally = usage.tally()) {
-      var reader = new PointReader(schema, payload, vectors, tally);
+      var reader = new PointReader(schema, payload, vectors, deadline, tally);
       var completed = new ArrayList<ScoredPoint>(hits.size());
       for (var hit : hits) {
         for (var view : seen.reversed()) {
           var row = view.find(hit.id());
           if (row >= 0) {
-            completed.add(
-                new ScoredPoint(
-                    hit.id(),
-                    hit.version(),
-                    hit.score(),
-                    reader.payload(view, row),
-                    reader.vectors(view, row),
-                    hit.shardKey(),
-                    hit.orderValue()));
+            completed.add(reader.complete(hit, view, row));
             break;
           }
         }

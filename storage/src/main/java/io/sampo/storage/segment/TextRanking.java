@@ -9,6 +9,7 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.UsageMeter.Tally;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.HeapSizes;
 import io.sampo.storage.shard.TextSearch;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,8 @@ import java.util.List;
  * point is as good as its best one. One thread.
  */
 final class TextRanking {
+  private static final int CHECK_EVERY = 1 << 10;
+
   private final List<SegmentView> views;
   private final TextSearch search;
   private final Deadline deadline;
@@ -30,6 +33,7 @@ final class TextRanking {
 
   private long tokens;
   private long[] textsWith = {};
+  private int steps;
 
   TextRanking(List<SegmentView> views, TextSearch search, Deadline deadline, Tally tally) {
     this.views = views;
@@ -46,12 +50,13 @@ final class TextRanking {
       deadline.check();
       count(views.get(i), words.get(i));
     }
-    var hits = new TopHits(views, search.limit(), /* largerIdFirst= */ true, 0);
+    var hits = new TopHits(views, search.limit(), /* largerIdFirst= */ true, 0, deadline.memory());
     for (int i = 0; i < views.size(); i++) {
       deadline.check();
       score(i, hits);
     }
     hits.sort();
+    deadline.memory().grow(hits.size() * HeapSizes.RANKED_HIT_BYTES);
     var points = new ArrayList<ScoredPoint>(hits.size());
     for (int i = 0; i < hits.size(); i++) {
       var view = hits.view(i);
@@ -83,6 +88,12 @@ final class TextRanking {
     return new RefusedException(new Refusal.BadInput("Validation failed: " + why));
   }
 
+  private void checkTimeout() {
+    if (++steps % CHECK_EVERY == 0) {
+      deadline.check();
+    }
+  }
+
   private MatchingRows matching(SegmentView view, Filter filter) {
     return new MatchingRows(view, FilterPlan.of(filter, view), tally);
   }
@@ -91,6 +102,7 @@ final class TextRanking {
     var corpus = matching(view, search.corpus());
     int documents = rows.documents(view.bound());
     for (int document = 0; document < documents; document++) {
+      checkTimeout();
       int length = rows.length(document);
       if (length > 0 && corpus.matches(rows.row(document))) {
         texts++;
@@ -101,6 +113,7 @@ final class TextRanking {
     rows.forEach(
         documents,
         (document, times) -> {
+          checkTimeout();
           if (corpus.matches(rows.row(document))) {
             for (int word = 0; word < times.length; word++) {
               textsWith[word] += times[word] > 0 ? 1 : 0;
@@ -121,6 +134,7 @@ final class TextRanking {
     rows.forEach(
         rows.documents(view.bound()),
         (document, times) -> {
+          checkTimeout();
           double relative = texts == 0 ? 1 : rows.length(document) * (double) texts / tokens;
           double norm = search.k() * (1 - search.b() + search.b() * relative);
           double score = 0;

@@ -1,5 +1,6 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.model.Reservation;
 import java.util.Arrays;
 import java.util.List;
 
@@ -9,21 +10,35 @@ import java.util.List;
  */
 final class TopHits {
   private static final int INITIAL = 64;
+  private static final long ENTRY_BYTES = Float.BYTES + 2 * Integer.BYTES;
 
   private final List<SegmentView> views;
   private final int limit;
   private final boolean largerIdFirst;
   private final float atLeast;
+  private final Reservation memory;
   private float[] scores;
   private int[] segments;
   private int[] rows;
   private int size;
   private float floor;
 
+  /** For a limit that is too small to be worth a reservation. */
+  TopHits(List<SegmentView> views, int limit, boolean largerIdFirst, float atLeast) {
+    this(views, limit, largerIdFirst, atLeast, Reservation.UNLIMITED);
+  }
+
   /**
    * @param atLeast lower scores are of no interest
+   * @param memory grows with the hits that are found, whatever the limit
    */
-  TopHits(List<SegmentView> views, int limit, boolean largerIdFirst, float atLeast) {
+  TopHits(
+      List<SegmentView> views,
+      int limit,
+      boolean largerIdFirst,
+      float atLeast,
+      Reservation memory) {
+    this.memory = memory;
     this.views = views;
     this.limit = limit;
     this.largerIdFirst = largerIdFirst;
@@ -37,7 +52,7 @@ final class TopHits {
 
   /** For other scores of the same rows, of which all are of interest. */
   TopHits another(int most) {
-    return new TopHits(views, most, largerIdFirst, Float.NEGATIVE_INFINITY);
+    return new TopHits(views, most, largerIdFirst, Float.NEGATIVE_INFINITY, memory);
   }
 
   /** A score below this one is not worth an {@link #offer}. */
@@ -66,6 +81,7 @@ final class TopHits {
     if (size < limit) {
       if (size == scores.length) {
         var larger = (int) Math.min(limit, 2L * size);
+        memory.grow((larger - size) * ENTRY_BYTES);
         scores = Arrays.copyOf(scores, larger);
         segments = Arrays.copyOf(segments, larger);
         rows = Arrays.copyOf(rows, larger);

@@ -149,7 +149,7 @@ class ConcurrencyTest {
         view.scroll(
             null, 1000, Filter.ALL, PayloadSelector.ALL, VectorSelector.NONE, EngineRig.LATE);
     assertThat(scrolled).extracting(PointRecord::id).isEqualTo(all);
-    var retrieved = view.retrieve(all, PayloadSelector.ALL, VectorSelector.NONE);
+    var retrieved = view.retrieve(all, PayloadSelector.ALL, VectorSelector.NONE, EngineRig.LATE);
     assertThat(retrieved).hasSize(POINTS);
     for (var record : List.of(scrolled, retrieved).stream().flatMap(List::stream).toList()) {
       var payload = record.payload() == null ? Payload.EMPTY : record.payload();
@@ -170,6 +170,7 @@ class ConcurrencyTest {
             .toCompletableFuture()
             .join();
     assertThat(hits).hasSize(POINTS).allMatch(hit -> hit.score() == operation);
-    assertThat(view.complete(hits, PayloadSelector.ALL, VectorSelector.ALL)).hasSize(POINTS);
+    assertThat(view.complete(hits, PayloadSelector.ALL, VectorSelector.ALL, EngineRig.LATE))
+        .hasSize(POINTS);
   }
 }

@@ -290,7 +290,7 @@ class ConvergenceTest {
       var retrieved = new TreeMap<PointId, RegisterModel.Content>();
       rig.engine()
           .view()
-          .retrieve(IDS, PayloadSelector.ALL, VectorSelector.ALL)
+          .retrieve(IDS, PayloadSelector.ALL, VectorSelector.ALL, EngineRig.LATE)
           .forEach(record -> retrieved.put(record.id(), content(record)));
       assertThat(retrieved).isEqualTo(content);
       assertThat(rig.engine().view().digest(EngineRig.LATE)).isEqualTo(digest(content));

@@ -85,7 +85,7 @@ class DeferredPointsTest {
 
   /** What clients see of a point, or nothing. */
   private static Map<String, @Nullable Object> payload(Snapshot view, long id) {
-    return view.retrieve(ids(id), PayloadSelector.ALL, VectorSelector.NONE).stream()
+    return view.retrieve(ids(id), PayloadSelector.ALL, VectorSelector.NONE, EngineRig.LATE).stream()
         .map(found -> Payloads.decode(requireNonNull(found.payload())))
         .findFirst()
         .orElse(Map.of());

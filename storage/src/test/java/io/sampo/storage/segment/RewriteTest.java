@@ -195,7 +195,9 @@ class RewriteTest {
                       VectorSelector.ALL,
                       EngineRig.LATE)))
           .isEqualTo(ids(range(0, 2000)));
-      assertThat(before.retrieve(ids(0, 1989), PayloadSelector.NONE, VectorSelector.NONE))
+      assertThat(
+              before.retrieve(
+                  ids(0, 1989), PayloadSelector.NONE, VectorSelector.NONE, EngineRig.LATE))
           .hasSize(2);
     }
   }

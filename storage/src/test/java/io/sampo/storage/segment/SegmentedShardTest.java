@@ -313,7 +313,9 @@ class SegmentedShardTest {
                       VectorSelector.NONE,
                       EngineRig.LATE)))
           .isEqualTo(ids(1, 2));
-      assertThat(before.retrieve(ids(2, 3, 1, 2), PayloadSelector.NONE, VectorSelector.ALL))
+      assertThat(
+              before.retrieve(
+                  ids(2, 3, 1, 2), PayloadSelector.NONE, VectorSelector.ALL, EngineRig.LATE))
           .satisfiesExactly(
               two -> assertThat(vector(two, "")).containsExactly(2, 0),
               one -> assertThat(vector(one, "")).containsExactly(1, 0));

@@ -269,7 +269,7 @@ class ShardFiguresTest {
     try (var rig = four()) {
       var view = rig.engine().view();
 
-      view.retrieve(ids(1, 4, 9), PayloadSelector.ALL, VectorSelector.NONE);
+      view.retrieve(ids(1, 4, 9), PayloadSelector.ALL, VectorSelector.NONE, EngineRig.LATE);
       assertThat(usage(rig).payloadBytesRead()).isEqualTo(PAYLOAD_BYTES);
       assertThat(usage(rig).vectorBytesRead()).isZero();
 

@@ -264,7 +264,9 @@ class ShardWalkTest {
       }
       var asked = List.of(anyId(), anyId(), anyId());
       assertThat(
-              view.retrieve(asked, PayloadSelector.NONE, VectorSelector.NONE).stream()
+              view
+                  .retrieve(asked, PayloadSelector.NONE, VectorSelector.NONE, EngineRig.LATE)
+                  .stream()
                   .map(PointRecord::id)
                   .toList())
           .isEqualTo(asked.stream().distinct().filter(model.points()::containsKey).toList());

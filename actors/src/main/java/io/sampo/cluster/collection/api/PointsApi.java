@@ -42,12 +42,6 @@ public interface PointsApi {
   CompletionStage<ScrollPage> scroll(
       String collection, ReadRequest.Scroll request, ReadOptions options);
 
-  /** The same page in parts, so that a large one is never in memory as a whole. */
-  default CompletionStage<PointPages> pages(
-      String collection, ReadRequest.Scroll request, ReadOptions options) {
-    return scroll(collection, request, options).thenApply(page -> new PointPages(page, null));
-  }
-
   /** How many points match. */
   CompletionStage<Long> count(String collection, ReadRequest.Count request, ReadOptions options);
 
@@ -70,4 +64,42 @@ public interface PointsApi {
   /** Several queries; the first that fails fails all. */
   CompletionStage<List<List<ScoredPoint>>> queryBatch(
       String collection, List<QueryRequest> requests, ReadOptions options);
+
+  /** {@link #retrieve} in pages. */
+  default CompletionStage<ResultPage<List<PointRecord>>> retrievePages(
+      String collection, ReadRequest.Retrieve request, ReadOptions options) {
+    return retrieve(collection, request, options).thenApply(ResultPage::of);
+  }
+
+  /** {@link #scroll} in pages. The last page has the offset of the next request. */
+  default CompletionStage<ResultPage<ScrollPage>> scrollPages(
+      String collection, ReadRequest.Scroll request, ReadOptions options) {
+    return scroll(collection, request, options).thenApply(ResultPage::of);
+  }
+
+  /** {@link #query} in pages. */
+  default CompletionStage<ResultPage<List<ScoredPoint>>> queryPages(
+      String collection, QueryRequest request, ReadOptions options) {
+    return query(collection, request, options).thenApply(ResultPage::of);
+  }
+
+  /** {@link #queryGroups} in pages. */
+  default CompletionStage<ResultPage<PageItems<PointGroup>>> queryGroupsPages(
+      String collection, GroupRequest request, ReadOptions options) {
+    return queryGroups(collection, request, options)
+        .thenApply(groups -> ResultPage.of(new PageItems<>(groups, false)));
+  }
+
+  /** {@link #matrix} in pages. Each has all ids, and they can be iterated more than once. */
+  default CompletionStage<ResultPage<DistanceMatrix>> matrixPages(
+      String collection, MatrixRequest request, ReadOptions options) {
+    return matrix(collection, request, options).thenApply(ResultPage::of);
+  }
+
+  /** {@link #queryBatch} in pages. */
+  default CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> queryBatchPages(
+      String collection, List<QueryRequest> requests, ReadOptions options) {
+    return queryBatch(collection, requests, options)
+        .thenApply(lists -> ResultPage.of(new PageItems<>(lists, false)));
+  }
 }

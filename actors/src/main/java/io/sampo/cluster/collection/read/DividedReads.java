@@ -1,5 +1,6 @@
 package io.sampo.cluster.collection.read;
 
+import io.sampo.cluster.collection.api.ResultPage;
 import io.sampo.cluster.collection.routing.RoutingTable;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.PeerView;
@@ -32,13 +33,42 @@ public record DividedReads(RoutingTable routes, PeerView peers, Scheduler schedu
     return read(collection, read, MOST_ATTEMPTS);
   }
 
+  /**
+   * The same for the first page of a result. Later pages cannot begin again, so they fail if points
+   * have changed their shards.
+   */
+  public <T> CompletionStage<ResultPage<T>> pages(
+      String collection, Supplier<CompletionStage<ResultPage<T>>> read) {
+    return read(
+        collection,
+        () -> {
+          long version = routes.readVersion(collection);
+          return read.get()
+              .thenApply(
+                  first ->
+                      first.intercept(
+                          load ->
+                              load.get()
+                                  .thenApply(
+                                      page -> {
+                                        if (routes.readVersion(collection) != version) {
+                                          throw resharded(collection);
+                                        }
+                                        return page;
+                                      })));
+        });
+  }
+
+  private static RefusedException resharded(String collection) {
+    return new RefusedException(
+        new Refusal.ShardUnavailable(
+            "the number of shards of " + collection + " has changed during the read"));
+  }
+
   private <T> CompletionStage<T> read(
       String collection, Supplier<CompletionStage<T>> read, int attempts) {
     if (attempts == 0) {
-      return CompletableFuture.failedFuture(
-          new RefusedException(
-              new Refusal.ShardUnavailable(
-                  "the number of shards of " + collection + " has changed during the read")));
+      return CompletableFuture.failedFuture(resharded(collection));
     }
     long version = routes.readVersion(collection);
     CompletionStage<T> answer;

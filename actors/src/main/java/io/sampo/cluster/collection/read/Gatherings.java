@@ -1,5 +1,6 @@
 package io.sampo.cluster.collection.read;
 
+import io.sampo.cluster.collection.api.ResultPage;
 import io.sampo.cluster.collection.routing.RoutingTable;
 import io.sampo.cluster.query.Distances;
 import io.sampo.cluster.query.Merges;
@@ -17,6 +18,7 @@ import io.sampo.storage.segment.VectorQueries;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardRead;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -51,12 +53,13 @@ public final class Gatherings {
         .thenApply(found -> Merges.facets(found, request.limit()));
   }
 
-  public CompletionStage<DistanceMatrix> matrix(
-      String collection, MatrixRequest request, ReadOptions options, Deadline deadline) {
+  public CompletionStage<ResultPage<DistanceMatrix>> matrix(
+      String collection, MatrixRequest request, ReadOptions options, PagedRead read) {
     var target = routes.of(collection);
     var params = target.entry().config().params();
     var using = request.using();
     VectorChecks.configured(params, using);
+    var deadline = read.deadline();
     var shards =
         new QueriedShards(
             target, Scatter.over(target.readers(request.shardKey()), options), deadline);
@@ -65,9 +68,26 @@ public final class Gatherings {
     var distance = new VectorQueries(params).distance(using);
     return shards
         .find(new Question.Sampled(seeds.getAsLong(), having), request.sample(), vector)
-        .thenCompose(points -> shards.complete(points, vector))
+        .thenCompose(
+            points ->
+                HitLoader.all(new Ranking(points, new Ranking.Source(shards, vector)), deadline))
         .thenApplyAsync(
-            points -> Distances.among(points, using, distance, request.limit(), deadline), reads);
+            points ->
+                page(
+                    new Distances(points, using, distance, request.limit(), deadline.memory()),
+                    0,
+                    read),
+            reads);
+  }
+
+  private ResultPage<DistanceMatrix> page(Distances distances, long from, PagedRead read) {
+    var matrix = distances.page(from, read.deadline());
+    long next = from + matrix.cells().size();
+    return new ResultPage<>(
+        matrix,
+        next == distances.size()
+            ? null
+            : () -> CompletableFuture.supplyAsync(() -> page(distances, next, read), reads));
   }
 
   private static Filter filter(@Nullable Filter filter) {

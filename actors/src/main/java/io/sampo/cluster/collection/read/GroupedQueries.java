@@ -1,24 +1,25 @@
 package io.sampo.cluster.collection.read;
 
+import io.sampo.cluster.collection.api.PageItems;
+import io.sampo.cluster.collection.api.ResultPage;
 import io.sampo.cluster.collection.read.QueryExecutor.Prepared;
 import io.sampo.cluster.query.Grouping;
 import io.sampo.cluster.query.QueryPlan;
+import io.sampo.storage.memory.ReservationScope;
 import io.sampo.storage.model.GroupRequest;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.JsonPath.Step;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointGroup;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.shard.Deadline;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -26,103 +27,114 @@ import org.jspecify.annotations.Nullable;
 /** Queries whose hits are put into groups. Never blocks. */
 public final class GroupedQueries {
   private final QueryExecutor queries;
-  private final Records records;
+  private final RecordReads records;
 
-  /** Reads points of a collection by their ids. */
-  public interface Records {
-    CompletionStage<List<PointRecord>> of(
-        String collection, ReadRequest.Retrieve request, ReadOptions options);
-  }
-
-  public GroupedQueries(QueryExecutor queries, Records records) {
+  public GroupedQueries(QueryExecutor queries, RecordReads records) {
     this.queries = queries;
     this.records = records;
   }
 
-  public CompletionStage<List<PointGroup>> query(
-      String collection, GroupRequest request, ReadOptions options, Deadline deadline) {
+  public CompletionStage<ResultPage<PageItems<PointGroup>>> query(
+      String collection, GroupRequest request, ReadOptions options, PagedRead read) {
     var query = request.query();
+    var deadline = read.deadline();
     var grouping =
         new Grouping(
-            request.groupBy(), query.limit(), request.groupSize(), !query.prefetch().isEmpty());
-    // The whole member: what a path of it selects may look different.
-    var key =
-        new JsonPath(request.groupBy().root(), List.of(new Step.Key(request.groupBy().root())));
-    var grouped = new Selection(new PayloadSelector.Include(List.of(key)), VectorSelector.NONE);
+            request.groupBy(),
+            query.limit(),
+            request.groupSize(),
+            !query.prefetch().isEmpty(),
+            deadline.memory());
     queries.checkGrouped(collection, query);
     return queries
         .prepare(collection, query, options, deadline)
         .thenCompose(
             prepared ->
-                gather(grouping, prepared, grouped, request.groupSize())
-                    .thenCompose(groups -> complete(groups, prepared)))
-        .thenCompose(groups -> lookUp(groups, request.lookup(), options));
+                gather(grouping, prepared, request, deadline)
+                    .thenCompose(
+                        groups -> pages(groups, prepared, request.lookup(), options, read)));
   }
 
   private CompletionStage<List<PointGroup>> gather(
-      Grouping grouping, Prepared prepared, Selection grouped, int groupSize) {
-    var round =
-        prepared.of(
-            QueryPlan.round(prepared.request(), grouping.filter(), grouping.limit(), groupSize));
+      Grouping grouping, Prepared prepared, GroupRequest request, Deadline deadline) {
+    // The whole member: what a path of it selects may look different.
+    var key =
+        new JsonPath(request.groupBy().root(), List.of(new Step.Key(request.groupBy().root())));
+    var grouped = new Selection(new PayloadSelector.Include(List.of(key)), VectorSelector.NONE);
+    var stage =
+        queries.plan(
+            prepared.of(
+                QueryPlan.round(
+                    prepared.request(), grouping.filter(), grouping.limit(), request.groupSize())));
+    var scratch = ReservationScope.within(deadline.memory());
+    var round = deadline.reserving(scratch).loadingAtMost(HitLoader.PAGE_BYTES);
     return queries
-        .run(round, grouped)
-        .thenCompose(hits -> prepared.shards().complete(hits, grouped))
+        .rank(stage, 0, new Ranking.Source(prepared.shards(), grouped), round)
         .thenCompose(
-            hits -> {
-              grouping.add(hits);
-              return grouping.isDone()
-                  ? CompletableFuture.completedFuture(grouping.groups())
-                  : gather(grouping, prepared, grouped, groupSize);
-            });
+            ranking ->
+                HitLoader.pages(ranking, () -> round)
+                    .thenCompose(page -> page.forEach(grouping::add))
+                    .thenRun(() -> grouping.endRound(ranking.hits().size())))
+        .whenComplete((_, _) -> scratch.close())
+        .thenCompose(
+            _ ->
+                grouping.isDone()
+                    ? CompletableFuture.completedFuture(grouping.groups(stage.order()))
+                    : gather(grouping, prepared, request, deadline));
   }
 
-  /** Payload and vectors of all hits in one go; a hit may be in several groups. */
-  private static CompletionStage<List<PointGroup>> complete(
-      List<PointGroup> groups, Prepared prepared) {
-    var request = prepared.request();
-    var selection = new Selection(request.payload(), request.vectors());
-    var hits = groups.stream().flatMap(group -> group.hits().stream()).distinct().toList();
-    return prepared
-        .shards()
-        .complete(hits, selection)
-        .thenApply(
+  /** Loads the hits of each group, followed by the point that is looked up for it. */
+  private CompletionStage<ResultPage<PageItems<PointGroup>>> pages(
+      List<PointGroup> groups,
+      Prepared prepared,
+      GroupRequest.@Nullable WithLookup lookup,
+      ReadOptions options,
+      PagedRead read) {
+    var source = new Ranking.Source(prepared.shards(), prepared.selection());
+    return lookUp(groups, lookup, source, options, read.deadline())
+        .thenCompose(
             found -> {
-              Map<PointId, ScoredPoint> byId = new HashMap<>();
-              found.forEach(hit -> byId.put(hit.id(), hit));
-              return groups.stream()
-                  .map(
-                      group ->
-                          new PointGroup(
-                              group.id(),
-                              group.hits().stream()
-                                  .flatMap(hit -> Optional.ofNullable(byId.get(hit.id())).stream())
-                                  .toList(),
-                              null))
-                  .toList();
-            });
+              var byId = new HashMap<PointId, ScoredPoint>();
+              found.hits().forEach(point -> byId.put(point.id(), point));
+              var rankings = new ArrayList<Ranking>(2 * groups.size());
+              for (var group : groups) {
+                rankings.add(new Ranking(group.hits(), source));
+                rankings.add(
+                    new Ranking(
+                        group.id().point().map(byId::get).stream().toList(), found.source()));
+              }
+              return HitLoader.pages(rankings, read::deadline);
+            })
+        .thenApply(page -> page.map(slices -> parts(groups, slices)));
   }
 
-  private CompletionStage<List<PointGroup>> lookUp(
-      List<PointGroup> groups, GroupRequest.@Nullable WithLookup lookup, ReadOptions options) {
+  private CompletionStage<Ranking> lookUp(
+      List<PointGroup> groups,
+      GroupRequest.@Nullable WithLookup lookup,
+      Ranking.Source hits,
+      ReadOptions options,
+      Deadline deadline) {
     if (lookup == null) {
-      return CompletableFuture.completedFuture(groups);
+      return CompletableFuture.completedFuture(new Ranking(List.of(), hits));
     }
     var ids = groups.stream().flatMap(group -> group.id().point().stream()).toList();
     var request = new ReadRequest.Retrieve(ids, lookup.payload(), lookup.vectors(), null);
-    return records
-        .of(lookup.collection(), request, options)
-        .thenApply(
-            found -> {
-              Map<PointId, PointRecord> byId = new HashMap<>();
-              found.forEach(point -> byId.put(point.id(), point));
-              return groups.stream()
-                  .map(
-                      group ->
-                          new PointGroup(
-                              group.id(),
-                              group.hits(),
-                              group.id().point().map(byId::get).orElse(null)))
-                  .toList();
-            });
+    return records.lookUp(lookup.collection(), request, options, deadline);
+  }
+
+  /** The groups of a page, in which ranking 2n has the hits of group n and 2n + 1 its lookup. */
+  private static PageItems<PointGroup> parts(List<PointGroup> groups, HitLoader.Slices slices) {
+    var lists = slices.lists().items();
+    int first = slices.first();
+    int end = first + lists.size();
+    var parts = new ArrayList<PointGroup>();
+    for (int at = first - first % 2; at < end; at += 2) {
+      var hits = at < first ? List.<ScoredPoint>of() : lists.get(at - first);
+      var found = at + 1 < end ? lists.get(at + 1 - first) : List.<ScoredPoint>of();
+      parts.add(
+          new PointGroup(
+              groups.get(at / 2).id(), hits, found.isEmpty() ? null : found.getFirst().toRecord()));
+    }
+    return new PageItems<>(parts, end % 2 == 1);
   }
 }

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Looks up the vectors of points that a query names. */
-public final class InputVectors {
+final class InputVectors {
   private final RoutingTable routes;
   private final CollectionRoutes asked;
   private final Deadline deadline;
@@ -64,8 +64,12 @@ public final class InputVectors {
       QueryRequest request, Place place, Set<PointId> ids) {
     var holder = holder(place);
     var selected = new VectorSelector.Named(List.of(place.vector()));
-    VectorChecks.selected(holder.entry().config().params(), selected);
+    var params = holder.entry().config().params();
     var lookup = place.lookup();
+    if (lookup != null && !VectorChecks.exists(params, place.vector())) {
+      throw missingVector(place);
+    }
+    VectorChecks.selected(params, selected);
     var holders = holder.holders(lookup == null ? request.shardKey() : lookup.shardKey(), ids);
     return Scatter.over(holders.keySet(), ReadOptions.DEFAULT)
         .ask(
@@ -91,13 +95,16 @@ public final class InputVectors {
       }
       var vector = Objects.requireNonNullElse(point.vectors(), Map.<String, VectorValue>of());
       if (!vector.containsKey(place.vector())) {
-        throw new RefusedException(
-            new Refusal.NotFound(
-                "Vector with name \"" + place.vector() + "\" for point not found"));
+        throw missingVector(place);
       }
       vectors.put(id, vector.get(place.vector()));
     }
     return vectors;
+  }
+
+  private static RefusedException missingVector(Place place) {
+    return new RefusedException(
+        new Refusal.NotFound("Vector with name \"" + place.vector() + "\" for point not found"));
   }
 
   private CollectionRoutes holder(Place place) {
@@ -106,7 +113,7 @@ public final class InputVectors {
   }
 
   /** The routes of a collection that is named inside of a request. */
-  public static CollectionRoutes lookedUp(RoutingTable routes, String collection) {
+  static CollectionRoutes lookedUp(RoutingTable routes, String collection) {
     try {
       return routes.of(collection);
     } catch (RefusedException e) {

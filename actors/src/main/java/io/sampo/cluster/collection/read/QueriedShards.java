@@ -13,21 +13,27 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardRead;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The shards that one query asks, those of this peer as they were when it began. Told apart by
  * identity: two are never equal, and to look into them for a hash takes long.
  */
 record QueriedShards(CollectionRoutes collection, Scatter all, Deadline deadline) {
+
+  /** The same shards for another step of the read. */
+  QueriedShards with(Deadline other) {
+    return new QueriedShards(collection, all, other);
+  }
 
   /** What all shards answer together, with as much of the selection as costs no second message. */
   CompletionStage<List<ScoredPoint>> find(Question question, int limit, Selection selection) {
@@ -119,7 +125,7 @@ record QueriedShards(CollectionRoutes collection, Scatter all, Deadline deadline
   /** What a formula makes of what inner stages have found. */
   CompletionStage<List<ScoredPoint>> compute(List<List<ScoredPoint>> lists, Stage.Compute stage) {
     var byShard = new IdentityHashMap<Scatter.Source, List<ShardRead.Candidate>>();
-    Candidates.of(lists)
+    Candidates.of(lists, deadline)
         .forEach(
             (id, found) ->
                 byShard
@@ -139,46 +145,48 @@ record QueriedShards(CollectionRoutes collection, Scatter all, Deadline deadline
         .thenApply(found -> Merges.best(found, true, stage.limit()));
   }
 
-  /** The same hits with all that is wanted of them; those that are gone by now are left out. */
-  CompletionStage<List<ScoredPoint>> complete(List<ScoredPoint> hits, Selection selection) {
-    if (hits.stream().noneMatch(selection::isMissingIn)) {
-      return CompletableFuture.completedFuture(hits);
-    }
-    var completed = new ArrayList<>(hits);
+  /**
+   * Loads the payloads and vectors of hits, as far as {@link Deadline#maxContentBytes} allows.
+   *
+   * @param found is given each hit that still exists and its copy, which lacks the content if the
+   *     limit was reached; on any thread
+   */
+  CompletionStage<Void> load(
+      List<ScoredPoint> hits, Selection selection, BiConsumer<ScoredPoint, ScoredPoint> found) {
     var parts = new ArrayList<CompletableFuture<?>>();
     owners(hits)
         .forEach(
             (source, places) -> {
-              var lacking =
-                  places.stream().filter(at -> selection.isMissingIn(hits.get(at))).toList();
-              if (!lacking.isEmpty()) {
-                parts.add(
-                    source
-                        .view()
-                        .read(
-                            new ShardRead.Complete(
-                                lacking.stream().map(hits::get).toList(),
-                                selection.payload(),
-                                selection.vectors()),
-                            deadline)
-                        .thenAccept(found -> put(found, lacking, completed))
-                        .toCompletableFuture());
-              }
+              // A point may be a hit several times: in groups, in a batch, or once for each value.
+              var distinct = new LinkedHashMap<PointId, ScoredPoint>();
+              places.forEach(at -> distinct.putIfAbsent(hits.get(at).id(), hits.get(at)));
+              var read =
+                  new ShardRead.Complete(
+                      List.copyOf(distinct.values()), selection.payload(), selection.vectors());
+              parts.add(
+                  source
+                      .view()
+                      .read(read, Scatter.share(deadline, places.size(), hits.size()))
+                      .thenAccept(points -> match(hits, places, points, found))
+                      .toCompletableFuture());
             });
-    return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> completed.stream().filter(hit -> !selection.isMissingIn(hit)).toList());
+    return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new));
   }
 
-  private static void put(List<ScoredPoint> found, List<Integer> places, List<ScoredPoint> hits) {
-    if (found.size() == places.size()) {
-      for (int i = 0; i < found.size(); i++) {
-        hits.set(places.get(i), found.get(i));
+  private static void match(
+      List<ScoredPoint> hits,
+      List<Integer> places,
+      List<ScoredPoint> points,
+      BiConsumer<ScoredPoint, ScoredPoint> found) {
+    var byId = HashMap.<PointId, ScoredPoint>newHashMap(points.size());
+    points.forEach(point -> byId.put(point.id(), point));
+    for (int at : places) {
+      var hit = hits.get(at);
+      var point = byId.get(hit.id());
+      if (point != null) {
+        found.accept(hit, hit.withContent(point.payload(), point.vectors()));
       }
-      return;
     }
-    Map<PointId, ScoredPoint> byId =
-        found.stream().collect(Collectors.toMap(ScoredPoint::id, hit -> hit, (one, _) -> one));
-    places.forEach(at -> hits.set(at, byId.getOrDefault(hits.get(at).id(), hits.get(at))));
   }
 
   /** Which of the hits are in which shard. */

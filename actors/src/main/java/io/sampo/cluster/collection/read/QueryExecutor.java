@@ -1,10 +1,14 @@
 package io.sampo.cluster.collection.read;
 
+import io.sampo.cluster.collection.api.PageItems;
+import io.sampo.cluster.collection.api.ResultPage;
+import io.sampo.cluster.collection.routing.CollectionRoutes;
 import io.sampo.cluster.collection.routing.RoutingTable;
 import io.sampo.cluster.query.QueryInputs;
 import io.sampo.cluster.query.QueryPlan;
 import io.sampo.cluster.query.QueryRules;
 import io.sampo.cluster.query.Stage;
+import io.sampo.storage.memory.ReservationScope;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
@@ -16,14 +20,15 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.segment.VectorQueries;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.HeapSizes;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -54,21 +59,33 @@ public final class QueryExecutor {
    */
   record Prepared(
       QueryRequest request, QueriedShards shards, VectorQueries vectors, Filter without) {
-
     /** Another one of the same shards. */
     Prepared of(QueryRequest other) {
       return new Prepared(other, shards, vectors, without);
     }
+
+    Selection selection() {
+      return new Selection(request.payload(), request.vectors());
+    }
   }
 
-  public CompletionStage<List<ScoredPoint>> query(
-      String collection, QueryRequest request, ReadOptions options, Deadline deadline) {
-    var selection = new Selection(request.payload(), request.vectors());
-    return prepare(collection, request, options, deadline)
+  public CompletionStage<ResultPage<List<ScoredPoint>>> query(
+      String collection, QueryRequest request, ReadOptions options, PagedRead read) {
+    return prepare(collection, request, options, read.deadline())
         .thenCompose(
             prepared ->
-                run(prepared, selection)
-                    .thenCompose(hits -> prepared.shards().complete(hits, selection)));
+                rank(
+                    plan(prepared),
+                    QueryPlan.offset(request),
+                    new Ranking.Source(prepared.shards(), prepared.selection()),
+                    read.deadline().loadingAtMost(HitLoader.PAGE_BYTES)))
+        .thenCompose(ranking -> HitLoader.pages(ranking, read::deadline));
+  }
+
+  /** Several queries; the first that fails fails all. */
+  public CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> batch(
+      String collection, List<QueryRequest> requests, ReadOptions options, PagedRead read) {
+    return QueryBatch.run(this, routes.of(collection), requests, options, read, reads);
   }
 
   /** Refuses to group by a vector that is not there. */
@@ -82,16 +99,30 @@ public final class QueryExecutor {
   CompletionStage<Prepared> prepare(
       String collection, QueryRequest request, ReadOptions options, Deadline deadline) {
     var target = routes.of(collection);
+    return prepare(
+        target,
+        request,
+        options,
+        () ->
+            new QueriedShards(
+                target, Scatter.over(target.readers(request.shardKey()), options), deadline));
+  }
+
+  /** The same on given shards, which are resolved after the request has been checked. */
+  CompletionStage<Prepared> prepare(
+      CollectionRoutes target,
+      QueryRequest request,
+      ReadOptions options,
+      Supplier<QueriedShards> queried) {
     QueryRules.check(request);
     VectorChecks.selected(target.entry().config().params(), request.vectors());
-    var shards =
-        new QueriedShards(
-            target, Scatter.over(target.readers(request.shardKey()), options), deadline);
-    var inputs = new InputVectors(routes, target, deadline);
+    var shards = queried.get();
+    for (var lookup : QueryInputs.lookups(request)) {
+      options.checkLookup(lookup);
+      InputVectors.lookedUp(routes, lookup);
+    }
+    var inputs = new InputVectors(routes, target, shards.deadline());
     var points = QueryInputs.of(request);
-    points.keySet().stream()
-        .flatMap(place -> Optional.ofNullable(place.lookup()).stream())
-        .forEach(lookup -> options.checkLookup(lookup.collection()));
     return inputs
         .resolve(request, points)
         .thenApply(
@@ -103,14 +134,27 @@ public final class QueryExecutor {
                     without(inputs, points)));
   }
 
-  /** The hits, with as much of the selection as costs no further message. */
-  CompletionStage<List<ScoredPoint>> run(Prepared prepared, Selection selection) {
-    var request = prepared.request();
-    var stage = QueryPlan.of(request, prepared.vectors(), prepared.without(), seeds);
-    var hits = run(stage, prepared.shards(), selection);
-    return request.offset() == 0
-        ? hits
-        : hits.thenApply(found -> found.stream().skip(request.offset()).toList());
+  /** The stages of a query; fails if its vectors do not fit the collection. */
+  Stage plan(Prepared prepared) {
+    return QueryPlan.of(prepared.request(), prepared.vectors(), prepared.without(), seeds);
+  }
+
+  /**
+   * Runs the stages. The hits have as much of the selection as costs no further message, and stay
+   * reserved; the scratch space of the stages is released.
+   */
+  CompletionStage<Ranking> rank(Stage stage, int offset, Ranking.Source source, Deadline deadline) {
+    var scratch = ReservationScope.within(deadline.memory());
+    return run(stage, source.shards().with(deadline.reserving(scratch)), source.selection())
+        .whenComplete((_, _) -> scratch.close())
+        .thenApply(
+            hits -> {
+              // A copy, because a merged list may be a view of a longer one.
+              var kept = List.copyOf(hits.subList(Math.min(offset, hits.size()), hits.size()));
+              var ranking = new Ranking(kept, source);
+              deadline.memory().grow(ranking.heapBytes());
+              return ranking;
+            });
   }
 
   /** A point is no answer to a question about it, unless it lives elsewhere. */
@@ -125,6 +169,7 @@ public final class QueryExecutor {
 
   private CompletionStage<List<ScoredPoint>> run(
       Stage stage, QueriedShards shards, Selection selection) {
+    shards.deadline().check();
     return switch (stage) {
       case Stage.Find(var question, var limit) -> shards.find(question, limit, selection);
       case Stage.Rescore(var inner, var question, var limit) ->
@@ -137,8 +182,11 @@ public final class QueryExecutor {
         var vector = new VectorSelector.Named(List.of(diversity.using()));
         var compared = new Selection(PayloadSelector.NONE, vector);
         yield run(candidates, shards, compared)
-            .thenCompose(hits -> shards.complete(hits, compared))
-            .thenApplyAsync(hits -> diversity.choose(hits, limit), reads)
+            .thenCompose(
+                hits ->
+                    HitLoader.all(
+                        new Ranking(hits, new Ranking.Source(shards, compared)), shards.deadline()))
+            .thenApplyAsync(hits -> diversity.choose(hits, limit, shards.deadline()), reads)
             .thenApply(hits -> hits.stream().map(ScoredPoint::bare).toList());
       }
       case Stage.Shuffle shuffle -> runAll(shuffle.inner(), shards).thenApply(shuffle::choose);
@@ -148,7 +196,17 @@ public final class QueryExecutor {
   /** Of inner stages only ids and scores matter. */
   private CompletionStage<List<List<ScoredPoint>>> runAll(
       List<Stage> stages, QueriedShards shards) {
-    return all(stages.stream().map(stage -> run(stage, shards, Selection.NONE)).toList());
+    var deadline = shards.deadline();
+    return all(stages.stream().map(stage -> run(stage, shards, Selection.NONE)).toList())
+        .thenApply(
+            lists -> {
+              // The outer stage copies every hit into its own maps and lists.
+              deadline.check();
+              deadline
+                  .memory()
+                  .grow(lists.stream().mapToLong(List::size).sum() * HeapSizes.RANKED_HIT_BYTES);
+              return lists;
+            });
   }
 
   /** All answers, in the order of the stages; the first that fails fails all. */

@@ -16,6 +16,12 @@ import java.util.function.Function;
 /** The shards that a read asks, those of this peer as they are when it begins. */
 public record Scatter(List<Source> sources) {
 
+  /** The request, task and futures of one shard's read. */
+  private static final long PENDING_READ_BYTES = 512;
+
+  /** Points are spread unevenly, so a shard may load this many times its even share. */
+  private static final int SHARE_SLACK = 4;
+
   /** One of them. */
   public record Source(ReadShard shard, ShardView view) {}
 
@@ -29,6 +35,14 @@ public record Scatter(List<Source> sources) {
         shards.stream().map(shard -> new Source(shard, shard.router().patient(options))).toList());
   }
 
+  /** The deadline of a shard that is expected to hold {@code part} of {@code whole} points. */
+  static Deadline share(Deadline deadline, int part, int whole) {
+    long bytes = deadline.maxContentBytes();
+    return bytes == Deadline.ALL_CONTENT || (long) SHARE_SLACK * part >= whole
+        ? deadline
+        : deadline.loadingAtMost(bytes * SHARE_SLACK * part / whole);
+  }
+
   /**
    * Asks all at the same time, those on other peers first: their questions travel while this peer
    * reads. The answers are in the order of the shards.
@@ -39,6 +53,8 @@ public record Scatter(List<Source> sources) {
       Function<Source, ShardRead<A>> request,
       BiFunction<ReadShard, A, A> named,
       Deadline deadline) {
+    deadline.memory().grow(sources.size() * PENDING_READ_BYTES);
+    var share = share(deadline, 1, sources.size());
     var answers = new TreeMap<Integer, CompletableFuture<A>>();
     for (boolean remote : new boolean[] {true, false}) {
       for (int i = 0; i < sources.size(); i++) {
@@ -48,7 +64,7 @@ public record Scatter(List<Source> sources) {
               i,
               source
                   .view()
-                  .read(source.shard().ofOwn(request.apply(source)), deadline)
+                  .read(source.shard().ofOwn(request.apply(source)), share)
                   .thenApply(answer -> named.apply(source.shard(), answer))
                   .toCompletableFuture());
         }

@@ -47,7 +47,7 @@ public final class VectorChecks {
     }
   }
 
-  private static boolean exists(CollectionParams params, String name) {
+  static boolean exists(CollectionParams params, String name) {
     return params.vectors().byName().containsKey(name) || params.sparseVectors().containsKey(name);
   }
 

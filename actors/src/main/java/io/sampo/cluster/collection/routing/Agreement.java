@@ -18,6 +18,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What several replicas say, as one answer: that on which enough of them agree. */
@@ -52,11 +54,45 @@ final class Agreement {
   }
 
   private static List<PointRecord> records(List<List<PointRecord>> answers, ReadNeed need) {
-    return items(answers, PointRecord::id, Agreement::same, need);
+    return items(
+        alike(
+            answers,
+            PointRecord::id,
+            point -> point.payload() == null && point.vectors() == null,
+            point -> new PointRecord(point.id(), null, null, point.shardKey(), point.orderValue())),
+        PointRecord::id,
+        Agreement::same,
+        need);
   }
 
   private static List<ScoredPoint> hits(List<List<ScoredPoint>> answers, ReadNeed need) {
-    return items(answers, ScoredPoint::id, Agreement::same, need);
+    return items(
+        alike(
+            answers,
+            ScoredPoint::id,
+            hit -> hit.payload() == null && hit.vectors() == null,
+            ScoredPoint::bare),
+        ScoredPoint::id,
+        Agreement::same,
+        need);
+  }
+
+  /**
+   * Strips the content of points that any replica left unloaded because of the byte limit. Replicas
+   * reach that limit at different points, which is no disagreement; the content is compared when it
+   * is loaded.
+   */
+  private static <T> List<List<T>> alike(
+      List<List<T>> answers, Function<T, PointId> id, Predicate<T> isBare, UnaryOperator<T> strip) {
+    var unloaded = new HashSet<PointId>();
+    answers.forEach(answer -> answer.stream().filter(isBare).map(id).forEach(unloaded::add));
+    return answers.stream()
+        .map(
+            answer ->
+                answer.stream()
+                    .map(item -> unloaded.contains(id.apply(item)) ? strip.apply(item) : item)
+                    .toList())
+        .toList();
   }
 
   private static long count(List<Long> answers, ReadNeed need) {

@@ -103,6 +103,9 @@ public final class ReadFan<T> {
   }
 
   private void failed(Throwable failure) {
+    if (result.isDone()) {
+      return;
+    }
     var cause = Failures.cause(failure);
     if (cause instanceof RefusedException refused && !passes(refused.refusal())) {
       result.completeExceptionally(refused);
@@ -121,7 +124,9 @@ public final class ReadFan<T> {
     if (hopeless) {
       result.completeExceptionally(
           cause instanceof RefusedException refused
-                  && (candidates.size() == 1 || refused.refusal() instanceof Refusal.Overloaded)
+                  && (candidates.size() == 1
+                      || refused.refusal() instanceof Refusal.Overloaded
+                      || refused.refusal() instanceof Refusal.Timeout)
               ? cause
               : allFailures());
     } else {

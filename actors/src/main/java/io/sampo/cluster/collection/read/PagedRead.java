@@ -1,0 +1,50 @@
+package io.sampo.cluster.collection.read;
+
+import io.sampo.cluster.collection.api.ResultPage;
+import io.sampo.storage.memory.ReservationScope;
+import io.sampo.storage.shard.Deadline;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * The timeout and the memory of one read whose result is consumed page by page. The timeout counts
+ * the time in which the node works on the read, and stops while a page waits for the client.
+ */
+public final class PagedRead {
+  /** Reserved before the status is sent, so that later pages rarely wait for memory. */
+  private static final long HEADROOM_BYTES = 2 * HitLoader.PAGE_BYTES;
+
+  private volatile Deadline deadline;
+  private volatile long remainingNanos;
+
+  public PagedRead(Deadline deadline) {
+    this.deadline = deadline.reserving(ReservationScope.buffered(deadline.memory()));
+  }
+
+  /** The deadline for work that begins now. */
+  public Deadline deadline() {
+    return deadline;
+  }
+
+  /** Prepares the pages for a consumer that takes them at its own pace. */
+  public <T> CompletionStage<ResultPage<T>> stream(ResultPage<T> first) {
+    if (first.next() == null) {
+      return CompletableFuture.completedFuture(first);
+    }
+    var memory = deadline.memory();
+    return memory
+        .growAsync(HEADROOM_BYTES)
+        .thenApply(
+            _ -> {
+              memory.shrink(HEADROOM_BYTES);
+              remainingNanos = deadline.remainingNanos();
+              return first.intercept(this::resume);
+            });
+  }
+
+  private <T> CompletionStage<T> resume(Supplier<CompletionStage<T>> load) {
+    deadline = deadline.postponed(remainingNanos - deadline.remainingNanos());
+    return load.get().whenComplete((_, _) -> remainingNanos = deadline.remainingNanos());
+  }
+}

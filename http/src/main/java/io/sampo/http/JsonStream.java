@@ -1,0 +1,129 @@
+package io.sampo.http;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.http.json.JsonPage;
+import io.sampo.storage.memory.ReservationScope;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.payload.Payloads;
+import io.sampo.storage.shard.Failures;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The text of a JSON value that comes in pages. One page is in memory at a time, and its bytes are
+ * reserved as they are written. One thread at a time.
+ */
+final class JsonStream {
+  private static final Logger LOG = LoggerFactory.getLogger(JsonStream.class);
+
+  /** The size of a chunk on the wire. The first one of a page needs no reservation. */
+  private static final int CHUNK_BYTES = 128 << 10;
+
+  /** The text of a typical page, reserved before the status is sent. */
+  private static final long HEADROOM_BYTES = 3 << 20;
+
+  private final Reservation memory;
+  private final Deque<ByteString> chunks = new ArrayDeque<>();
+  private final JsonGenerator generator;
+  private @Nullable Supplier<CompletionStage<JsonPage>> next;
+
+  /** Writes the first page; fails if there is no memory for it. */
+  JsonStream(JsonPage first, Reservation reservation) {
+    memory = ReservationScope.buffered(reservation);
+    try {
+      generator = Payloads.JSON.createGenerator(new Sink());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    write(first);
+  }
+
+  private void write(JsonPage page) {
+    try {
+      next = page.write(generator);
+      if (next == null) {
+        generator.close();
+      } else {
+        generator.flush();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Whether the first page is the only one. */
+  boolean isComplete() {
+    return next == null;
+  }
+
+  /** The text of the first page. */
+  ByteString text() {
+    return chunks.stream().reduce(ByteString.emptyByteString(), ByteString::concat);
+  }
+
+  /** All pages. If one cannot be loaded the stream fails, which closes the connection. */
+  Source<ByteString, NotUsed> source() {
+    long headroom = Math.max(0, HEADROOM_BYTES - memory.bytes());
+    memory.grow(headroom);
+    memory.shrink(headroom);
+    return Source.unfoldAsync(
+        NotUsed.getInstance(),
+        state -> nextChunk().thenApply(chunk -> chunk.map(bytes -> Pair.create(state, bytes))));
+  }
+
+  private CompletionStage<Optional<ByteString>> nextChunk() {
+    var load = next;
+    if (!chunks.isEmpty() || load == null) {
+      return CompletableFuture.completedFuture(Optional.ofNullable(chunks.poll()));
+    }
+    memory.shrink(memory.bytes());
+    return load.get()
+        .thenAccept(this::write)
+        .whenComplete(JsonStream::logFailure)
+        .thenApply(
+            _ -> Optional.of(chunks.isEmpty() ? ByteString.emptyByteString() : chunks.remove()));
+  }
+
+  private static void logFailure(@Nullable Void result, @Nullable Throwable failure) {
+    if (failure != null) {
+      LOG.warn("Aborting a streamed response: {}", Failures.cause(failure).getMessage());
+    }
+  }
+
+  private final class Sink extends OutputStream {
+    @Override
+    public void write(int value) {
+      write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) {
+      for (int done = 0; done < length; ) {
+        var last = chunks.peekLast();
+        if (last == null || last.length() == CHUNK_BYTES) {
+          memory.grow(last == null ? 0 : CHUNK_BYTES);
+          last = ByteString.emptyByteString();
+        } else {
+          chunks.removeLast();
+        }
+        int count = Math.min(length - done, CHUNK_BYTES - last.length());
+        chunks.add(last.concat(ByteString.fromArray(bytes, offset + done, count)));
+        done += count;
+      }
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.sampo.storage.shard;
+
+import io.sampo.storage.model.FacetValue;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.VectorValue;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Estimates of the heap that the results of reads take, for reservations. */
+public final class HeapSizes {
+  /** A hit or record with its id and its place in a list, without payload and vectors. */
+  public static final long HIT_BYTES = 88;
+
+  /** A hit during ranking: the hit itself and its entries in the sets and lists that merge it. */
+  public static final long RANKED_HIT_BYTES = 160;
+
+  /** The objects around an array: its header, a wrapper and a map entry. */
+  private static final long WRAPPER_BYTES = 80;
+
+  private HeapSizes() {}
+
+  /** The hit with its payload and vectors. */
+  public static long of(ScoredPoint hit) {
+    return HIT_BYTES + of(hit.payload(), hit.vectors());
+  }
+
+  /** The record with its payload and vectors. */
+  public static long of(PointRecord point) {
+    return HIT_BYTES + of(point.payload(), point.vectors());
+  }
+
+  /** The content of one point; {@code null} takes nothing. */
+  public static long of(@Nullable Payload payload, @Nullable Map<String, VectorValue> vectors) {
+    long bytes = payload == null ? 0 : WRAPPER_BYTES + payload.cbor().length;
+    if (vectors != null) {
+      bytes += 2 * WRAPPER_BYTES;
+      for (var vector : vectors.values()) {
+        bytes += of(vector);
+      }
+    }
+    return bytes;
+  }
+
+  private static long of(VectorValue vector) {
+    long numbers =
+        switch (vector) {
+          case VectorValue.Dense(var values) -> values.length;
+          case VectorValue.Multi(var flat, _) -> flat.length;
+          case VectorValue.Sparse(var indices, _) -> 2L * indices.length;
+        };
+    return WRAPPER_BYTES + numbers * Float.BYTES;
+  }
+
+  /** A facet value with its count, in a map and in a sorted list. */
+  public static long of(FacetValue value) {
+    return RANKED_HIT_BYTES + (value instanceof FacetValue.Text(var text) ? 2L * text.length() : 0);
+  }
+}
