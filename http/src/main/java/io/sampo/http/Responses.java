@@ -1,7 +1,6 @@
 package io.sampo.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.snapshot.SnapshotsApi.Download;
 import io.sampo.http.error.ErrorAnswer;
 import io.sampo.http.json.JsonBody;
 import io.sampo.http.json.JsonPage;
@@ -18,12 +17,10 @@ import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpProtocols;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +35,6 @@ record Responses(LongSupplier nanoClock, @Nullable UsageAccount usage) {
 
   /** Compressing copies the text twice, so a longer result is compressed chunk by chunk. */
   private static final int MAX_COMPRESSED_AT_ONCE_BYTES = 4 << 20;
-
-  /** Of a file, read and sent at a time. */
-  private static final int PIECE_BYTES = 128 << 10;
 
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -68,12 +62,7 @@ record Responses(LongSupplier nanoClock, @Nullable UsageAccount usage) {
                 out.writeNumberField("time", seconds(start));
                 out.writeEndObject();
               });
-      case Answer.File(var download) ->
-          HttpResponse.create()
-              .withEntity(content(download))
-              .addHeader(
-                  RawHeader.create(
-                      "content-disposition", "attachment; filename=" + quoted(download.name())));
+      case Answer.File(var download) -> Downloads.response(request, download);
       case Answer.Unchanged() -> HttpResponse.create().withStatus(StatusCodes.NOT_MODIFIED);
       case Answer.Text(var status, var text) ->
           HttpResponse.create()
@@ -155,19 +144,6 @@ record Responses(LongSupplier nanoClock, @Nullable UsageAccount usage) {
         ? response.addHeader(
             RawHeader.create("retry-after", Long.toString(error.retryAfterSeconds().getAsLong())))
         : response;
-  }
-
-  /** Opened when somebody takes it, and closed when it is sent or nobody wants the rest. */
-  private static ResponseEntity content(Download download) {
-    return HttpEntities.create(
-        ContentTypes.APPLICATION_OCTET_STREAM,
-        download.sizeBytes(),
-        StreamConverters.fromInputStream(download.content()::get, PIECE_BYTES));
-  }
-
-  /** Headers hold ASCII alone; who asked knows the name anyway. */
-  private static String quoted(String name) {
-    return '"' + name.replaceAll("[^ -~]|[\"\\\\]", "_") + '"';
   }
 
   private double seconds(long start) {
