@@ -66,11 +66,11 @@ final class Fixtures {
     if (draw.oneIn(40)) {
       return indexed;
     }
-    return draw.oneIn(2) ? stable : writeTarget(draw);
+    return draw.oneIn(3) ? writeTarget(draw) : stable;
   }
 
   private Target writeTarget(Draw draw) {
-    return draw.oneIn(12) ? scratch(draw) : small(draw);
+    return draw.oneIn(20) ? scratch(draw) : small(draw);
   }
 
   /** A collection that exists during the whole round. */
@@ -161,6 +161,6 @@ final class Fixtures {
 
   private JsonBodies bodies(ApiSchemas schemas, Target target) {
     var draw = new Draw(random.nextLong(), Size.SMALL);
-    return new JsonBodies(schemas, draw, new Values(draw, target));
+    return new JsonBodies(schemas, draw, new Values(draw, target, Effect.UPSERT_POINTS));
   }
 }

@@ -38,7 +38,8 @@ record GrpcEndpoint(MethodDescriptor method) implements Endpoint {
 
   @Override
   public Request generate(Draw draw, Target target) {
-    var message = new ProtoMessages(draw, new Values(draw, target)).generate(method.getInputType());
+    var message =
+        new ProtoMessages(draw, new Values(draw, target, effect())).generate(method.getInputType());
     if (method.getName().endsWith("VectorName")) {
       // Later requests need the vectors that the collection was created with.
       var name = method.getInputType().findFieldByName("vector_name");

@@ -39,7 +39,7 @@ final class Ledger {
   /** Upserts new points over REST or gRPC, mostly without waiting until they are applied. */
   void write(Draw draw, Sender sender) {
     boolean waits = draw.oneIn(4);
-    var values = new Values(draw, TARGET);
+    var values = new Values(draw, TARGET, Endpoint.Effect.UPSERT_POINTS);
     var entries =
         draw.list(
             () -> {

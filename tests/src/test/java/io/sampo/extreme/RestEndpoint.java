@@ -62,7 +62,7 @@ record RestEndpoint(String method, String path, JsonNode operation, ApiSchemas s
 
   @Override
   public Request generate(Draw draw, Target target) {
-    var values = new Values(draw, target);
+    var values = new Values(draw, target, effect());
     var bodies = new JsonBodies(schemas, draw, values);
     var resolved = path.replace(COLLECTION, target.path());
     var query = new StringJoiner("&", "?", "").setEmptyValue("");

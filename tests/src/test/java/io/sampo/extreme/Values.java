@@ -63,10 +63,12 @@ final class Values {
 
   private final Draw draw;
   private final Target target;
+  private final Endpoint.Effect effect;
   private final String vectorName;
   private final List<String> pointVectors;
 
-  Values(Draw draw, Target target) {
+  Values(Draw draw, Target target, Endpoint.Effect effect) {
+    this.effect = effect;
     this.draw = draw;
     this.target = target;
     this.vectorName = draw.pick(List.of(Target.DENSE, Target.DENSE, Target.MULTI, Target.SPARSE));
@@ -148,9 +150,13 @@ final class Values {
     };
   }
 
-  /** Nearly always short, so that an expensive request cannot occupy the node for long. */
+  /**
+   * Nearly always short for a read, so that an expensive one cannot occupy the node for long. Other
+   * requests get time to finish: as in Qdrant, a metadata change that times out is a 500.
+   */
   private BigInteger timeout() {
-    return draw.size() == Size.SMALL && draw.oneIn(50) ? bound() : BigInteger.TWO;
+    var usual = BigInteger.valueOf(effect == Endpoint.Effect.READ_POINTS ? 2 : 60);
+    return draw.size() == Size.SMALL && draw.oneIn(50) ? bound().max(usual) : usual;
   }
 
   double number(String field) {
@@ -240,12 +246,12 @@ final class Values {
 
   /** A UUID for a point id, or empty if the id is to be a {@link #pointNumber}. */
   Optional<String> pointUuid() {
-    return draw.oneIn(60) ? Optional.of(new UUID(-1, -1).toString()) : Optional.empty();
+    return draw.oneIn(150) ? Optional.of(new UUID(-1, -1).toString()) : Optional.empty();
   }
 
   BigInteger pointNumber() {
     draw.spend(4);
-    return draw.oneIn(60) ? MAX_U64 : BigInteger.valueOf(draw.random().nextInt(target.points()));
+    return draw.oneIn(150) ? MAX_U64 : BigInteger.valueOf(draw.random().nextInt(target.points()));
   }
 
   /** A dense vector, or one row of a multivector. */

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Limits on time are seconds on the wire.
  */
 public final class Options {
-  /** Longer ones are as good as none, and a {@code Duration} could not hold the longest. */
-  private static final long MAX_SECONDS = 1L << 40;
+  /** 68 years: as good as no timeout, and within the range of a deadline in nanoseconds. */
+  private static final long MAX_SECONDS = Integer.MAX_VALUE;
 
   private Options() {}
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -29,6 +31,8 @@ class StatusesTest {
             Map.entry(
                 new Refusal.RateLimited("x", Duration.ofSeconds(1)),
                 Status.Code.RESOURCE_EXHAUSTED),
+            Map.entry(new Refusal.Overloaded("x"), Status.Code.RESOURCE_EXHAUSTED),
+            Map.entry(new Refusal.TooLarge("x"), Status.Code.RESOURCE_EXHAUSTED),
             Map.entry(new Refusal.Internal("x"), Status.Code.INTERNAL),
             Map.entry(new Refusal.Precondition("x"), Status.Code.FAILED_PRECONDITION),
             Map.entry(new Refusal.ShardUnavailable("x"), Status.Code.UNAVAILABLE),
@@ -57,5 +61,16 @@ class StatusesTest {
     var status = Statuses.of(new IllegalStateException("broken")).status();
     assertThat(status.getCode()).isEqualTo(Status.Code.INTERNAL);
     assertThat(status.getDescription()).isEqualTo("Service internal error: broken");
+  }
+
+  @Test
+  void messageThatQuotesTheRequestFitsIntoTheMetadataOfClients() {
+    var failure = new RefusedException(Refusal.NotFound.collection("語".repeat(1000)));
+
+    var message = Statuses.of(failure).status().getDescription();
+
+    assertThat(URLEncoder.encode(message, StandardCharsets.UTF_8))
+        .startsWith("Not+found")
+        .hasSizeLessThan(7000);
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.http.error;
 
+import io.sampo.cluster.access.ClientText;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.Refusal;
@@ -19,6 +20,13 @@ import org.slf4j.LoggerFactory;
  */
 public record ErrorAnswer(int status, String text, OptionalLong retryAfterSeconds) {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorAnswer.class);
+
+  /** An error may quote the request, and must not grow with it. */
+  private static final int MAX_TEXT_BYTES = 8 * 1024;
+
+  public ErrorAnswer {
+    text = ClientText.abbreviate(text, MAX_TEXT_BYTES);
+  }
 
   /** Of whatever a handler failed with; what is not a refusal is a bug and is logged as one. */
   public static ErrorAnswer of(Throwable failure) {

@@ -63,4 +63,11 @@ class ErrorAnswerTest {
     assertThat(answer.status()).isEqualTo(500);
     assertThat(answer.text()).startsWith("Service internal error: ").contains("oops");
   }
+
+  @Test
+  void textThatQuotesTheRequestIsBounded() {
+    var error = ErrorAnswer.of(Refusal.NotFound.collection("x".repeat(5_000_000)));
+
+    assertThat(error.text()).startsWith("Not found").endsWith("exist!").hasSizeLessThan(8192);
+  }
 }
