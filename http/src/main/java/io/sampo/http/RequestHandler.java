@@ -88,6 +88,12 @@ final class RequestHandler {
                       done(request, name, Responses.plain(StatusCodes.UNAUTHORIZED, text), start);
                   case Verdict.Rejected(var text) ->
                       done(request, name, Responses.plain(StatusCodes.FORBIDDEN, text), start);
+                  case Verdict.LookupFailed(var failure) ->
+                      done(
+                          request,
+                          name,
+                          answers.error(request, ErrorAnswer.of(failure), start),
+                          start);
                   case Verdict.Admitted(var rights) ->
                       match
                           .map(

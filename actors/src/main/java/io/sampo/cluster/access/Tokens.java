@@ -8,9 +8,12 @@ import com.auth0.jwt.exceptions.JWTVerificationException;
 import com.auth0.jwt.exceptions.SignatureVerificationException;
 import com.auth0.jwt.exceptions.TokenExpiredException;
 import com.auth0.jwt.interfaces.DecodedJWT;
+import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.RefusedException;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -60,11 +63,19 @@ final class Tokens {
               .handle(
                   (isThere, failure) -> {
                     if (failure != null) {
-                      return new Verdict.Rejected(NOT_MET);
+                      return isMissingCollection(failure)
+                          ? new Verdict.Rejected(NOT_MET)
+                          : new Verdict.LookupFailed(failure);
                     }
                     return isThere ? new Verdict.Admitted(rights) : new Verdict.Unknown(NOT_MET);
                   });
     };
+  }
+
+  private static boolean isMissingCollection(Throwable failure) {
+    var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof RefusedException refused
+        && refused.refusal() instanceof Refusal.NotFound;
   }
 
   private DecodedJWT verify(DecodedJWT token) {

@@ -16,4 +16,7 @@ public sealed interface Verdict {
 
   /** It shows a token that does not hold, or not any more. */
   record Rejected(String text) implements Verdict {}
+
+  /** The token could not be checked, because its {@code value_exists} lookup failed. */
+  record LookupFailed(Throwable failure) implements Verdict {}
 }

@@ -176,4 +176,18 @@ class TokensTest {
               collection.equals("users") ? new Verdict.Unknown(text) : new Verdict.Rejected(text));
     }
   }
+
+  @Test
+  void failedLookupIsNotAnInvalidToken() {
+    var failure = new RefusedException(new Refusal.ShardUnavailable("no replica is active"));
+    var token = token("full", "{\"value_exists\": {\"collection\": \"users\", \"matches\": []}}");
+
+    var verdict =
+        KEYS.judge(
+            Optional.of(token),
+            Optional.empty(),
+            (_, _) -> CompletableFuture.failedFuture(failure));
+
+    assertThat(verdict.toCompletableFuture().join()).isEqualTo(new Verdict.LookupFailed(failure));
+  }
 }

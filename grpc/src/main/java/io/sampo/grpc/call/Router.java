@@ -51,6 +51,7 @@ public final class Router implements Function<HttpRequest, CompletionStage<HttpR
                 switch (verdict) {
                   case Verdict.Unknown(var text) -> fail(request, Status.UNAUTHENTICATED, text);
                   case Verdict.Rejected(var text) -> fail(request, Status.PERMISSION_DENIED, text);
+                  case Verdict.LookupFailed(var failure) -> fail(request, failure);
                   case Verdict.Admitted(var rights) ->
                       method == null
                           ? fail(request, Status.UNIMPLEMENTED, "there is no method " + path)
@@ -59,10 +60,14 @@ public final class Router implements Function<HttpRequest, CompletionStage<HttpR
   }
 
   private CompletionStage<HttpResponse> fail(HttpRequest request, Status status, String text) {
+    return fail(request, new GrpcServiceException(status.withDescription(text)));
+  }
+
+  private CompletionStage<HttpResponse> fail(HttpRequest request, Throwable failure) {
     request.discardEntityBytes(wire.system());
-    wire.audit(request, status.getCode().value(), null);
-    return CompletableFuture.completedFuture(
-        Wire.failed(new GrpcServiceException(status.withDescription(text))));
+    var response = Wire.failed(failure);
+    wire.audit(request, Wire.status(response), null);
+    return CompletableFuture.completedFuture(response);
   }
 
   private Endpoint endpoint(Method method) {

@@ -127,12 +127,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
   private HttpResponse failed(
       HttpRequest request, Throwable failure, long startedNanos, @Nullable String collection) {
     var response = Wire.failed(failure);
-    int status =
-        response
-            .getHeader(Wire.STATUS)
-            .map(header -> Integer.parseInt(header.value()))
-            .orElse(Status.Code.UNKNOWN.value());
-    record(request, status, startedNanos, collection);
+    record(request, Wire.status(response), startedNanos, collection);
     return response;
   }
 

@@ -90,6 +90,11 @@ public record Wire(
         .withEntity(HttpEntities.create(GRPC, ByteString.emptyByteString()));
   }
 
+  /** The gRPC code of a response that {@link #failed} has made. */
+  static int status(HttpResponse failed) {
+    return Integer.parseInt(failed.getHeader(STATUS).orElseThrow().value());
+  }
+
   static CompletionStage<HttpResponse> notGrpc() {
     return CompletableFuture.completedFuture(
         HttpResponse.create().withStatus(StatusCodes.UNSUPPORTED_MEDIA_TYPE));
