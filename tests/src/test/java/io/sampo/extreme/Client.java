@@ -122,11 +122,11 @@ final class Client implements AutoCloseable {
     var method =
         MethodDescriptor.newBuilder(new Bytes(), new Bytes())
             .setType(MethodDescriptor.MethodType.UNARY)
-            .setFullMethodName(request.method())
+            .setFullMethodName(request.method)
             .build();
     try {
       var call = channel.newCall(method, CallOptions.DEFAULT);
-      await(ClientCalls.futureUnaryCall(call, request.message().toByteArray()));
+      await(ClientCalls.futureUnaryCall(call, request.message));
       return Outcome.ofGrpc(Status.OK, false);
     } catch (ExecutionException | TimeoutException e) {
       // A status with a cause comes from the transport, not from the server.

@@ -19,6 +19,9 @@ final class ProtoMessages {
   /** Protobuf parsers accept 100 levels of messages; this leaves room for the rest of a request. */
   private static final int MAX_NESTED_MESSAGES = 60;
 
+  /** More than its size on the wire, because millions of messages take long to generate. */
+  private static final int MESSAGE_COST_BYTES = 24;
+
   /** The first and last valid second, 1970, and the first beyond 2^63 nanoseconds. */
   private static final List<Long> TIMESTAMP_SECONDS =
       List.of(-62_135_596_800L, 253_402_300_799L, 0L, 9_223_372_037L);
@@ -59,7 +62,7 @@ final class ProtoMessages {
   }
 
   Message generate(Descriptor type) {
-    draw.spend(4);
+    draw.spend(MESSAGE_COST_BYTES);
     var message =
         switch (type.getName()) {
           case "PointId" -> pointId(type);

@@ -3,6 +3,8 @@ package io.sampo.extreme;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -50,18 +52,34 @@ sealed interface Request {
   }
 
   /** A call of a gRPC method, such as {@code qdrant.Points/Query}. */
-  record Grpc(String method, Message message) implements Request {
+  final class Grpc implements Request {
+    /** Printing a larger message takes too long. */
+    private static final int MAX_DECODED_BYTES = 1 << 20;
+
+    final String method;
+    final byte[] message;
+    private final Descriptor type;
+
+    Grpc(String method, Message message) {
+      this.method = method;
+      this.message = message.toByteArray();
+      this.type = message.getDescriptorForType();
+    }
+
     @Override
     public String describe() {
+      var content = message.length > MAX_DECODED_BYTES ? "" : start(json());
+      return "%s (%d bytes) %s".formatted(method, message.length, content);
+    }
+
+    private String json() {
       try {
-        var json =
-            JsonFormat.printer()
-                .omittingInsignificantWhitespace()
-                .preservingProtoFieldNames()
-                .print(message);
-        return "%s (%d bytes) %s".formatted(method, message.getSerializedSize(), start(json));
+        return JsonFormat.printer()
+            .omittingInsignificantWhitespace()
+            .preservingProtoFieldNames()
+            .print(DynamicMessage.parseFrom(type, message));
       } catch (InvalidProtocolBufferException e) {
-        throw new UncheckedIOException(e);
+        return e.toString();
       }
     }
   }
