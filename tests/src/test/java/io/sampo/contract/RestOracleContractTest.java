@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The recorded answers of REST against a server of this build. */
 class RestOracleContractTest {
   /** Steps of the REST files that are answered as recorded. */
-  private static final int EQUAL = 3821;
+  private static final int EQUAL = 3824;
 
   /**
    * Steps that are answered otherwise, by their names. Version 1.20 compares whole words where
