@@ -17,7 +17,7 @@ final class Fields {
   /** As {@link #set}, for 32-bit fields of values that are longer in the model. */
   static void setInt(@Nullable Long value, Consumer<Integer> setter) {
     if (value != null) {
-      setter.accept(value.intValue());
+      setter.accept((int) Math.min(value, 0xFFFF_FFFFL));
     }
   }
 
@@ -26,9 +26,14 @@ final class Fields {
     return given ? Integer.toUnsignedLong(value) : null;
   }
 
-  /** A 64-bit field. */
+  /** An unsigned 64-bit field, see {@link #saturated}. */
   static @Nullable Long number(boolean given, long value) {
-    return given ? value : null;
+    return given ? saturated(value) : null;
+  }
+
+  /** An unsigned value, or the largest long if it is above that, as over REST. */
+  static long saturated(long unsigned) {
+    return unsigned < 0 ? Long.MAX_VALUE : unsigned;
   }
 
   /** A boolean field. */

@@ -59,13 +59,14 @@ final class IndexConfigs {
     if (optimizers.hasMaxOptimizationThreads()) {
       var threads = optimizers.getMaxOptimizationThreads();
       return switch (threads.getVariantCase()) {
-        case VALUE -> new OptimizationThreads.Fixed(threads.getValue());
+        case VALUE -> new OptimizationThreads.Fixed(Fields.saturated(threads.getValue()));
         case SETTING -> new OptimizationThreads.Auto();
         case VARIANT_NOT_SET -> throw new BadCall("Malformed max_optimization_threads");
       };
     }
     return optimizers.hasDeprecatedMaxOptimizationThreads()
-        ? new OptimizationThreads.Fixed(optimizers.getDeprecatedMaxOptimizationThreads())
+        ? new OptimizationThreads.Fixed(
+            Fields.saturated(optimizers.getDeprecatedMaxOptimizationThreads()))
         : null;
   }
 

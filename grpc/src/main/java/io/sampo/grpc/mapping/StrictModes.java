@@ -49,7 +49,7 @@ final class StrictModes {
         .forEach(
             (name, limit) -> {
               if (limit.hasMaxVectors()) {
-                result.put(name, limit.getMaxVectors());
+                result.put(name, Fields.saturated(limit.getMaxVectors()));
               }
             });
     return result;
@@ -62,7 +62,7 @@ final class StrictModes {
         .forEach(
             (name, limit) -> {
               if (limit.hasMaxLength()) {
-                result.put(name, limit.getMaxLength());
+                result.put(name, Fields.saturated(limit.getMaxLength()));
               }
             });
     return result;

@@ -1,0 +1,19 @@
+package io.sampo.grpc.mapping;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.qdrant.client.grpc.Collections;
+import org.junit.jupiter.api.Test;
+
+class LargestSettingsTest {
+  private static final long MAX_UINT64 = -1L;
+
+  @Test
+  void theLargestUnsignedSettingIsNotNegative() {
+    var hnsw = Collections.HnswConfigDiff.newBuilder().setEfConstruct(MAX_UINT64).build();
+    var strict = Collections.StrictModeConfig.newBuilder().setMaxPointsCount(MAX_UINT64).build();
+
+    assertThat(IndexConfigs.hnsw(hnsw).efConstruct()).isEqualTo(Long.MAX_VALUE);
+    assertThat(StrictModes.config(strict).maxPointsCount()).isEqualTo(Long.MAX_VALUE);
+  }
+}
