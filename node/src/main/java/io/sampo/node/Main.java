@@ -2,6 +2,7 @@ package io.sampo.node;
 
 import io.sampo.node.config.Configuration;
 import io.sampo.node.config.Loaded;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +21,17 @@ public final class Main {
         System.err.println(reason);
         System.exit(ExitCode.USAGE.number());
       }
-      case CommandLineParser.Outcome.Start(var flags) -> run(flags);
+      case CommandLineParser.Outcome.Start(var flags) -> {
+        try {
+          run(flags);
+        } catch (InvalidPathException e) {
+          System.err.printf(
+              "Error: the path %s cannot be used: %s. A path beyond ASCII needs a UTF-8 locale,"
+                  + " such as LC_ALL=C.UTF-8%n",
+              e.getInput(), e.getReason());
+          System.exit(ExitCode.FAILED.number());
+        }
+      }
     }
   }
 
