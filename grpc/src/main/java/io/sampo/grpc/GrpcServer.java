@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.ConnectionContext;
@@ -66,6 +67,7 @@ public final class GrpcServer {
    *
    * @param nanoClock {@code System::nanoTime} outside tests; for the time that answers report
    * @param responses is told of each answer
+   * @param ready whether the node is ready now, for the health service
    */
   public static CompletionStage<ServerBinding> start(
       ActorSystem<?> system,
@@ -75,10 +77,11 @@ public final class GrpcServer {
       PointsApi points,
       ClusterApi cluster,
       SnapshotsApi snapshots,
-      ResponseRecorder responses) {
+      ResponseRecorder responses,
+      Supplier<CompletionStage<Boolean>> ready) {
     var router =
         new Router(
-            methods(settings, collections, points, cluster, snapshots),
+            methods(settings, collections, points, cluster, snapshots, ready),
             settings.entrance(),
             new Wire(
                 system,
@@ -109,7 +112,8 @@ public final class GrpcServer {
       CollectionsApi collections,
       PointsApi points,
       ClusterApi cluster,
-      SnapshotsApi snapshots) {
+      SnapshotsApi snapshots,
+      Supplier<CompletionStage<Boolean>> ready) {
     var names = SERVICES.stream().map(ServiceDescriptor::getName).collect(Collectors.toSet());
     var methods = new ArrayList<Method>();
     methods.addAll(CollectionsService.methods(collections, cluster));
@@ -120,7 +124,7 @@ public final class GrpcServer {
     }
     methods.addAll(SnapshotsService.methods(snapshots));
     methods.addAll(QdrantService.methods(settings.title(), settings.version(), settings.commit()));
-    methods.addAll(HealthService.methods(names));
+    methods.addAll(HealthService.methods(names, ready));
     methods.addAll(ReflectionService.methods(SERVICES));
     methods.addAll(Unserved.methods(SERVICES, methods));
     return methods;

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -83,7 +84,8 @@ class GrpcAccessTest {
                 new RecordedPoints(),
                 noCluster(),
                 new RecordedSnapshots(),
-                new ResponseRecorder(InstantSource.system()))
+                new ResponseRecorder(InstantSource.system()),
+                () -> CompletableFuture.completedFuture(true))
             .toCompletableFuture()
             .get(20, TimeUnit.SECONDS);
     channel =

@@ -74,7 +74,8 @@ class GrpcLoadTest {
                 fake(PointsApi.class),
                 fake(ClusterApi.class),
                 new RecordedSnapshots(),
-                new ResponseRecorder(InstantSource.system()))
+                new ResponseRecorder(InstantSource.system()),
+                () -> CompletableFuture.completedFuture(true))
             .toCompletableFuture()
             .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     channel.shutdownNow();

@@ -91,6 +91,7 @@ class GrpcServerTest {
   private static ActorSystem<Void> system;
   private static ManagedChannel channel;
   private static int port;
+  private static volatile boolean ready = true;
 
   @BeforeAll
   static void start() throws Exception {
@@ -112,7 +113,8 @@ class GrpcServerTest {
                 POINTS,
                 twoReplicas(),
                 SNAPSHOTS,
-                RESPONSES)
+                RESPONSES,
+                () -> CompletableFuture.completedFuture(ready))
             .toCompletableFuture()
             .get(20, TimeUnit.SECONDS);
     port = binding.localAddress().getPort();
@@ -167,6 +169,26 @@ class GrpcServerTest {
     var unknown = HealthCheckRequest.newBuilder().setService("nobody").build();
     assertThat(failure(() -> health.check(unknown)).getStatus().getCode())
         .isEqualTo(Status.Code.NOT_FOUND);
+  }
+
+  @Test
+  void isNotServingWhileTheNodeIsUnreadyAndTellsWatchersOfTheChange() {
+    var health =
+        io.grpc.health.v1.HealthGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(30, TimeUnit.SECONDS);
+    var request = io.grpc.health.v1.HealthCheckRequest.getDefaultInstance();
+    ready = false;
+    try {
+      var statuses = health.watch(request);
+      assertThat(health.check(request).getStatus().name()).isEqualTo("NOT_SERVING");
+      assertThat(statuses.next().getStatus().name()).isEqualTo("NOT_SERVING");
+
+      ready = true;
+
+      assertThat(statuses.next().getStatus().name()).isEqualTo("SERVING");
+    } finally {
+      ready = true;
+    }
   }
 
   @Test

@@ -148,7 +148,8 @@ final class Node {
                   opened.points(),
                   opened.cluster(),
                   opened.snapshots(),
-                  telemetry.grpc()),
+                  telemetry.grpc(),
+                  () -> opened.cluster().ready(Duration.ZERO).thenApply(ready -> ready && serving)),
               "service.grpc_port",
               port);
       LOG.info("gRPC on {}:{}", service.host(), grpc.localAddress().getPort());
@@ -188,7 +189,7 @@ final class Node {
       }
       snapshots.restore(opened.snapshots());
     }
-    serving = true; // readiness is asked over REST and is true of gRPC too
+    serving = true;
     if (cluster.isPresent()) {
       opened.loaded().whenComplete((_, failure) -> loadedAsPeer(failure));
     } else {

@@ -7,30 +7,38 @@ import grpc.health.v1.HealthGrpc;
 import io.grpc.Status;
 import io.sampo.cluster.access.Access;
 import io.sampo.grpc.call.Method;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * {@code grpc.health.v1.Health}: who is served is in good health, as the port opens when the server
- * is ready and closes with it. The empty name means the whole server.
+ * {@code grpc.health.v1.Health}: every service is SERVING exactly when the node is ready, as {@code
+ * /readyz} reports it. The empty name means the whole server.
  */
 public final class HealthService {
-  private final Set<String> services;
+  private static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
 
-  private HealthService(Set<String> services) {
+  private final Set<String> services;
+  private final Supplier<CompletionStage<Boolean>> ready;
+
+  private HealthService(Set<String> services, Supplier<CompletionStage<Boolean>> ready) {
     this.services = services;
+    this.ready = ready;
   }
 
   /**
    * @param services names that are known
+   * @param ready whether the node is ready now
    */
-  public static List<Method> methods(Set<String> services) {
-    var service = new HealthService(services);
+  public static List<Method> methods(
+      Set<String> services, Supplier<CompletionStage<Boolean>> ready) {
+    var service = new HealthService(services, ready);
     return List.of(
         Method.unary(
             Access.OPEN, HealthGrpc.getCheckMethod(), call -> service.check(call.message())),
@@ -47,17 +55,30 @@ public final class HealthService {
           new GrpcServiceException(
               Status.NOT_FOUND.withDescription("unknown service " + request.getService())));
     }
-    return CompletableFuture.completedFuture(status(ServingStatus.SERVING));
+    return current();
   }
 
-  /** One status at once; the stream then stays open, as the status never changes. */
+  private CompletionStage<HealthCheckResponse> current() {
+    return ready
+        .get()
+        .thenApply(is -> status(is ? ServingStatus.SERVING : ServingStatus.NOT_SERVING));
+  }
+
+  /** Sends the status at once, and again whenever it changes. */
   private Source<HealthCheckResponse, NotUsed> watch(Source<HealthCheckRequest, NotUsed> requests) {
     return requests
         .take(1)
-        .map(
+        .flatMapConcat(
             request ->
-                status(isKnown(request) ? ServingStatus.SERVING : ServingStatus.SERVICE_UNKNOWN))
+                isKnown(request) ? changes() : Source.single(status(ServingStatus.SERVICE_UNKNOWN)))
         .concat(Source.maybe());
+  }
+
+  private Source<HealthCheckResponse, NotUsed> changes() {
+    return Source.repeat(NotUsed.getInstance())
+        .throttle(1, WATCH_INTERVAL)
+        .mapAsync(1, _ -> current())
+        .dropRepeated();
   }
 
   private boolean isKnown(HealthCheckRequest request) {
