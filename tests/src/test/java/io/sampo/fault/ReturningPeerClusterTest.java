@@ -85,6 +85,6 @@ class ReturningPeerClusterTest {
     assertThat(collection.number(peer, 1)).contains(number);
     assertThat(collection.upsert(peer, 1, number + 1, "weak")).matches(Answer::isOk);
     collection.awaitEqual();
-    assertThat(peer.logs("ended by itself")).isFalse();
+    assertThat(peer.logs("is set aside")).isFalse();
   }
 }

@@ -19,6 +19,7 @@ import io.sampo.cluster.coordinator.MetadataGateway;
 import io.sampo.cluster.strict.RateLimits;
 import io.sampo.cluster.transfer.PointFeed;
 import io.sampo.cluster.transfer.PointMover;
+import io.sampo.cluster.upkeep.ShardCapacity;
 import io.sampo.cluster.upkeep.Upkeep;
 import io.sampo.shard.actor.ReplicaHost;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -76,6 +77,7 @@ public record LocalApis(
       boolean isResharding,
       LongSupplier nanoTime,
       Upkeep upkeep,
+      ShardCapacity capacity,
       InstantSource clock) {}
 
   public static LocalApis of(Dependencies dependencies) {
@@ -120,6 +122,7 @@ public record LocalApis(
                 dependencies.uuids(),
                 dependencies.others()::form,
                 dependencies.upkeep().quotas(),
+                dependencies.capacity(),
                 new ReshardingChanges(
                     dependencies.catalog(),
                     dependencies.gateway(),
@@ -132,6 +135,7 @@ public record LocalApis(
     var points =
         new LocalPoints(
             routes,
+            dependencies.replicas().backlog(),
             dependencies.peers(),
             () -> dependencies.uuids().get().getLeastSignificantBits(),
             dependencies.reads(),

@@ -16,6 +16,7 @@ import io.sampo.cluster.collection.routing.RoutingTable;
 import io.sampo.cluster.collection.write.DividedUpdates;
 import io.sampo.cluster.strict.Sizes;
 import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.actor.WriteBacklog;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
@@ -54,6 +55,7 @@ final class LocalPoints implements PointsApi {
   private static final int SCROLL_STEP = 500;
 
   private final RoutingTable routes;
+  private final WriteBacklog backlog;
   private final DividedUpdates updates;
   private final DividedReads divided;
   private final RecordReads records;
@@ -70,11 +72,13 @@ final class LocalPoints implements PointsApi {
    */
   LocalPoints(
       RoutingTable routes,
+      WriteBacklog backlog,
       PeerView peers,
       LongSupplier seeds,
       Executor reads,
       Duration searchTimeout) {
     this.routes = routes;
+    this.backlog = backlog;
     this.updates = new DividedUpdates(routes, SystemScheduler.INSTANCE);
     this.divided = new DividedReads(routes, peers, SystemScheduler.INSTANCE);
     this.records = new RecordReads(routes, divided);
@@ -86,6 +90,16 @@ final class LocalPoints implements PointsApi {
 
   @Override
   public CompletionStage<UpdateResult> update(
+      String collection, UpdateRequest request, WriteOptions options) {
+    return admit(collection, options).thenCompose(_ -> write(collection, request, options));
+  }
+
+  /** Once for a whole request, so that an overloaded node has written nothing of it. */
+  private CompletionStage<Void> admit(String collection, WriteOptions options) {
+    return refusable(() -> backlog.admit(routes.of(collection).entry().uuid(), options.timeout()));
+  }
+
+  private CompletionStage<UpdateResult> write(
       String collection, UpdateRequest request, WriteOptions options) {
     return refusable(
         () -> {
@@ -102,12 +116,15 @@ final class LocalPoints implements PointsApi {
   @Override
   public CompletionStage<List<UpdateResult>> updateBatch(
       String collection, List<UpdateRequest> requests, WriteOptions options) {
-    CompletionStage<List<UpdateResult>> done = CompletableFuture.completedStage(new ArrayList<>());
+    CompletionStage<List<UpdateResult>> done =
+        requests.isEmpty()
+            ? CompletableFuture.completedStage(List.of())
+            : admit(collection, options).thenApply(_ -> new ArrayList<>());
     for (var request : requests) {
       done =
           done.thenCompose(
               results ->
-                  update(collection, request, options)
+                  write(collection, request, options)
                       .thenApply(
                           result -> {
                             results.add(result);

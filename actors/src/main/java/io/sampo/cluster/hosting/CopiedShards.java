@@ -2,6 +2,7 @@ package io.sampo.cluster.hosting;
 
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.SegmentedShard;
@@ -13,13 +14,15 @@ import java.util.concurrent.Executor;
 import java.util.function.BinaryOperator;
 
 /** Opens copies of shards that are read once: nothing of them is optimized. */
-public record CopiedShards(Executor reads, InstantSource clock) implements EngineFactory {
+public record CopiedShards(Executor reads, InstantSource clock, MemoryBudget memory)
+    implements EngineFactory {
   @Override
   public ShardEngine open(Path folder, CollectionConfig config) {
     return SegmentedShard.open(
         folder,
         config,
-        EngineSettings.of(reads, 1, Runnable::run, _ -> {}, Runnable::run, 1, clock, () -> false));
+        EngineSettings.of(reads, 1, Runnable::run, _ -> {}, Runnable::run, 1, clock, () -> false)
+            .within(memory));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.collection.write.LocalUpdates;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -19,8 +20,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes payload indexes that the catalog has and a replica of this peer has not: those that were
- * created while this peer was away. Looks a while after each change of the catalog, so that who
- * asked for an index has had it made before.
+ * created while this peer was away. Drops those that were deleted while it was away or in recovery
+ * mode. Looks a while after each change of the catalog, so that who asked for an index has had it
+ * made before.
  */
 public final class SchemaKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaKeeper.class);
@@ -80,12 +82,24 @@ public final class SchemaKeeper {
               if (!made.contains(path)) {
                 LOG.info(
                     "makes the index of {} in {} that was made elsewhere", field, entry.name());
-                try {
-                  updates.repair(id, new UpdateOperation.CreateFieldIndex(path, schema));
-                } catch (RejectedExecutionException _) {
-                  LOG.debug("the node is stopping");
-                }
+                repair(id, new UpdateOperation.CreateFieldIndex(path, schema));
               }
             });
+    // Read after the replica, since an index enters the catalog before it reaches any shard.
+    var wanted = catalog.state().collection(entry.uuid()).orElse(entry).indexes().keySet();
+    for (var field : made) {
+      if (wanted.stream().map(JsonPath::of).noneMatch(field::equals)) {
+        LOG.info("Dropping the deleted index of {} in {}", field, entry.name());
+        repair(id, new UpdateOperation.DeleteFieldIndex(field));
+      }
+    }
+  }
+
+  private void repair(ReplicaId id, UpdateOperation operation) {
+    try {
+      updates.repair(id, operation);
+    } catch (RejectedExecutionException _) {
+      LOG.debug("the node is stopping");
+    }
   }
 }

@@ -35,6 +35,7 @@ import io.sampo.cluster.upkeep.Issues;
 import io.sampo.cluster.upkeep.KeptQuotas;
 import io.sampo.cluster.upkeep.PeerQuotas;
 import io.sampo.cluster.upkeep.Quotas;
+import io.sampo.cluster.upkeep.ShardCapacity;
 import io.sampo.cluster.upkeep.Upkeep;
 import io.sampo.shard.actor.ReplicaHost;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -170,7 +171,7 @@ public final class LocalNode {
     var plane = MetadataBoot.start(system, settings, self, disk, executors.joins());
     var catalog = plane.metadata().catalog();
     var truncation = new JournalTruncation(system);
-    var registry = new ReplicaRegistry();
+    var registry = new ReplicaRegistry(SystemScheduler.INSTANCE, settings.memory());
     var folders = new ShardFolders(settings.storagePath());
     FolderMigration.run(folders, catalog.state());
     var copies =
@@ -179,16 +180,17 @@ public final class LocalNode {
     var engines =
         new LocalEngines(
             EngineSettings.of(
-                idle.watching(executors.reads()),
-                settings.readThreads(),
-                executors.flushes(),
-                executors.background(),
-                settings.buildThreads() > settings.backgroundThreads()
-                    ? idle
-                    : executors.background(),
-                settings.buildThreads(),
-                settings.clock(),
-                moving::holdsRewrites),
+                    idle.watching(executors.reads()),
+                    settings.readThreads(),
+                    executors.flushes(),
+                    executors.background(),
+                    settings.buildThreads() > settings.backgroundThreads()
+                        ? idle
+                        : executors.background(),
+                    settings.buildThreads(),
+                    settings.clock(),
+                    moving::holdsRewrites)
+                .within(settings.memory()),
             copies);
     var client = plane.client(self, executors.gathers());
     var agreed = new CatalogReplicas(catalog);
@@ -295,6 +297,7 @@ public final class LocalNode {
                 settings.mode().resharding(),
                 settings.nanoTime(),
                 upkeep,
+                new ShardCapacity(settings.memory()),
                 settings.clock()));
     var files =
         new HostedFiles(
@@ -346,7 +349,7 @@ public final class LocalNode {
                     settings.mode().recoveryMode().isEmpty()),
                 files,
                 plane.files(),
-                new CopiedShards(executors.reads(), settings.clock()),
+                new CopiedShards(executors.reads(), settings.clock(), settings.memory()),
                 counts,
                 settings.clock(),
                 settings.uuids(),

@@ -185,8 +185,10 @@ class LocalNodeTest {
   @Test
   void segmentsWithoutTheirLogAreNotServed() throws IOException {
     onePointThenRemove("journal");
-    assertThatThrownBy(this::startNode)
-        .hasRootCauseMessage(
+    startNode();
+    assertThatThrownBy(() -> count(null))
+        .hasMessageContainingAll(
+            "shard 0 is set aside",
             "its log ends at operation 0, its segments and log together at 2: one of them was"
                 + " removed or replaced");
   }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +24,11 @@ import org.slf4j.LoggerFactory;
  * it back when the engine is opened anew.
  */
 final class ApplyWorker {
-  /** What may wait to be applied before the actor stops logging more. */
+  /** What may wait to be applied before the actor logs the next piece of a large update. */
   static final long MAX_BACKLOG_BYTES = 64L << 20;
+
+  /** After so many bytes the thread goes to other replicas that wait for one. */
+  private static final long TURN_BYTES = 1L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(ApplyWorker.class);
 
@@ -153,7 +157,8 @@ final class ApplyWorker {
   }
 
   private void run() {
-    while (true) {
+    long doneBytes = 0;
+    while (doneBytes < TURN_BYTES) {
       Task task;
       Runnable wake = null;
       synchronized (this) {
@@ -185,6 +190,12 @@ final class ApplyWorker {
       if (wake != null) {
         wake.run();
       }
+      doneBytes += task.bytes();
+    }
+    try {
+      executor.execute(this::run);
+    } catch (RejectedExecutionException _) {
+      LOG.debug("{}: the node is stopping; the WAL keeps what is not applied", folder);
     }
   }
 }

@@ -6,7 +6,9 @@ import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.port.Progress;
 import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.schema.CollectionConfig;
@@ -17,6 +19,7 @@ import io.sampo.storage.shard.ShardFigures;
 import io.sampo.storage.shard.ShardInfo;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -77,7 +80,8 @@ final class LocalReplica implements ReplicaHandle {
       Consumer<ReplicaId> onOpened,
       Consumer<ReplicaId> onLacking,
       Predicate<ReplicaId> readable,
-      Scheduler scheduler) {}
+      Scheduler scheduler,
+      WriteBacklog backlog) {}
 
   LocalReplica(
       ReplicaId id,
@@ -109,6 +113,10 @@ final class LocalReplica implements ReplicaHandle {
 
   UpdateQueue queue() {
     return queue;
+  }
+
+  WriteBacklog backlog() {
+    return surroundings.backlog();
   }
 
   /** Completes when the replica is Active for the first time. */
@@ -249,15 +257,35 @@ final class LocalReplica implements ReplicaHandle {
   @Override
   public Submission submit(Draft draft, boolean await, BooleanSupplier mayBegin) {
     var update = PendingUpdate.of(draft, await, mayBegin);
+    boolean isCopy = draft instanceof Draft.Copied;
+    if (isCopy && backlog().isExhausted()) {
+      update.fail(new Refusal.Overloaded("unapplied writes take the whole memory budget"));
+    } else {
+      backlog().hold(id.collection(), update.heapBytes(), update.applied());
+      offer(update);
+    }
+    var submission = update.submission();
+    if (!isCopy) {
+      return submission;
+    }
+    var here = submission.here();
+    return new Submission(
+        new Progress(backlog().acknowledge(id.collection(), here.logged()), here.applied()),
+        submission.copies());
+  }
+
+  private void offer(PendingUpdate update) {
     if (closed) {
       update.fail(CLOSED);
-    } else if (queue.offer(update)) {
-      var live = actor;
-      if (live != null) {
-        live.accept(new ShardReplica.Command.Drain());
-      }
+      return;
     }
-    return update.submission();
+    boolean isFirst = queue.offer(update);
+    var live = actor;
+    if (closed) {
+      queue.failAll(CLOSED); // it was closed meanwhile
+    } else if (isFirst && live != null) {
+      live.accept(new ShardReplica.Command.Drain());
+    }
   }
 
   @Override
@@ -268,6 +296,11 @@ final class LocalReplica implements ReplicaHandle {
   @Override
   public ShardInfo info() {
     return engine.info();
+  }
+
+  @Override
+  public Map<JsonPath, String> failedIndexes() {
+    return engine.failedIndexes();
   }
 
   @Override

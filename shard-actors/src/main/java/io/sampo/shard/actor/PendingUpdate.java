@@ -5,10 +5,12 @@ import io.sampo.shard.port.Copy;
 import io.sampo.shard.port.Progress;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.operation.OperationSize;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * An update between its submission and its end; the futures are completed exactly once.
@@ -24,6 +26,9 @@ record PendingUpdate(
     CompletableFuture<Long> logged,
     CompletableFuture<Long> applied,
     CompletableFuture<List<Copy>> copies) {
+
+  /** Its futures and their callbacks, its event and its task. */
+  private static final long OWN_HEAP_BYTES = 1 << 10;
 
   static PendingUpdate of(Draft draft, boolean await, BooleanSupplier mayBegin) {
     return of(
@@ -42,14 +47,27 @@ record PendingUpdate(
       CompletableFuture<Long> logged,
       CompletableFuture<Long> applied,
       CompletableFuture<List<Copy>> copies) {
-    long bytes =
-        switch (draft) {
-          case Draft.Resolved(var update) -> OperationSize.estimateBytes(update);
-          case Draft.Copied(_, var update) -> OperationSize.estimateBytes(update);
-          case Draft.Local(var update) -> OperationSize.estimateBytes(update);
-          case Draft.Conditional _ -> OperationSize.FIXED_BYTES;
-        };
+    long bytes = size(draft, OperationSize::estimateBytes);
     return new PendingUpdate(draft, await, mayBegin, bytes, logged, applied, copies);
+  }
+
+  private static long size(Draft draft, ToLongFunction<UpdateOperation> measure) {
+    return switch (draft) {
+      case Draft.Resolved(var update) -> measure.applyAsLong(update);
+      case Draft.Copied(_, var update) -> measure.applyAsLong(update);
+      case Draft.Local(var update) -> measure.applyAsLong(update);
+      case Draft.Conditional _ -> OperationSize.FIXED_BYTES;
+    };
+  }
+
+  /** About what it takes on the heap. */
+  long heapBytes() {
+    return OWN_HEAP_BYTES + bytes + size(draft, OperationSize::objectBytes);
+  }
+
+  /** About what it takes on the disk when it is applied, at least. */
+  long appliedBytes() {
+    return bytes + size(draft, OperationSize::repeatedBytes);
   }
 
   /** About what they take in the log. */

@@ -6,6 +6,7 @@ import io.sampo.shard.model.ReplicaEvent.BegunAnew;
 import io.sampo.shard.model.ReplicaEvent.OperationTaken;
 import io.sampo.shard.model.ReplicaEvent.StateChanged;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.journal.ReplayedEvent;
 import io.sampo.storage.operation.OperationCodec;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
@@ -20,7 +21,7 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
  * adopted, {@code n} a new beginning.
  */
 public final class ReplicaEventSerializer extends SerializerWithStringManifest
-    implements ByteBufferSerializer {
+    implements ByteBufferSerializer, ReplayedEvent.Deferring {
   private static final int IDENTIFIER = 7_301;
   private static final String OPERATION = "o";
   private static final String STATE = "s";

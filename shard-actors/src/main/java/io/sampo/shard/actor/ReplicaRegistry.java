@@ -2,6 +2,7 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.shard.ShardEngine;
 import java.util.Collections;
@@ -24,6 +25,7 @@ public final class ReplicaRegistry {
   private final List<Consumer<ReplicaId>> listeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<ReplicaId>> lacking = new CopyOnWriteArrayList<>();
   private final Scheduler scheduler;
+  private final WriteBacklog backlog;
   private volatile Predicate<ReplicaId> readable = _ -> true;
 
   /** Without replicas. */
@@ -33,7 +35,17 @@ public final class ReplicaRegistry {
 
   /** The same in another time. */
   public ReplicaRegistry(Scheduler scheduler) {
+    this(scheduler, MemoryBudget.unlimited());
+  }
+
+  /** The same with a budget for the writes that are not applied yet. */
+  public ReplicaRegistry(Scheduler scheduler, MemoryBudget memory) {
     this.scheduler = scheduler;
+    this.backlog = new WriteBacklog(memory, scheduler);
+  }
+
+  public WriteBacklog backlog() {
+    return backlog;
   }
 
   /** The replica, if this peer has opened it or has left it out. */
@@ -114,7 +126,7 @@ public final class ReplicaRegistry {
                 reads,
                 applying,
                 new LocalReplica.Surroundings(
-                    this::opened, this::lacks, this::isReadable, scheduler));
+                    this::opened, this::lacks, this::isReadable, scheduler, backlog));
           }
           known.reopened(engine, applying);
           return known;

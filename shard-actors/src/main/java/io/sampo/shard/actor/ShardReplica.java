@@ -30,6 +30,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.persistence.RecoveryTimedOut;
+import org.apache.pekko.persistence.typed.EventAdapter;
 import org.apache.pekko.persistence.typed.EventRejectedException;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
@@ -183,6 +184,11 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
   @Override
   public Recovery recovery() {
     return Recovery.withSnapshotSelectionCriteria(SnapshotSelectionCriteria.none());
+  }
+
+  @Override
+  public EventAdapter<ReplicaEvent, ?> eventAdapter() {
+    return new ReplayDecoder();
   }
 
   @Override
@@ -374,6 +380,7 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
 
   private Effect<ReplicaEvent, Replica> onFlushDue(Replica state, FlushDue due) {
     flushes.flush(state);
+    replica.engine().retryIndexes();
     return becoming != null && !becoming.done().isDone() && settings.space().availableBytes() > 0
         ? onBecome(state, becoming)
         : Effect().none();

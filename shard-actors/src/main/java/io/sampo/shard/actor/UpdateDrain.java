@@ -3,18 +3,19 @@ package io.sampo.shard.actor;
 import io.sampo.shard.model.Draft;
 import io.sampo.shard.port.DiskSpace;
 import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.LocalView;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of updates out of the queue. Gives the next ones to log, unless the worker is too far
- * behind. A conditional one is resolved first, when the worker has applied all before it, and
- * nothing is given meanwhile; a large one is given in pieces; what the disk has no room for is
- * refused. Of the replica's actor.
+ * The way of updates out of the queue. Gives the next ones to log. A conditional one is resolved
+ * first, when the worker has applied all before it, and nothing is given meanwhile; a large one is
+ * given in pieces, as fast as the worker applies them; what the disk has no room for is refused. Of
+ * the replica's actor.
  */
 final class UpdateDrain {
 
@@ -27,7 +28,7 @@ final class UpdateDrain {
   private final Runnable wake;
   private final Consumer<Resolution> onResolution;
   private final UpdatePieces pieces = new UpdatePieces();
-  private boolean resolving;
+  private @Nullable PendingUpdate resolving;
 
   /**
    * The drain of that replica's queue.
@@ -46,12 +47,12 @@ final class UpdateDrain {
 
   /** The actor begins to live: what a life before has begun is its own. */
   void begin() {
-    resolving = false;
+    resolving = null;
   }
 
   /** The updates that are to be logged now; none if none wait or are ready. */
   List<PendingUpdate> next() {
-    if (resolving || !worker.hasRoom(wake)) {
+    if (resolving != null || (!pieces.isEmpty() && !worker.hasRoom(wake))) {
       return List.of();
     }
     var piece = pieces.next();
@@ -71,12 +72,15 @@ final class UpdateDrain {
     return pieces.begin(update, UpdateQueue.MAX_GROUP_BYTES);
   }
 
-  private void resolve(PendingUpdate update, Function<LocalView, UpdateOperation> resolve) {
-    resolving = true;
+  private void resolve(
+      PendingUpdate update, BiFunction<LocalView, Reservation, UpdateOperation> resolve) {
+    resolving = update;
     worker.afterwards(
         () -> {
-          try {
-            var operation = worker.resolveHere(resolve);
+          try (var scratch = replica.backlog().openScratch()) {
+            var operation = worker.resolveHere(view -> resolve.apply(view, scratch));
+            long bytes = update.resolvedTo(new Draft.Resolved(operation)).heapBytes();
+            replica.backlog().hold(replica.id().collection(), bytes, update.applied());
             onResolution.accept(new Resolution(update, operation, null));
           } catch (RuntimeException e) {
             onResolution.accept(new Resolution(update, null, e));
@@ -86,7 +90,10 @@ final class UpdateDrain {
 
   /** The updates that are to be logged after that: the resolved one, or, if it failed, the next. */
   List<PendingUpdate> resolved(Resolution resolution) {
-    resolving = false;
+    if (resolution.update().applied().isDone()) {
+      return next(); // an earlier life of the actor gave it up
+    }
+    resolving = null;
     if (resolution.to() == null) {
       var why = resolution.why();
       resolution.update().fail(why == null ? new IllegalStateException("not resolved") : why);
@@ -98,7 +105,8 @@ final class UpdateDrain {
 
   /** All of the group, or none, refused, while the disk has no room for it. */
   private List<PendingUpdate> withSpace(List<PendingUpdate> group) {
-    if (group.isEmpty() || space.availableBytes() >= PendingUpdate.bytes(group)) {
+    if (group.isEmpty()
+        || space.availableBytes() >= group.stream().mapToLong(PendingUpdate::appliedBytes).sum()) {
       return group;
     }
     if (group.stream().anyMatch(update -> update.draft() instanceof Draft.Copied)) {
@@ -113,6 +121,9 @@ final class UpdateDrain {
   /** The actor ends or begins anew: what an update still lacks is not logged. */
   void giveUp(Refusal why) {
     pieces.fail(why);
+    if (resolving != null) {
+      resolving.fail(why);
+    }
   }
 
   /** A group is done with; if more wait, the actor is to look again. */

@@ -64,7 +64,7 @@ class ReplicaClockTest {
   @Test
   void nothingIsStampedThatIsNotResolved() {
     var clock = clock(least -> least);
-    var draft = new Draft.Conditional(_ -> ReplicaFixture.operation(1));
+    var draft = new Draft.Conditional((_, _) -> ReplicaFixture.operation(1));
     assertThatThrownBy(() -> clock.take(Replica.NEW, draft))
         .isInstanceOf(IllegalStateException.class);
   }

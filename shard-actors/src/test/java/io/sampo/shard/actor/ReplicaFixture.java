@@ -6,6 +6,7 @@ import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.OperationHistory;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
@@ -47,7 +48,11 @@ final class ReplicaFixture {
           Runnable::run,
           new ApplyWorker.Setup(Path.of("shard"), work::add, _ -> {}),
           new LocalReplica.Surroundings(
-              _ -> {}, lacking::add, _ -> true, SystemScheduler.INSTANCE));
+              _ -> {},
+              lacking::add,
+              _ -> true,
+              SystemScheduler.INSTANCE,
+              new WriteBacklog(MemoryBudget.unlimited(), SystemScheduler.INSTANCE)));
 
   /** The worker does all that it was given. */
   void work() {

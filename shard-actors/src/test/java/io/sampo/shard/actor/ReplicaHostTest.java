@@ -285,7 +285,7 @@ class ReplicaHostTest {
     var clear =
         submit(
             new Draft.Conditional(
-                view ->
+                (view, _) ->
                     new UpdateOperation.DeletePoints(
                         view.readHere(ALL_IDS, Deadline.in("test", PATIENCE)))));
     var last = submit(upsert(99));
@@ -300,7 +300,7 @@ class ReplicaHostTest {
     var bad =
         submit(
             new Draft.Conditional(
-                _ -> {
+                (_, _) -> {
                   throw new IllegalStateException("no");
                 }));
     var good = submit(upsert(1));

@@ -11,6 +11,7 @@ import io.sampo.shard.model.Draft;
 import io.sampo.shard.model.ReplicaEvent.OperationTaken;
 import io.sampo.shard.port.Copy;
 import io.sampo.shard.port.Progress;
+import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Refusal;
@@ -40,7 +41,7 @@ class UpdateDrainTest {
 
   @Test
   void nothingIsGivenWhileAConditionalUpdateIsResolved() {
-    var conditional = offer(new Draft.Conditional(_ -> operation(7)));
+    var conditional = offer(new Draft.Conditional((_, _) -> operation(7)));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     assertThat(drain.next()).isEmpty();
@@ -55,7 +56,7 @@ class UpdateDrainTest {
 
   @Test
   void aFilterThatMatchesVeryManyPointsIsLoggedInPiecesWithNothingBetween() {
-    var whole = offer(new Draft.Conditional(_ -> MANY));
+    var whole = offer(new Draft.Conditional((_, _) -> MANY));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     fixture.work();
@@ -131,7 +132,7 @@ class UpdateDrainTest {
     var bad =
         offer(
             new Draft.Conditional(
-                _ -> {
+                (_, _) -> {
                   throw why;
                 }));
     var later = offer(upsert(1));
@@ -143,7 +144,7 @@ class UpdateDrainTest {
 
   @Test
   void aNewLifeDoesNotWaitForWhatAnEarlierOneResolves() {
-    offer(new Draft.Conditional(_ -> operation(7)));
+    offer(new Draft.Conditional((_, _) -> operation(7)));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     drain.begin();
@@ -151,7 +152,7 @@ class UpdateDrainTest {
   }
 
   @Test
-  void nothingIsGivenWhileTheWorkerIsBehindAndTheActorIsWokenWhenItIsNot() {
+  void noPieceIsGivenWhileTheWorkerIsBehindAndTheActorIsWokenWhenItIsNot() {
     var stamp = new Stamp(new PeerId(1), 1, 1, 1);
     fixture
         .replica
@@ -159,17 +160,18 @@ class UpdateDrainTest {
         .apply(
             new OperationTaken(1, stamp, operation(1)),
             ReplicaFixture.large(ApplyWorker.MAX_BACKLOG_BYTES));
-    var waiting = offer(upsert(1));
+    offer(new Draft.Resolved(MANY));
+    assertThat(drain.next()).hasSize(1);
     assertThat(drain.next()).isEmpty();
     assertThat(wakes).hasValue(0);
     fixture.work();
     assertThat(wakes).hasValue(1);
-    assertThat(drain.next()).containsExactly(waiting);
+    assertThat(drain.next()).hasSize(1);
   }
 
   @Test
   void whatTheDiskHasNoRoomForIsRefusedAndTheRestIsLookedAtAgain() {
-    var first = offer(new Draft.Conditional(_ -> operation(1)));
+    var first = offer(new Draft.Conditional((_, _) -> operation(1)));
     var second = offer(upsert(2));
     assertThat(drain.next()).isEmpty();
     fixture.work();
@@ -181,6 +183,18 @@ class UpdateDrainTest {
     assertThat(second.logged()).isCompletedExceptionally();
     assertThat(wakes).as("none waits").hasValue(1);
     assertThat(fixture.lacking).as("nobody else has them").isEmpty();
+  }
+
+  @Test
+  void aPayloadThatWouldFillTheDiskForAllItsPointsIsNotLogged() {
+    var payload = new Payload(new byte[1 << 20]);
+    var update =
+        offer(
+            new Draft.Resolved(
+                new UpdateOperation.OverwritePayload(MANY.ids().subList(0, 1000), payload)));
+    availableBytes = 100 << 20;
+    assertThat(drain.next()).isEmpty();
+    assertThat(update.logged().exceptionNow()).hasMessageContaining("no disk space");
   }
 
   @Test

@@ -23,6 +23,7 @@ public final class FilterPlan {
   private static final int PAYLOAD_COST = 20;
   private static final int NESTED_COST = 40;
 
+  private static final int UNLOADED_COST = 200;
   private static final int HASH_SAMPLES = 32;
 
   private final SegmentRows rows;
@@ -106,9 +107,19 @@ public final class FilterPlan {
     }
 
     private Part condition(Condition condition) {
+      var unloadedBefore = rows.indexes().unloadedFor(condition);
       var known = rows.indexes().rows(condition, bound);
       if (known != null) {
         return Part.exactly(known);
+      }
+      // The writer may load or unload the index between these calls.
+      var unloaded =
+          unloadedBefore.isEmpty() ? rows.indexes().unloadedFor(condition) : unloadedBefore;
+      if (!unloaded.isEmpty()) {
+        return Part.tested(
+            row -> OneRow.matches(condition, row, unloaded),
+            UNLOADED_COST,
+            Cardinality.unknown(bound));
       }
       return switch (condition) {
         case Condition.Field field -> payload(FieldTests.field(field), PAYLOAD_COST);

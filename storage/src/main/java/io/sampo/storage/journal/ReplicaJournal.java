@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -159,9 +160,15 @@ public final class ReplicaJournal extends AsyncWriteJournal {
 
   private PersistentRepr event(
       String persistenceId, long sequenceNumber, EventMeta meta, ByteBuffer body) throws Exception {
-    return PersistentRepr.apply(
+    Callable<Object> decoder =
+        () ->
             serialization.deserializeByteBuffer(
-                body, meta.serializerId(), meta.serializerManifest()),
+                body, meta.serializerId(), meta.serializerManifest());
+    var serializer = serialization.serializerByIdentity().get(meta.serializerId());
+    return PersistentRepr.apply(
+            serializer.exists(ReplayedEvent.Deferring.class::isInstance)
+                ? new ReplayedEvent(decoder)
+                : decoder.call(),
             sequenceNumber,
             persistenceId,
             meta.eventManifest(),

@@ -6,7 +6,9 @@ import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.PointVectors;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** About how many bytes an operation takes in memory and in the log; for bounds, not for books. */
 public final class OperationSize {
@@ -15,6 +17,8 @@ public final class OperationSize {
 
   private static final long BYTES_PER_ID = 24;
   private static final long BYTES_PER_STAMP = 32;
+  private static final long OBJECT_BYTES_PER_POINT = 112;
+  private static final long OBJECT_BYTES_PER_VECTOR = 80;
 
   private OperationSize() {}
 
@@ -67,6 +71,47 @@ public final class OperationSize {
               UpdateOperation.Reset _ ->
               0L;
         };
+  }
+
+  /** What its objects take on the heap beyond {@link #estimateBytes}. */
+  public static long objectBytes(UpdateOperation update) {
+    return switch (update) {
+      case UpdateOperation.Upsert(var points) -> objectBytes(points, Point::vectors);
+      case UpdateOperation.UpdateVectors(var points) -> objectBytes(points, PointVectors::vectors);
+      case UpdateOperation.MergePoints(var points) -> 2 * objectBytes(points, PointState::vectors);
+      case UpdateOperation.PutPayloadKeys(var points) -> OBJECT_BYTES_PER_POINT * points.size();
+      case UpdateOperation.DeletePoints _,
+          UpdateOperation.DeleteVectors _,
+          UpdateOperation.SetPayload _,
+          UpdateOperation.OverwritePayload _,
+          UpdateOperation.DeletePayload _,
+          UpdateOperation.ClearPayload _,
+          UpdateOperation.CreateFieldIndex _,
+          UpdateOperation.DeleteFieldIndex _,
+          UpdateOperation.CreateVectorName _,
+          UpdateOperation.DeleteVectorName _,
+          UpdateOperation.Reset _ ->
+          0L;
+    };
+  }
+
+  private static <T> long objectBytes(
+      List<T> points, Function<T, Map<String, VectorValue>> vectors) {
+    long sum = 0;
+    for (T point : points) {
+      sum += OBJECT_BYTES_PER_POINT + OBJECT_BYTES_PER_VECTOR * vectors.apply(point).size();
+    }
+    return sum;
+  }
+
+  /** The bytes of a payload that is logged once and then stored with each of its points. */
+  public static long repeatedBytes(UpdateOperation update) {
+    if (update instanceof UpdateOperation.SetPayload(var ids, var payload, _)) {
+      return (long) ids.size() * payload.cbor().length;
+    }
+    return update instanceof UpdateOperation.OverwritePayload(var ids, var payload)
+        ? (long) ids.size() * payload.cbor().length
+        : 0;
   }
 
   private static long vectors(Map<String, VectorValue> vectors) {

@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.memory.MemoryBudget;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -22,6 +23,7 @@ import java.util.function.BooleanSupplier;
  *     and a new one begun
  * @param clock the time of day, for figures alone
  * @param holdsRewrites whether rewrites are to leave the processors to others for now; asked often
+ * @param memory the node's budget, from which indexes and merges reserve their heap
  */
 public record EngineSettings(
     Disk disk,
@@ -34,7 +36,8 @@ public record EngineSettings(
     long vectorChunkBytes,
     long sealBytes,
     InstantSource clock,
-    BooleanSupplier holdsRewrites) {
+    BooleanSupplier holdsRewrites,
+    MemoryBudget memory) {
 
   /** Few mappings for large shards, and no more than a few pages too many for small ones. */
   public static final long DEFAULT_VECTOR_CHUNK_BYTES = 32L << 20;
@@ -46,6 +49,51 @@ public record EngineSettings(
     if (searchParallelism < 1 || buildThreads < 1 || vectorChunkBytes < 1 || sealBytes < 1) {
       throw new IllegalArgumentException("sizes of an engine are positive");
     }
+  }
+
+  /** Without a memory limit. */
+  public EngineSettings(
+      Disk disk,
+      Executor search,
+      int searchParallelism,
+      Executor flush,
+      Executor background,
+      Executor helpers,
+      int buildThreads,
+      long vectorChunkBytes,
+      long sealBytes,
+      InstantSource clock,
+      BooleanSupplier holdsRewrites) {
+    this(
+        disk,
+        search,
+        searchParallelism,
+        flush,
+        background,
+        helpers,
+        buildThreads,
+        vectorChunkBytes,
+        sealBytes,
+        clock,
+        holdsRewrites,
+        MemoryBudget.unlimited());
+  }
+
+  /** The same settings with that budget. */
+  public EngineSettings within(MemoryBudget budget) {
+    return new EngineSettings(
+        disk,
+        search,
+        searchParallelism,
+        flush,
+        background,
+        helpers,
+        buildThreads,
+        vectorChunkBytes,
+        sealBytes,
+        clock,
+        holdsRewrites,
+        budget);
   }
 
   /** Default sizes on the local disk. */

@@ -34,7 +34,7 @@ final class FacetCount {
   List<FacetHit> of(List<SegmentView> views, int limit, Deadline deadline, Tally tally) {
     for (var view : views) {
       boolean isCounted =
-          view.indexes()
+          IndexBuild.forRead(view, key, deadline, tally)
               .count(
                   key,
                   matching(view, deadline, tally),

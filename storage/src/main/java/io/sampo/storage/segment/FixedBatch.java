@@ -4,13 +4,21 @@ import io.sampo.storage.io.AppendFile;
 
 /** Vectors of one length; rows without one become zeros. */
 final class FixedBatch extends VectorBatch {
+  private static final int MAX_INITIAL_BYTES = 1 << 10;
+
   private final AppendFile file;
   private final long strideBytes;
 
   FixedBatch(VectorSlot slot, AppendFile file, long strideBytes) {
-    super(slot, strideBytes);
+    super(slot, Math.min(strideBytes, MAX_INITIAL_BYTES));
     this.file = file;
     this.strideBytes = strideBytes;
+  }
+
+  /** The next vector comes behind zeros for all rows without one. */
+  @Override
+  long bytes() {
+    return rows() * strideBytes;
   }
 
   @Override

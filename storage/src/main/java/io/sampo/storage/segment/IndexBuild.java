@@ -7,6 +7,7 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.UsageMeter.Tally;
+import io.sampo.storage.shard.Deadline;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -33,42 +34,61 @@ final class IndexBuild {
     return schemas;
   }
 
-  /** Indexes without rows. */
-  static FieldIndexes empty(Map<JsonPath, FieldSchema> schemas) {
-    var indexes = FieldIndexes.empty();
-    schemas.forEach((field, schema) -> indexes.create(field, schema, 0, _ -> Payload.EMPTY));
-    return indexes;
+  /**
+   * Builds an index unless the segment has it. Rows that have ended are indexed as well: an older
+   * view may still see them.
+   */
+  static void create(Segment segment, JsonPath field, FieldSchema schema, Tally tally) {
+    segment.indexes().create(field, schema, segment.rowCount(), row -> segment.payload(row, tally));
   }
 
-  /**
-   * Gives a segment exactly these indexes; what it has already stays. Rows that have ended are
-   * indexed as well: an older view may still see them.
-   */
+  /** The same at a start, when no view sees ended rows. */
+  static void restore(Segment segment, JsonPath field, FieldSchema schema, Tally tally) {
+    segment
+        .indexes()
+        .create(
+            field,
+            schema,
+            segment.rowCount(),
+            row ->
+                segment.deleted().endedBy(row) == 0 ? segment.payload(row, tally) : Payload.EMPTY);
+  }
+
+  /** Gives a segment exactly these indexes; what it has already stays, loaded or not. */
   static void adjust(Segment segment, Map<JsonPath, FieldSchema> schemas, Tally tally) {
-    var indexes = segment.indexes();
-    for (var field : indexes.schemas().keySet()) {
+    var present = segment.indexes().schemas();
+    for (var field : present.keySet()) {
       if (!schemas.containsKey(field)) {
-        indexes.drop(field);
+        segment.indexes().drop(field);
       }
     }
     schemas.forEach(
-        (field, schema) ->
-            indexes.create(field, schema, segment.rowCount(), row -> segment.payload(row, tally)));
+        (field, schema) -> {
+          if (!schema.equals(present.get(field))) {
+            create(segment, field, schema, tally);
+          }
+        });
   }
 
-  /** The same at a start, when nobody can see ended rows any more. */
-  static void restore(Segment segment, Map<JsonPath, FieldSchema> schemas, Tally tally) {
-    schemas.forEach(
-        (field, schema) ->
-            segment
-                .indexes()
-                .create(
-                    field,
-                    schema,
-                    segment.rowCount(),
-                    row ->
-                        segment.deleted().endedBy(row) == 0
-                            ? segment.payload(row, tally)
-                            : Payload.EMPTY));
+  /**
+   * The indexes for a read that cannot do without that of {@code field}. If it is not loaded, the
+   * read builds its own from its memory reservation.
+   */
+  static FieldIndexes forRead(SegmentView view, JsonPath field, Deadline deadline, Tally tally) {
+    var shared = view.indexes();
+    var schema = shared.failure(field) == null ? null : shared.schemas().get(field);
+    if (schema == null) {
+      return shared;
+    }
+    var own = FieldIndexes.empty(deadline.memory());
+    own.createOrThrow(
+        field,
+        schema,
+        view.bound(),
+        row -> {
+          deadline.check();
+          return view.isAlive(row) ? view.segment().payload(row, tally) : Payload.EMPTY;
+        });
+    return own;
   }
 }

@@ -9,6 +9,7 @@ import io.sampo.storage.io.Extent;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.FieldSchema;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -42,10 +43,10 @@ record IndexFile(AppendFile file) {
   }
 
   /** Those of the wanted indexes that the file has. */
-  FieldIndexes read(Map<JsonPath, FieldSchema> wanted) {
+  FieldIndexes read(Map<JsonPath, FieldSchema> wanted, Reservation memory) {
     var bytes = new AppendInput(file, file.lengthBytes());
     try (var in = new DataInputStream(new BufferedInputStream(bytes, 1 << 16))) {
-      return FieldIndexes.read(in, wanted);
+      return FieldIndexes.read(in, wanted, memory);
     } catch (IOException e) {
       throw new StorageException(new StorageFailure.Corrupt(file.path(), 0, e.toString()), e);
     }

@@ -47,7 +47,7 @@ final class InverseFrequency {
       int slot = view.slot(field);
       if (slot >= 0 && view.segment().vectors(slot) instanceof SparseSlot sparse) {
         if (corpus == null || corpus.equals(Filter.ALL)) {
-          counted.addAll(view, slot, sparse);
+          counted.addAll(view, slot, sparse, deadline);
         } else {
           counted.add(view, slot, sparse, corpus, deadline);
         }
@@ -56,8 +56,8 @@ final class InverseFrequency {
     return new VectorValue.Sparse(query.indices(), counted.multiplied(query.values()));
   }
 
-  private void addAll(SegmentView view, int slot, SparseSlot sparse) {
-    var index = sparse.upTo(view.bound());
+  private void addAll(SegmentView view, int slot, SparseSlot sparse, Deadline deadline) {
+    var index = sparse.upTo(view.bound(), indices, deadline);
     var here = new int[indices.length];
     for (int i = 0; i < indices.length; i++) {
       here[i] = index.find(indices[i]).seek(view.bound());
@@ -83,7 +83,7 @@ final class InverseFrequency {
               });
     }
     points += rows.getCardinality();
-    var index = sparse.upTo(view.bound());
+    var index = sparse.upTo(view.bound(), indices, deadline);
     for (int i = 0; i < indices.length; i++) {
       frequencies[i] += count(index.find(indices[i]), view.bound(), rows);
     }

@@ -1,11 +1,12 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.memory.MemoryMeter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadKeys;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.payload.NestedEdit;
@@ -15,22 +16,20 @@ import io.sampo.storage.shard.LocalView;
 import io.sampo.storage.shard.ShardRead;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes changes inside payload values independent of what is there: one replica looks, and all of
  * them log whole keys. Changes of whole keys need no look.
  */
 public final class NestedPayloads {
-  /** Payloads held at a time. */
-  private static final int CHUNK = 256;
+  /** The objects of one point's result, and its id in a set and two lists. */
+  private static final int BYTES_PER_POINT = 192;
 
-  /** For one chunk, on a disk that hardly answers. */
+  /** For one payload, on a disk that hardly answers. */
   private static final Duration LONGEST = Duration.ofSeconds(60);
 
   private NestedPayloads() {}
@@ -42,43 +41,40 @@ public final class NestedPayloads {
 
   /** What merging into the object at {@code key} comes to for these points. */
   public static UpdateOperation set(
-      LocalView view, List<PointId> ids, Payload payload, JsonPath key) {
+      LocalView view, List<PointId> ids, Payload payload, JsonPath key, Reservation memory) {
     PayloadEdit.checkDepth(payload, key); // a peer of an earlier build forwards without checking
-    return resolved(view, ids, old -> NestedEdit.set(old, payload, key));
+    return resolved(view, ids, memory, old -> NestedEdit.set(old, payload, key));
   }
 
   /** What removing the values at these paths comes to for these points. */
-  public static UpdateOperation delete(LocalView view, List<PointId> ids, List<JsonPath> keys) {
-    return resolved(view, ids, old -> NestedEdit.delete(old, keys));
+  public static UpdateOperation delete(
+      LocalView view, List<PointId> ids, List<JsonPath> keys, Reservation memory) {
+    return resolved(view, ids, memory, old -> NestedEdit.delete(old, keys));
   }
 
   /** Ids that are not there stay, without keys, so that applying the operation names them. */
   private static UpdateOperation resolved(
-      LocalView view, List<PointId> ids, Function<Payload, NestedEdit> edit) {
-    var distinct = List.copyOf(new LinkedHashSet<>(ids));
-    var points = new ArrayList<PayloadKeys>(distinct.size());
-    for (int from = 0; from < distinct.size(); from += CHUNK) {
-      var chunk = distinct.subList(from, Math.min(from + CHUNK, distinct.size()));
-      var payloads = payloads(view, chunk);
-      for (var id : chunk) {
-        var payload = payloads.get(id);
-        if (payload == null) {
-          points.add(new PayloadKeys(id, Payload.EMPTY, List.of()));
-        } else {
-          var edited = edit.apply(payload);
-          points.add(new PayloadKeys(id, edited.set(), edited.removed()));
-        }
+      LocalView view, List<PointId> ids, Reservation memory, Function<Payload, NestedEdit> edit) {
+    memory.grow((long) BYTES_PER_POINT * ids.size());
+    var points = new ArrayList<PayloadKeys>(ids.size());
+    var meter = new MemoryMeter(memory);
+    for (var id : new LinkedHashSet<>(ids)) {
+      var payload = payload(view, id);
+      if (payload == null) {
+        points.add(new PayloadKeys(id, Payload.EMPTY, List.of()));
+        continue;
       }
+      var edited = edit.apply(payload);
+      meter.charge(edited.set().cbor().length);
+      points.add(new PayloadKeys(id, edited.set(), edited.removed()));
     }
     return new UpdateOperation.PutPayloadKeys(points);
   }
 
-  private static Map<PointId, Payload> payloads(LocalView view, List<PointId> ids) {
-    var payloads = new HashMap<PointId, Payload>();
-    var request = new ShardRead.Retrieve(ids, PayloadSelector.ALL, VectorSelector.NONE);
-    for (PointRecord found : view.readHere(request, Deadline.in("Reading payloads", LONGEST))) {
-      payloads.put(found.id(), Objects.requireNonNull(found.payload()));
-    }
-    return payloads;
+  /** One at a time, since each may take megabytes. */
+  private static @Nullable Payload payload(LocalView view, PointId id) {
+    var request = new ShardRead.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.NONE);
+    var found = view.readHere(request, Deadline.in("Reading payloads", LONGEST));
+    return found.isEmpty() ? null : found.getFirst().payload();
   }
 }

@@ -97,7 +97,8 @@ final class OperationApplier {
       case UpdateOperation.MergePoints(var states) -> merge(states, logged.number());
       case UpdateOperation.Reset() -> shard.reset();
       case UpdateOperation.CreateFieldIndex create -> createIndex(create, logged);
-      case UpdateOperation.DeleteFieldIndex(var field) -> shard.dropIndex(field);
+      case UpdateOperation.DeleteFieldIndex(var field) ->
+          shard.indexes().drop(field, shard.points().segments());
       case UpdateOperation.CreateVectorName(var name, var vector) -> createVector(name, vector);
       case UpdateOperation.DeleteVectorName(var name) -> shard.dropVector(name);
     }
@@ -138,9 +139,19 @@ final class OperationApplier {
     return true;
   }
 
+  /** The ids that a filter resolves to ascend, and a set of them would triple their memory. */
+  private static Collection<PointId> distinct(List<PointId> ids) {
+    for (int i = 1; i < ids.size(); i++) {
+      if (ids.get(i - 1).compareTo(ids.get(i)) >= 0) {
+        return new LinkedHashSet<>(ids);
+      }
+    }
+    return ids;
+  }
+
   private void delete(List<PointId> ids, LoggedOperation logged) {
     var stamps = PointStamps.deleted(logged.stamp());
-    for (var id : new LinkedHashSet<>(ids)) {
+    for (var id : distinct(ids)) {
       points.join(PointState.of(id, stamps), logged.number());
     }
   }
@@ -165,7 +176,7 @@ final class OperationApplier {
   private Optional<Refusal> change(
       List<PointId> ids, PointStamps stamps, Payload payload, LoggedOperation logged) {
     var unknown = new FirstUnknown();
-    for (var id : new LinkedHashSet<>(ids)) {
+    for (var id : distinct(ids)) {
       var state = new PointState(id, stamps, payload, Map.of());
       unknown.unless(points.join(state, logged.number()), id);
     }
@@ -176,7 +187,7 @@ final class OperationApplier {
   private Optional<Refusal> edit(
       List<PointId> ids, LoggedOperation logged, Function<Payload, NestedEdit> edit) {
     var unknown = new FirstUnknown();
-    for (var id : new LinkedHashSet<>(ids)) {
+    for (var id : distinct(ids)) {
       var location = shard.points().find(id);
       unknown.unless(location != null, id);
       if (location != null) {
@@ -234,9 +245,9 @@ final class OperationApplier {
   }
 
   private void createIndex(UpdateOperation.CreateFieldIndex create, LoggedOperation logged) {
-    var existing = shard.index(create.field());
+    var existing = shard.indexes().creation(create.field());
     if (existing == null || !existing.operation().equals(create)) {
-      shard.createIndex(logged);
+      shard.indexes().create(logged, shard.points().segments());
     }
   }
 

@@ -35,7 +35,8 @@ final class OrderedScroll {
     values = ascending ? OrderedScroll::compare : (a, b) -> compare(b, a);
     for (var view : views) {
       var rows =
-          view.indexes().ordered(order.key(), order.direction(), order.startFrom(), view.bound());
+          IndexBuild.forRead(view, order.key(), deadline, tally)
+              .ordered(order.key(), order.direction(), order.startFrom(), view.bound());
       if (rows == null) {
         throw new RefusedException(noIndex(order));
       }

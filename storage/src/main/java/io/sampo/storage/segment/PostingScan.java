@@ -37,7 +37,7 @@ final class PostingScan implements Searcher {
     this.segment = segment;
     this.plan = plan;
     VectorValue.Sparse weights = VectorField.sparse(query.vector());
-    var index = slot.upTo(view.bound());
+    var index = slot.upTo(view.bound(), weights.indices(), query.deadline());
     factors = weights.values();
     postings = new Postings[factors.length];
     long all = 0;

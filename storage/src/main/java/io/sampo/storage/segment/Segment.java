@@ -7,6 +7,7 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.schema.FieldSchema;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,8 @@ final class Segment {
   private final SeenRows seen = new SeenRows();
   private final DeadBytes deadBytes = new DeadBytes();
   private volatile boolean sealed;
+  private volatile Reservation memory = Reservation.UNLIMITED;
+  private final AtomicLong footprintBytes = new AtomicLong();
   private int rowCount;
 
   private Segment(
@@ -91,9 +95,18 @@ final class Segment {
         false);
   }
 
-  /** A segment as a manifest describes it, checked against its checksums. */
+  /** Opens it with those of the indexes that it has in a file, outside any budget. */
   static Segment open(
-      Place place, Manifest.SegmentEntry entry, Layout layout, Map<JsonPath, FieldSchema> schemas) {
+      Place place, Manifest.SegmentEntry entry, Layout layout, Map<JsonPath, FieldSchema> wanted) {
+    var opened = open(place, entry, layout);
+    try (var tally = place.usage().tally()) {
+      opened.readIndexes(wanted, tally);
+    }
+    return opened;
+  }
+
+  /** A segment as a manifest describes it, checked against its checksums; without indexes. */
+  static Segment open(Place place, Manifest.SegmentEntry entry, Layout layout) {
     var disk = place.disk();
     var files = entry.files();
     var growing = !entry.sealed();
@@ -128,7 +141,7 @@ final class Segment {
                 place.file(SegmentFiles.DELETED),
                 files.extent(SegmentFiles.DELETED),
                 rows.rows()),
-            indexFile == null ? FieldIndexes.empty() : indexFile.read(schemas),
+            FieldIndexes.empty(),
             entry.sorted(),
             entry.sealed());
     opened.indexFile = indexFile;
@@ -144,13 +157,30 @@ final class Segment {
       }
     }
     opened.vectors.forEach(slot -> slot.openIndex(place, files));
-    try (var tally = place.usage().tally()) {
-      if (indexFile != null) {
-        tally.indexesRead(indexFile.file().lengthBytes());
-      }
-      IndexBuild.restore(opened, schemas, tally);
-    }
     return opened;
+  }
+
+  /** Counts its heap in the shard's reservation; before it is used. */
+  Segment reserving(Reservation reservation) {
+    memory = reservation;
+    footprintBytes.set(ShardFootprint.ofSegment(layout.slots()));
+    reservation.force(footprintBytes.get());
+    for (var slot : vectors) {
+      if (slot instanceof SparseSlot sparse) {
+        sparse.reserveFrom(reservation);
+      }
+    }
+    return this;
+  }
+
+  /** Loads those of the payload indexes that it has in a file. */
+  void readIndexes(Map<JsonPath, FieldSchema> wanted, Tally tally) {
+    var file = indexFile;
+    indexes = FieldIndexes.empty(memory);
+    if (file != null && !wanted.isEmpty()) {
+      indexes = file.read(wanted, memory);
+      tally.indexesRead(file.file().lengthBytes());
+    }
   }
 
   int number() {
@@ -348,8 +378,20 @@ final class Segment {
     }
   }
 
+  /** Returns its heap to the budget; readers keep what they have. Idempotent. */
+  void releaseMemory() {
+    memory.shrink(footprintBytes.getAndSet(0));
+    indexes.release();
+    for (var slot : vectors) {
+      if (slot instanceof SparseSlot sparse) {
+        sparse.releaseMemory();
+      }
+    }
+  }
+
   /** Ends writing; readers keep what they have. */
   void close() {
+    releaseMemory();
     files().values().forEach(AppendFile::close);
   }
 }

@@ -51,7 +51,7 @@ final class SegmentAppender {
   boolean isFull() {
     var bytes = rows.position() + payloads.position();
     for (var vector : vectors) {
-      bytes += vector.content().position();
+      bytes += vector.bytes();
     }
     return bytes >= BATCH_BYTES;
   }

@@ -216,6 +216,13 @@ final class SegmentGroup {
     }
   }
 
+  /** Lets go of the buffers of the largest batch so far; between operations. */
+  void releaseBuffers() {
+    if (appender != null && appender.isEmpty()) {
+      appender = new SegmentAppender(appender.segment(), tally);
+    }
+  }
+
   /** Closes the appendable segment when it is large enough, and begins a new one. */
   void sealWhenLarge() {
     if (appender != null && appender.segment().bytes() >= sealBytes) {

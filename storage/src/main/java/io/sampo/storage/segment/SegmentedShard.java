@@ -18,10 +18,12 @@ import io.sampo.storage.shard.ShardInfo;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ public final class SegmentedShard implements ShardEngine {
   private final ShardFlush flush;
   private final ShardOptimizer optimizer;
   private final EngineSettings settings;
+  private final AtomicBoolean retrying = new AtomicBoolean();
   private volatile Snapshot current;
   private volatile @Nullable StorageException failed;
 
@@ -83,6 +86,7 @@ public final class SegmentedShard implements ShardEngine {
     @Override
     public void segmentsChanged() {
       current = writer.snapshot(current.operation());
+      retryIndexes();
       var durable = flush.durable();
       if (!writer.retired().isEmpty() && current.operation() == durable.operation()) {
         // No operation will bring about a flush, and the old files should go.
@@ -232,8 +236,11 @@ public final class SegmentedShard implements ShardEngine {
       }
     }
     var fault = error == null ? optimizer.error() : error.failure().describe();
+    if (fault == null) {
+      fault = failedIndexes().values().stream().findFirst().orElse(null);
+    }
     return new ShardInfo(
-        error == null ? optimizer.status() : CollectionInfo.Status.RED,
+        fault == null ? optimizer.status() : CollectionInfo.Status.RED,
         fault,
         view.pointCount(),
         FiguresReader.indexedVectors(view.segments()),
@@ -242,6 +249,37 @@ public final class SegmentedShard implements ShardEngine {
         view.deferred(),
         view.segments().stream().mapToLong(FiguresReader::vectorBytes).sum(),
         view.segments().stream().mapToLong(FiguresReader::payloadBytes).sum());
+  }
+
+  @Override
+  public Map<JsonPath, String> failedIndexes() {
+    return writer.indexes().failures();
+  }
+
+  @Override
+  public void retryIndexes() {
+    if (!writer.indexes().isRetryDue() || !retrying.compareAndSet(false, true)) {
+      return;
+    }
+    try {
+      settings.background().execute(this::buildMissingIndexes);
+    } catch (RejectedExecutionException _) {
+      // The node is going down.
+    }
+  }
+
+  private void buildMissingIndexes() {
+    writing.lock();
+    try {
+      if (failed == null && !optimizer.isClosed()) {
+        writer.indexes().retry(writer.points().segments());
+      }
+    } catch (StorageException e) {
+      failed = e;
+    } finally {
+      retrying.set(false);
+      writing.unlock();
+    }
   }
 
   @Override
@@ -299,6 +337,7 @@ public final class SegmentedShard implements ShardEngine {
       if (before != null) {
         return CompletableFuture.failedFuture(new StorageException(before.failure(), before));
       }
+      writer.groups().forEach(SegmentGroup::releaseBuffers);
       return startFlush(replicaState);
     } finally {
       writing.unlock();

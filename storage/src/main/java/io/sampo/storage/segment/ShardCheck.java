@@ -1,9 +1,11 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.segment.SegmentFiles.Layout;
@@ -40,7 +42,7 @@ public final class ShardCheck {
   static ShardCheck of(Path frozen, Manifest manifest) {
     attempt(
         frozen.resolve(Manifest.NAME),
-        () -> IndexBuild.empty(IndexBuild.schemas(manifest.indexes())));
+        () -> FieldIndexes.ofOneRow(IndexBuild.schemas(manifest.indexes()), Payload.EMPTY));
     for (var entry : manifest.allSegments()) {
       var folder = SegmentFiles.folder(frozen, entry.number());
       var layout =

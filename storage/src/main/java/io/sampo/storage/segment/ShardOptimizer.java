@@ -3,7 +3,11 @@ package io.sampo.storage.segment;
 import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.index.graph.Workers;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.optimizer.OptimizerPlan;
 import io.sampo.storage.optimizer.Rewrite;
 import io.sampo.storage.optimizer.Thresholds;
@@ -14,6 +18,7 @@ import io.sampo.storage.shard.ShardFigures.Optimizations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
@@ -29,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class ShardOptimizer {
   /** Ended rows that may be caught up with under the lock: well below a millisecond. */
   private static final int FEW = 1000;
+
+  /** The arrays by row of a graph's build. Its links and codes are outside the heap. */
+  private static final int GRAPH_HEAP_BYTES_PER_ROW = 32;
 
   private static final Duration HELD_POLL = Duration.ofMillis(50);
 
@@ -199,7 +207,8 @@ final class ShardOptimizer {
       return;
     }
     Outcome outcome = new Outcome.Cancelled("the shard was closed");
-    try {
+    try (var scratch = settings.memory().open(MemoryBudget.Use.BUILD)) {
+      reserve(scratch, points(now.merge) * heapBytesPerRow(now));
       if (rewrite(now)) {
         outcome = new Outcome.Done();
       }
@@ -208,6 +217,8 @@ final class ShardOptimizer {
       // `cancelled` says why
     } catch (StorageException e) {
       outcome = fail(e.failure().describe());
+    } catch (RefusedException e) {
+      outcome = fail(e.refusal().text());
     } catch (RuntimeException | Error e) {
       // Not again and again: what is wrong with these segments stays wrong.
       outcome = fail(e.toString());
@@ -222,6 +233,24 @@ final class ShardOptimizer {
           outcome instanceof Outcome.Cancelled && why != null
               ? new Outcome.Cancelled(why)
               : outcome);
+    }
+  }
+
+  private long heapBytesPerRow(Running now) {
+    boolean buildsGraph =
+        writer.indexing().indexingBytes() > 0 && now.graphs.stream().anyMatch(Objects::nonNull);
+    return buildsGraph ? GRAPH_HEAP_BYTES_PER_ROW : Integer.BYTES;
+  }
+
+  /** Fails only if the bytes can never fit: a busy node would otherwise starve its merges. */
+  private static void reserve(Reservation scratch, long bytes) {
+    try {
+      scratch.grow(bytes);
+    } catch (RefusedException e) {
+      if (!(e.refusal() instanceof Refusal.Overloaded)) {
+        throw e;
+      }
+      scratch.force(bytes);
     }
   }
 

@@ -1,9 +1,10 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PointState;
-import io.sampo.storage.operation.LoggedOperation;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.segment.SegmentFiles.Layout;
@@ -12,7 +13,6 @@ import io.sampo.storage.segment.UsageMeter.Tally;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,8 @@ final class ShardWriter {
   private final SegmentGroup points;
   private final SegmentGroup tombstones;
   private final List<Segment> retired = new ArrayList<>();
-  private final Map<JsonPath, LoggedOperation> indexes = new LinkedHashMap<>();
+  private final Reservation memory;
+  private final ShardIndexes indexes;
   private VectorSchema schema;
   private volatile VectorIndexing indexing;
   private int nextSegment;
@@ -57,6 +58,9 @@ final class ShardWriter {
     this.schema = schema;
     this.indexing = indexing;
     this.nextSegment = nextSegment;
+    memory = settings.memory().open(MemoryBudget.Use.INDEX);
+    memory.force(ShardFootprint.SHARD_BYTES);
+    indexes = new ShardIndexes(folder, memory, tally);
     points = new SegmentGroup(this::newAppendable, settings.sealBytes(), tally);
     tombstones = new SegmentGroup(() -> newSegment(true), settings.sealBytes(), tally);
   }
@@ -65,7 +69,12 @@ final class ShardWriter {
   static ShardWriter create(
       Path folder, EngineSettings settings, VectorSchema schema, VectorIndexing indexing) {
     var writer = new ShardWriter(folder, settings, schema, indexing, 0);
-    writer.points.appender();
+    try {
+      writer.points.appender();
+    } catch (RuntimeException e) {
+      writer.close();
+      throw e;
+    }
     return writer;
   }
 
@@ -75,35 +84,43 @@ final class ShardWriter {
     var writer =
         new ShardWriter(folder, settings, manifest.schema(), indexing, manifest.nextSegment());
     writer.shift = manifest.shift();
-    for (var index : manifest.indexes()) {
-      writer.indexes.put(IndexBuild.creation(index).field(), index);
-    }
-    writer.points.restore(
-        manifest.segments().stream()
-            .map(entry -> writer.reopened(entry, Layout.points(entry.vectors()), writer.schemas()))
-            .toList());
-    writer.tombstones.restore(
-        manifest.tombstones().stream()
-            .map(entry -> writer.reopened(entry, Layout.TOMBSTONES, Map.of()))
-            .toList());
-    // The appendable segment may be of a time when some kind of vector was not kept yet.
-    if (!writer.points.appender().segment().layout().holds(writer.schema.fields())) {
-      writer.points.roll();
+    manifest.indexes().forEach(writer.indexes::declare);
+    try {
+      writer.restore(manifest);
+    } catch (RuntimeException | Error e) {
+      writer.close();
+      throw e;
     }
     return writer;
   }
 
-  private Segment reopened(
-      Manifest.SegmentEntry entry, Layout layout, Map<JsonPath, FieldSchema> schemas) {
-    return Segment.open(place(entry.number()), entry, layout, schemas);
+  private void restore(Manifest manifest) {
+    var opened = new ArrayList<Segment>();
+    for (var entry : manifest.segments()) {
+      opened.add(reopen(points, entry, Layout.points(entry.vectors())));
+      indexes.restore(opened);
+    }
+    manifest.tombstones().forEach(entry -> reopen(tombstones, entry, Layout.TOMBSTONES));
+    // The appendable segment may be of a time when some kind of vector was not kept yet.
+    if (!points.appender().segment().layout().holds(schema.fields())) {
+      points.roll();
+    }
+  }
+
+  private Segment reopen(SegmentGroup group, Manifest.SegmentEntry entry, Layout layout) {
+    var segment = Segment.open(place(entry.number()), entry, layout).reserving(memory);
+    group.restore(List.of(segment));
+    return segment;
   }
 
   private Segment newSegment(boolean ofTombstones) {
     var number = nextSegment++;
-    return ofTombstones
-        ? Segment.create(number, place(number), Layout.TOMBSTONES, FieldIndexes.empty())
-        : Segment.create(
-            number, place(number), Layout.points(schema.fields()), IndexBuild.empty(schemas()));
+    var segment =
+        ofTombstones
+            ? Segment.create(number, place(number), Layout.TOMBSTONES, FieldIndexes.empty())
+            : Segment.create(
+                number, place(number), Layout.points(schema.fields()), indexes.empty());
+    return segment.reserving(memory);
   }
 
   /** Where rows of points are added, and clients see no more of them than they should. */
@@ -173,6 +190,7 @@ final class ShardWriter {
   void write(long operation) {
     points.write(operation);
     tombstones.write(operation);
+    indexes.noticeFailures(points);
   }
 
   /** Writes which rows have ended; the last step of an operation. */
@@ -197,26 +215,8 @@ final class ShardWriter {
     schema = schema.without(name);
   }
 
-  /** What payload indexes there are. */
-  Map<JsonPath, FieldSchema> schemas() {
-    return IndexBuild.schemas(indexes.values());
-  }
-
-  /** Creates or replaces a payload index; readers see it in a segment whole or not at all. */
-  void createIndex(LoggedOperation creation) {
-    indexes.put(IndexBuild.creation(creation).field(), creation);
-    points.segments().forEach(segment -> IndexBuild.adjust(segment, schemas(), tally));
-  }
-
-  void dropIndex(JsonPath field) {
-    if (indexes.remove(field) != null) {
-      points.segments().forEach(segment -> IndexBuild.adjust(segment, schemas(), tally));
-    }
-  }
-
-  /** The operation that created the index, {@code null} if there is none. */
-  @Nullable LoggedOperation index(JsonPath field) {
-    return indexes.get(field);
+  ShardIndexes indexes() {
+    return indexes;
   }
 
   /** An operation of this time is applied. */
@@ -289,7 +289,7 @@ final class ShardWriter {
 
   /** What payload indexes a finished rewrite should have. */
   Map<JsonPath, FieldSchema> schemas(SegmentMerge merge) {
-    return merge.group() == tombstones ? Map.of() : schemas();
+    return merge.group() == tombstones ? Map.of() : indexes.schemas();
   }
 
   /**
@@ -303,6 +303,9 @@ final class ShardWriter {
     }
     merge.catchUp();
     retired.addAll(merge.sources());
+    if (merge.group() == points) {
+      indexes.merged(merge.merged(), merge.sources());
+    }
     if (!merge.group().replace(merge.sources(), merge.merged())) {
       retired.add(merge.merged());
     }
@@ -317,6 +320,7 @@ final class ShardWriter {
   /** Forgets segments whose files are gone. */
   void released(List<Segment> gone) {
     retired.removeAll(gone);
+    gone.forEach(Segment::releaseMemory);
   }
 
   /** Everything written so far, as readers of {@code operation} see it. */
@@ -365,7 +369,7 @@ final class ShardWriter {
         replicaState,
         nextSegment,
         schema,
-        List.copyOf(indexes.values()),
+        indexes.creations(),
         entries(points),
         entries(tombstones));
   }
@@ -385,7 +389,10 @@ final class ShardWriter {
   }
 
   void close() {
+    // Readers keep the last view while the shard is reopened, and both would not fit.
+    segments().forEach(segment -> segment.indexes().unloadAll());
     segments().forEach(Segment::close);
     retired.forEach(Segment::close);
+    memory.close();
   }
 }

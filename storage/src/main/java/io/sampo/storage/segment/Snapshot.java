@@ -3,6 +3,7 @@ package io.sampo.storage.segment;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.memory.MemoryMeter;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -51,6 +52,9 @@ record Snapshot(
     EngineSettings settings,
     UsageMeter usage)
     implements LocalView {
+  /** The object, and its places in a growing list and in the sort. */
+  private static final int BYTES_PER_LISTED_ID = 40;
+
   Snapshot {
     segments = List.copyOf(segments);
     seen = List.copyOf(seen);
@@ -240,10 +244,16 @@ record Snapshot(
 
   List<PointId> resolve(Filter filter, Deadline deadline) {
     var ids = new ArrayList<PointId>();
+    var meter = new MemoryMeter(deadline.memory());
     try (var tally = usage.tally()) {
       for (var view : segments) {
         new MatchingRows(view, FilterPlan.of(filter, view), tally)
-            .forEach(deadline, row -> ids.add(view.id(row)));
+            .forEach(
+                deadline,
+                row -> {
+                  meter.charge(BYTES_PER_LISTED_ID);
+                  ids.add(view.id(row));
+                });
       }
     }
     ids.sort(null);

@@ -8,24 +8,34 @@ import io.sampo.storage.index.sparse.PostingsFile;
 import io.sampo.storage.index.sparse.PostingsWriter;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SegmentFiles.Place;
+import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.vector.SparseRows;
 import io.sampo.storage.vector.VariableRows;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sparse vectors and their inverted index: in a file once the segment was rewritten, until then in
- * memory, made when first asked for and extended when rows have come.
+ * memory, made when first asked for and extended when rows have come. If that does not fit into the
+ * memory budget, each search collects the postings of its own indices.
  */
 final class SparseSlot extends VectorSlot {
+  private static final int RESERVATION_STEP_BYTES = 16 << 10;
+
   private final VariableRows store;
   private final SparseRows rows;
   private final EndedWeights ended;
-  private final GrowingIndex growing = new GrowingIndex();
+  private volatile Reservation memory = Reservation.UNLIMITED;
+  private long reservedBytes;
+
+  /** {@code null} once its memory was denied or released. */
+  private volatile @Nullable GrowingIndex growing = new GrowingIndex();
 
   /** Rows in the growing index; who has read it sees them there. */
   private volatile int indexed;
@@ -47,6 +57,11 @@ final class SparseSlot extends VectorSlot {
     return new SparseSlot(field, files.variableRows(place, field, growing));
   }
 
+  /** To be called before the first search. */
+  void reserveFrom(Reservation reservation) {
+    memory = reservation;
+  }
+
   SparseRows rows() {
     return rows;
   }
@@ -56,8 +71,8 @@ final class SparseSlot extends VectorSlot {
     return ended;
   }
 
-  /** The index of at least the rows below {@code bound}. */
-  InvertedIndex upTo(int bound) {
+  /** An index of at least the rows below {@code bound} and at least the {@code wanted} indices. */
+  InvertedIndex upTo(int bound, int[] wanted, Deadline deadline) {
     var written = file;
     if (written != null) {
       return written;
@@ -65,15 +80,50 @@ final class SparseSlot extends VectorSlot {
     if (indexed < bound) {
       extend(bound);
     }
-    return growing;
+    var shared = growing;
+    return shared != null ? shared : collect(bound, wanted, deadline);
   }
 
   private synchronized void extend(int bound) {
-    for (int row = indexed; row < bound; row++) {
+    var index = growing;
+    for (int row = indexed; index != null && row < bound; row++) {
       var vector = rows.get(row);
-      growing.add(row, vector.indices(), vector.values());
+      long lackingBytes = index.heapBytes(vector.indices().length) - reservedBytes;
+      if (lackingBytes > 0) {
+        if (!memory.tryGrow(lackingBytes + RESERVATION_STEP_BYTES)) {
+          releaseMemory();
+          break;
+        }
+        reservedBytes += lackingBytes + RESERVATION_STEP_BYTES;
+      }
+      index.add(row, vector.indices(), vector.values());
     }
     indexed = Math.max(indexed, bound);
+  }
+
+  private InvertedIndex collect(int bound, int[] wanted, Deadline deadline) {
+    var sorted = IntStream.of(wanted).sorted().toArray();
+    var index = new GrowingIndex();
+    long heldBytes = 0;
+    for (int row = 0; row < bound; row++) {
+      deadline.check();
+      var vector = rows.get(row);
+      long lackingBytes =
+          index.heapBytes(Math.min(sorted.length, vector.indices().length)) - heldBytes;
+      if (lackingBytes > 0) {
+        deadline.memory().grow(lackingBytes + RESERVATION_STEP_BYTES);
+        heldBytes += lackingBytes + RESERVATION_STEP_BYTES;
+      }
+      index.addOnly(sorted, row, vector.indices(), vector.values());
+    }
+    return index;
+  }
+
+  /** Drops the index in memory; searches that use it can finish. */
+  synchronized void releaseMemory() {
+    growing = null;
+    memory.shrink(reservedBytes);
+    reservedBytes = 0;
   }
 
   @Override
@@ -138,7 +188,7 @@ final class SparseSlot extends VectorSlot {
     if (rowsWithVector.length > 0) {
       var path = place.file(SegmentFiles.postings(field()));
       int bound = rowsWithVector[rowsWithVector.length - 1] + 1;
-      file = PostingsWriter.write(place.disk(), path, rows, bound);
+      file = PostingsWriter.write(place.disk(), path, rows, bound, memory);
     }
   }
 

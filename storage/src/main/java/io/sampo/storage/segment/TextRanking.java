@@ -71,7 +71,9 @@ final class TextRanking {
 
   /** Refuses a field whose texts cannot be ranked. */
   private TermRows words(SegmentView view) {
-    var ranked = view.indexes().ranked(search.field(), search.text());
+    var ranked =
+        IndexBuild.forRead(view, search.field(), deadline, tally)
+            .ranked(search.field(), search.text());
     if (ranked != null) {
       return ranked;
     }

@@ -22,6 +22,11 @@ abstract class VectorBatch {
     return content;
   }
 
+  /** What the batch takes once the next row has a vector. */
+  long bytes() {
+    return content.position();
+  }
+
   /** Rows that have ended. */
   final int rows() {
     return rows;

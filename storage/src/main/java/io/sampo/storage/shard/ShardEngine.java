@@ -1,10 +1,12 @@
 package io.sampo.storage.shard;
 
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -64,6 +66,14 @@ public interface ShardEngine extends AutoCloseable {
    * vector and where payloads are indexed, so that it is to be asked rarely and not by an actor.
    */
   ShardFigures figures();
+
+  /** The payload indexes that are not in memory, each with the reason. Any thread; cheap. */
+  default Map<JsonPath, String> failedIndexes() {
+    return Map.of();
+  }
+
+  /** Builds failed indexes in the background if there is room for them now. Any thread; cheap. */
+  default void retryIndexes() {}
 
   /** Takes over changed settings (optimizers, index parameters); data are not touched. */
   void configure(CollectionConfig config);

@@ -257,11 +257,17 @@ final class IndexedFilterTest {
   }
 
   private static void exactly(TestRows rows, String filter, Integer... ids) {
+    assertThat(rows.unloaded().numbers(filter.replace('\'', '"')))
+        .as("unloaded")
+        .containsExactly(ids);
     assertThat(plan(rows, filter).exact()).as(filter).isTrue();
     assertThat(rows.numbers(filter.replace('\'', '"'))).as(filter).containsExactly(ids);
   }
 
   private static void scanned(TestRows rows, String filter, Integer... ids) {
+    assertThat(rows.unloaded().numbers(filter.replace('\'', '"')))
+        .as("unloaded")
+        .containsExactly(ids);
     assertThat(plan(rows, filter).candidates()).as(filter).isNull();
     assertThat(rows.numbers(filter.replace('\'', '"'))).as(filter).containsExactly(ids);
   }

@@ -192,6 +192,9 @@ final class NestedIndexTest {
   }
 
   private static void found(TestRows rows, String filter, Integer... ids) {
+    assertThat(rows.unloaded().numbers(filter.replace('\'', '"')))
+        .as("unloaded")
+        .containsExactly(ids);
     assertThat(rows.numbers(filter.replace('\'', '"'))).as(filter).containsExactly(ids);
   }
 }

@@ -4,6 +4,7 @@ import io.sampo.storage.index.field.FieldIndexes;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.FieldSchema;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -56,11 +57,21 @@ final class TestRows implements SegmentRows {
     var file = new ByteArrayOutputStream();
     indexes.write(new DataOutputStream(file));
     var in = new DataInputStream(new ByteArrayInputStream(file.toByteArray()));
-    indexes = FieldIndexes.read(in, indexes.schemas());
+    indexes = FieldIndexes.read(in, indexes.schemas(), Reservation.UNLIMITED);
     if (in.read() >= 0) {
       throw new AssertionError("more was written than is read");
     }
     return this;
+  }
+
+  /** The same rows with the same indexes, none of which is loaded. */
+  TestRows unloaded() {
+    var copy = new TestRows();
+    copy.ids.addAll(ids);
+    copy.payloads.addAll(payloads);
+    var failure = new FieldIndexes.Failure(new IllegalStateException("no room"), 0);
+    indexes.schemas().forEach((field, schema) -> copy.indexes.unload(field, schema, failure));
+    return copy;
   }
 
   /** Ids of matching rows, by the plan with all its shortcuts; the plan is checked on the way. */

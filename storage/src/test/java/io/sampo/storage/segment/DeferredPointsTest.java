@@ -11,6 +11,7 @@ import io.sampo.storage.model.PayloadKeys;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorSelector;
@@ -307,7 +308,11 @@ class DeferredPointsTest {
       var stored = rig.engine().view().stored();
       rig.apply(
           NestedPayloads.set(
-              stored, ids(99), Payloads.encode(Map.of("b", 1L)), JsonPath.of("nested")));
+              stored,
+              ids(99),
+              Payloads.encode(Map.of("b", 1L)),
+              JsonPath.of("nested"),
+              Reservation.UNLIMITED));
       rig.runBackground();
       assertThat(version(rig, 99)).isEqualTo("a");
       var payload = payload(rig.engine().view(), 99);

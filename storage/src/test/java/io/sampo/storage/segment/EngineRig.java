@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PeerId;
@@ -53,6 +54,10 @@ final class EngineRig implements AutoCloseable {
   private Runnable duringRewrite = () -> {};
 
   EngineRig(Path folder, CollectionConfig config, Disk disk, long sealBytes) {
+    this(folder, config, disk, sealBytes, MemoryBudget.unlimited());
+  }
+
+  EngineRig(Path folder, CollectionConfig config, Disk disk, long sealBytes, MemoryBudget memory) {
     this.folder = folder;
     this.config = config;
     settings =
@@ -72,7 +77,8 @@ final class EngineRig implements AutoCloseable {
               }
               return now;
             },
-            () -> false);
+            () -> false,
+            memory);
     engine = SegmentedShard.open(folder, config, settings);
     operation = engine.flushedOperation();
   }

@@ -10,6 +10,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.payload.Payloads;
@@ -55,7 +56,11 @@ class NestedPayloadsTest {
     try (var rig = rig()) {
       var resolved =
           NestedPayloads.set(
-              rig.engine().view(), ids(1, 2), json(Map.of("n", 5L)), JsonPath.of("a.x"));
+              rig.engine().view(),
+              ids(1, 2),
+              json(Map.of("n", 5L)),
+              JsonPath.of("a.x"),
+              Reservation.UNLIMITED);
       assertThat(rig.apply(resolved)).isEmpty();
       assertThat(payload(rig, 0))
           .isEqualTo(
@@ -73,7 +78,8 @@ class NestedPayloadsTest {
           NestedPayloads.delete(
               rig.engine().view(),
               ids(2, 1),
-              List.of(JsonPath.of("a.y[].z"), JsonPath.of("b"), JsonPath.of("gone")));
+              List.of(JsonPath.of("a.y[].z"), JsonPath.of("b"), JsonPath.of("gone")),
+              Reservation.UNLIMITED);
       assertThat(points(resolved))
           .extracting(PayloadKeys::removed)
           .containsExactly(List.of("b", "gone"), List.of("b", "gone"));
@@ -88,9 +94,14 @@ class NestedPayloadsTest {
     try (var rig = rig()) {
       var set =
           NestedPayloads.set(
-              rig.engine().view(), ids(1), json(Map.of("n", 5L)), JsonPath.of("a.y[7]"));
+              rig.engine().view(),
+              ids(1),
+              json(Map.of("n", 5L)),
+              JsonPath.of("a.y[7]"),
+              Reservation.UNLIMITED);
       var delete =
-          NestedPayloads.delete(rig.engine().view(), ids(1), List.of(JsonPath.of("a.none")));
+          NestedPayloads.delete(
+              rig.engine().view(), ids(1), List.of(JsonPath.of("a.none")), Reservation.UNLIMITED);
       assertThat(List.of(set, delete))
           .allSatisfy(
               resolved ->
@@ -109,7 +120,11 @@ class NestedPayloadsTest {
     try (var rig = rig()) {
       var resolved =
           NestedPayloads.set(
-              rig.engine().view(), ids(99, 1, 98, 99), json(Map.of("n", 5L)), JsonPath.of("c"));
+              rig.engine().view(),
+              ids(99, 1, 98, 99),
+              json(Map.of("n", 5L)),
+              JsonPath.of("c"),
+              Reservation.UNLIMITED);
       assertThat(points(resolved)).extracting(PayloadKeys::id).isEqualTo(ids(99, 1, 98));
       assertThat(rig.apply(resolved)).hasValue(Refusal.NotFound.point(PointId.num(99)));
       assertThat(payload(rig, 0)).containsEntry("c", Map.of("n", 5L));
@@ -121,8 +136,12 @@ class NestedPayloadsTest {
   void twoChangesInsideOneValueEndAsTheLaterOneSawIt() {
     try (var rig = rig()) {
       var view = rig.engine().view();
-      var earlier = NestedPayloads.set(view, ids(1), json(Map.of("n", 5L)), JsonPath.of("a.x"));
-      var later = NestedPayloads.set(view, ids(1), json(Map.of("m", 6L)), JsonPath.of("a"));
+      var earlier =
+          NestedPayloads.set(
+              view, ids(1), json(Map.of("n", 5L)), JsonPath.of("a.x"), Reservation.UNLIMITED);
+      var later =
+          NestedPayloads.set(
+              view, ids(1), json(Map.of("m", 6L)), JsonPath.of("a"), Reservation.UNLIMITED);
       rig.apply(new Stamp(new PeerId(1), 0, 2, Long.MAX_VALUE - 1), later);
       rig.apply(new Stamp(new PeerId(1), 0, 1, Long.MAX_VALUE - 2), earlier);
       assertThat(payload(rig, 0))

@@ -28,7 +28,7 @@ final class KeyPlan {
    * @param chance decides who is first
    * @throws RefusedException where it would be refused anyway
    */
-  static CatalogCommand command(
+  static CatalogCommand.CreateShardKey command(
       CollectionEntry entry,
       NewShardKey wanted,
       List<PeerId> known,

@@ -19,6 +19,7 @@ import io.sampo.cluster.coordinator.MetadataGateway;
 import io.sampo.cluster.placement.Placement;
 import io.sampo.cluster.strict.StrictMode;
 import io.sampo.cluster.upkeep.Quotas;
+import io.sampo.cluster.upkeep.ShardCapacity;
 import io.sampo.shard.actor.ReplicaHost;
 import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
@@ -85,6 +86,7 @@ public final class LocalCollections implements CollectionsApi {
       Supplier<UUID> ids,
       Function<Filter, String> filters,
       Quotas quotas,
+      ShardCapacity capacity,
       ReshardingChanges reshardings,
       InstantSource clock) {}
 
@@ -104,6 +106,7 @@ public final class LocalCollections implements CollectionsApi {
             dependencies.gateway(),
             dependencies.peers(),
             shards,
+            dependencies.capacity(),
             dependencies.ids());
   }
 
@@ -187,6 +190,11 @@ public final class LocalCollections implements CollectionsApi {
             replicas,
             Placement.pool(replicas, known, dependencies.peers().takers()),
             uuid.getLeastSignificantBits());
+    try {
+      dependencies.capacity().check(config.params(), placement.values());
+    } catch (RefusedException e) {
+      return CompletableFuture.failedStage(e);
+    }
     var initial = known.size() == 1 ? ReplicaState.ACTIVE : ReplicaState.INITIALIZING;
     var command = new CatalogCommand.CreateCollection(collection, uuid, config, placement, initial);
     var allowed = Objects.requireNonNullElse(timeout, MetadataGateway.DEFAULT_TIMEOUT);

@@ -7,6 +7,7 @@ import io.sampo.cluster.collection.api.NewShardKey;
 import io.sampo.cluster.collection.routing.RoutingTable;
 import io.sampo.cluster.collection.routing.ShardWrite;
 import io.sampo.cluster.coordinator.MetadataGateway;
+import io.sampo.cluster.upkeep.ShardCapacity;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Refusal;
@@ -37,6 +38,7 @@ record ShardKeyChanges(
     MetadataGateway gateway,
     PeerView peers,
     NewShards shards,
+    ShardCapacity capacity,
     Supplier<UUID> ids) {
   private static final Logger LOG = LoggerFactory.getLogger(ShardKeyChanges.class);
 
@@ -46,7 +48,7 @@ record ShardKeyChanges(
     var end = peers.now().plus(allowed);
     Supplier<Duration> left = () -> atLeastOneMilli(Duration.between(peers.now(), end));
     CollectionEntry entry;
-    CatalogCommand command;
+    CatalogCommand.CreateShardKey command;
     try {
       entry =
           catalog
@@ -56,6 +58,7 @@ record ShardKeyChanges(
       command =
           KeyPlan.command(
               entry, wanted, peers.known(), peers.takers(), ids.get().getLeastSignificantBits());
+      capacity.check(entry.config().params(), command.placement());
     } catch (RefusedException e) {
       return CompletableFuture.failedStage(e);
     }

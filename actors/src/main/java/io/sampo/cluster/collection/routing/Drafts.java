@@ -9,6 +9,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
@@ -40,27 +41,31 @@ final class Drafts {
       case UpdateRequest.Upsert(var points, var mode, var filter, _) ->
           mode == UpdateRequest.UpdateMode.UPSERT && filter == null
               ? new Draft.Resolved(new UpdateOperation.Upsert(points))
-              : new Draft.Conditional(view -> upsert(view, points, mode, filter));
+              : new Draft.Conditional((view, memory) -> upsert(view, points, mode, filter));
       case UpdateRequest.Delete(var points, _) -> byIds(points, UpdateOperation.DeletePoints::new);
       case UpdateRequest.UpdateVectors(var points, var filter, _) ->
           filter == null
               ? new Draft.Resolved(new UpdateOperation.UpdateVectors(points))
-              : new Draft.Conditional(view -> updateVectors(view, points, filter));
+              : new Draft.Conditional((view, memory) -> updateVectors(view, points, filter));
       case UpdateRequest.DeleteVectors(var ids, var filter, var names, _) ->
           filter == null
               ? new Draft.Resolved(
                   new UpdateOperation.DeleteVectors(ids == null ? List.of() : ids, names))
-              : new Draft.Conditional(view -> deleteVectors(view, ids, filter, names));
+              : new Draft.Conditional(
+                  (view, memory) -> deleteVectors(view, ids, filter, names, memory));
       case UpdateRequest.SetPayload(var payload, var points, var key, _) ->
           key == null
               ? byIds(points, ids -> new UpdateOperation.SetPayload(ids, payload, null))
               : new Draft.Conditional(
-                  view -> NestedPayloads.set(view, ids(view, points), payload, key));
+                  (view, memory) ->
+                      NestedPayloads.set(view, ids(view, points, memory), payload, key, memory));
       case UpdateRequest.OverwritePayload(var payload, var points, _) ->
           byIds(points, ids -> new UpdateOperation.OverwritePayload(ids, payload));
       case UpdateRequest.DeletePayload(var keys, var points, _) ->
           NestedPayloads.isNested(keys)
-              ? new Draft.Conditional(view -> NestedPayloads.delete(view, ids(view, points), keys))
+              ? new Draft.Conditional(
+                  (view, memory) ->
+                      NestedPayloads.delete(view, ids(view, points, memory), keys, memory))
               : byIds(points, ids -> new UpdateOperation.DeletePayload(ids, keys));
       case UpdateRequest.ClearPayload(var points, _) ->
           byIds(points, UpdateOperation.ClearPayload::new);
@@ -72,15 +77,15 @@ final class Drafts {
     return switch (points) {
       case PointSelector.Ids(var ids) -> new Draft.Resolved(operation.apply(ids));
       case PointSelector.Matching _ ->
-          new Draft.Conditional(view -> operation.apply(ids(view, points)));
+          new Draft.Conditional((view, memory) -> operation.apply(ids(view, points, memory)));
     };
   }
 
-  private static List<PointId> ids(LocalView view, PointSelector points) {
+  private static List<PointId> ids(LocalView view, PointSelector points, Reservation memory) {
     return switch (points) {
       case PointSelector.Ids(var ids) -> ids;
       case PointSelector.Matching(var filter) ->
-          view.readHere(new ShardRead.Matching(filter), deadline());
+          view.readHere(new ShardRead.Matching(filter), deadline().reserving(memory));
     };
   }
 
@@ -115,8 +120,14 @@ final class Drafts {
   }
 
   private static UpdateOperation deleteVectors(
-      LocalView view, @Nullable List<PointId> ids, Filter filter, List<String> names) {
-    var all = new ArrayList<>(view.readHere(new ShardRead.Matching(filter), deadline()));
+      LocalView view,
+      @Nullable List<PointId> ids,
+      Filter filter,
+      List<String> names,
+      Reservation memory) {
+    var all =
+        new ArrayList<>(
+            view.readHere(new ShardRead.Matching(filter), deadline().reserving(memory)));
     if (ids != null) {
       all.addAll(ids);
     }

@@ -232,7 +232,9 @@ final class WritePath {
   /** That peer could not do it, or did not say. */
   private CompletionStage<UpdateResult> lost(
       LeaderQueue leaders, Optional<Handover> given, Throwable why) {
-    if (why instanceof PointsMovedException) {
+    // An overloaded leader is healthy, and its peers would only send it the same write.
+    if (why instanceof PointsMovedException
+        || (why instanceof RefusedException busy && busy.refusal() instanceof Refusal.Overloaded)) {
       return CompletableFuture.failedFuture(why);
     }
     boolean mayPass =

@@ -29,7 +29,13 @@ public final class LocalUpdates {
   /** Goes on with a write that another peer has handed on. */
   public CompletionStage<UpdateResult> write(
       ReplicaId id, ShardWrite write, WriteOptions options, int hops, Optional<Handover> handover) {
-    return routes.router(id).write(write, options, hops, handover);
+    if (!(write instanceof ShardWrite.Points)) {
+      return routes.router(id).write(write, options, hops, handover);
+    }
+    return replicas
+        .backlog()
+        .admit(id.collection(), options.timeout())
+        .thenCompose(_ -> routes.router(id).write(write, options, hops, handover));
   }
 
   /**

@@ -46,8 +46,7 @@ class KeyPlanTest {
   void withAnInitialStateThereIsOneReplica() {
     var twice = KeyedCollections.after(ShardingMethod.CUSTOM, List.of());
     var command =
-        (CreateShardKey)
-            KeyPlan.command(twice, wanted(1, null, null, ReplicaState.PARTIAL), KNOWN, KNOWN, 1);
+        KeyPlan.command(twice, wanted(1, null, null, ReplicaState.PARTIAL), KNOWN, KNOWN, 1);
     assertThat(command.placement())
         .singleElement()
         .satisfies(peers -> assertThat(peers).hasSize(1));
@@ -66,8 +65,7 @@ class KeyPlanTest {
   @Test
   void aKeyOfTheOnlyPeerIsActiveAtOnce() {
     var alone = peers(1);
-    var command =
-        (CreateShardKey) KeyPlan.command(CUSTOM, wanted(null, null, null, null), alone, alone, 1);
+    var command = KeyPlan.command(CUSTOM, wanted(null, null, null, null), alone, alone, 1);
     assertThat(command.initial()).isEqualTo(ReplicaState.ACTIVE);
   }
 
@@ -102,7 +100,7 @@ class KeyPlanTest {
   }
 
   private static CreateShardKey plan(NewShardKey wanted, List<PeerId> alive) {
-    return (CreateShardKey) KeyPlan.command(CUSTOM, wanted, KNOWN, alive, 1);
+    return KeyPlan.command(CUSTOM, wanted, KNOWN, alive, 1);
   }
 
   private static void refused(CollectionEntry entry, NewShardKey wanted, String text) {

@@ -6,7 +6,6 @@ import io.sampo.storage.payload.PathReader;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -16,6 +15,7 @@ import org.roaringbitmap.RoaringBitmap;
  */
 final class Elements {
   private final PathReader array;
+  private final IndexMemory memory;
 
   /** By element; replaced when it grows, so that who has it keeps what was in it. */
   private int[] rows = new int[64];
@@ -27,7 +27,8 @@ final class Elements {
    *
    * @param array its path, with {@code []} at the end
    */
-  Elements(JsonPath array) {
+  Elements(JsonPath array, IndexMemory memory) {
+    this.memory = memory;
     this.array = new PathReader(array);
   }
 
@@ -52,7 +53,7 @@ final class Elements {
 
   private void append(int row) {
     if (count == rows.length) {
-      rows = Arrays.copyOf(rows, 2 * count);
+      rows = memory.resize(rows, 2 * count);
     }
     rows[count++] = row;
   }

@@ -24,6 +24,13 @@ import org.roaringbitmap.RoaringBitmap;
  * of rows; what it answers are rows all the same. Guarded by {@link FieldIndexes}.
  */
 final class FieldIndex {
+  /** The objects and initial arrays of an empty index. */
+  private static final int EMPTY_BYTES = 3 << 10;
+
+  /** For the bitmaps that tell which rows have values, nulls and how many. */
+  private static final int BITMAP_BYTES_PER_ROW = 1;
+
+  private final IndexMemory memory;
   private final FieldSchema schema;
   private final PathReader path;
   private final ValueIndex values;
@@ -40,25 +47,29 @@ final class FieldIndex {
   /** {@code null} where the index was read from a file of an earlier release. */
   private final @Nullable ValueCounts counts;
 
-  FieldIndex(JsonPath field, FieldSchema schema) {
+  FieldIndex(JsonPath field, FieldSchema schema, IndexMemory memory) {
     this(
         field,
         schema,
-        elements(schema),
-        empty(schema),
+        memory,
+        elements(schema, memory),
+        empty(schema, memory),
         new RoaringBitmap(),
         new RoaringBitmap(),
-        new ValueCounts());
+        new ValueCounts(memory));
   }
 
   private FieldIndex(
       JsonPath field,
       FieldSchema schema,
+      IndexMemory memory,
       @Nullable Elements elements,
       ValueIndex values,
       RoaringBitmap present,
       RoaringBitmap nulls,
       @Nullable ValueCounts counts) {
+    memory.grow(EMPTY_BYTES + present.getLongCardinality() * BITMAP_BYTES_PER_ROW);
+    this.memory = memory;
     this.schema = schema;
     this.elements = elements;
     this.values = values;
@@ -68,13 +79,17 @@ final class FieldIndex {
     path = new PathReader(NestedFields.inner(field, schema));
   }
 
-  private static @Nullable Elements elements(FieldSchema schema) {
+  private static @Nullable Elements elements(FieldSchema schema, IndexMemory memory) {
     var array = NestedFields.array(schema);
-    return array == null ? null : new Elements(array);
+    return array == null ? null : new Elements(array, memory);
   }
 
   FieldSchema schema() {
     return schema;
+  }
+
+  IndexMemory memory() {
+    return memory;
   }
 
   void add(int row, byte[] payload) {
@@ -95,6 +110,7 @@ final class FieldIndex {
           return false;
         });
     values.endRow(row);
+    memory.grow(BITMAP_BYTES_PER_ROW);
   }
 
   private void addValue(int row, byte[] bytes, int at) {
@@ -230,16 +246,16 @@ final class FieldIndex {
     return rows;
   }
 
-  private static ValueIndex empty(FieldSchema schema) {
+  private static ValueIndex empty(FieldSchema schema, IndexMemory memory) {
     return switch (schema.type()) {
-      case KEYWORD -> new TermIndex(TermIndex.Kind.KEYWORD);
-      case UUID -> new TermIndex(TermIndex.Kind.UUID);
-      case BOOL -> new TermIndex(TermIndex.Kind.BOOL);
-      case INTEGER -> new NumberIndex(Kind.INTEGER, lookup(schema), range(schema));
-      case FLOAT -> new NumberIndex(Kind.FLOAT, false, true);
-      case DATETIME -> new NumberIndex(Kind.DATETIME, false, true);
-      case GEO -> new PlaceIndex();
-      case TEXT -> new TextIndex(schema.text());
+      case KEYWORD -> new TermIndex(TermIndex.Kind.KEYWORD, memory);
+      case UUID -> new TermIndex(TermIndex.Kind.UUID, memory);
+      case BOOL -> new TermIndex(TermIndex.Kind.BOOL, memory);
+      case INTEGER -> new NumberIndex(Kind.INTEGER, lookup(schema), range(schema), memory);
+      case FLOAT -> new NumberIndex(Kind.FLOAT, false, true, memory);
+      case DATETIME -> new NumberIndex(Kind.DATETIME, false, true, memory);
+      case GEO -> new PlaceIndex(memory);
+      case TEXT -> new TextIndex(schema.text(), memory);
     };
   }
 
@@ -269,30 +285,32 @@ final class FieldIndex {
    *
    * @param hasCounts whether it was this release
    */
-  static FieldIndex read(JsonPath field, FieldSchema schema, boolean hasCounts, DataInput in)
+  static FieldIndex read(
+      JsonPath field, FieldSchema schema, boolean hasCounts, DataInput in, IndexMemory memory)
       throws IOException {
-    var elements = elements(schema);
+    var elements = elements(schema, memory);
     if (elements != null) {
       elements.read(in);
     }
     var values =
         switch (schema.type()) {
-          case KEYWORD -> TermIndex.read(TermIndex.Kind.KEYWORD, in);
-          case UUID -> TermIndex.read(TermIndex.Kind.UUID, in);
-          case BOOL -> TermIndex.read(TermIndex.Kind.BOOL, in);
-          case INTEGER -> NumberIndex.read(Kind.INTEGER, lookup(schema), range(schema), in);
-          case FLOAT -> NumberIndex.read(Kind.FLOAT, false, true, in);
-          case DATETIME -> NumberIndex.read(Kind.DATETIME, false, true, in);
-          case GEO -> PlaceIndex.read(in);
-          case TEXT -> TextIndex.read(schema.text(), in);
+          case KEYWORD -> TermIndex.read(TermIndex.Kind.KEYWORD, in, memory);
+          case UUID -> TermIndex.read(TermIndex.Kind.UUID, in, memory);
+          case BOOL -> TermIndex.read(TermIndex.Kind.BOOL, in, memory);
+          case INTEGER -> NumberIndex.read(Kind.INTEGER, lookup(schema), range(schema), in, memory);
+          case FLOAT -> NumberIndex.read(Kind.FLOAT, false, true, in, memory);
+          case DATETIME -> NumberIndex.read(Kind.DATETIME, false, true, in, memory);
+          case GEO -> PlaceIndex.read(in, memory);
+          case TEXT -> TextIndex.read(schema.text(), in, memory);
         };
     return new FieldIndex(
         field,
         schema,
+        memory,
         elements,
         values,
         Bitmaps.read(in),
         Bitmaps.read(in),
-        hasCounts && in.readBoolean() ? ValueCounts.read(in) : null);
+        hasCounts && in.readBoolean() ? ValueCounts.read(in, memory) : null);
   }
 }

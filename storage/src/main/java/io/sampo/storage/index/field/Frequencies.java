@@ -3,7 +3,6 @@ package io.sampo.storage.index.field;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Frequencies {
   private static final int[] NONE = {};
+
+  private final IndexMemory memory;
 
   /** By term: pairs of a row and how often it has the term. */
   private int[][] pairs = new int[16][];
@@ -22,24 +23,28 @@ final class Frequencies {
   /** By row. */
   private int[] lengths = new int[64];
 
+  Frequencies(IndexMemory memory) {
+    this.memory = memory;
+  }
+
   void add(int term, int row) {
     if (term >= counts.length) {
       int capacity = Math.max(term + 1, counts.length * 2);
-      pairs = Arrays.copyOf(pairs, capacity);
-      counts = Arrays.copyOf(counts, capacity);
+      pairs = memory.resize(pairs, capacity);
+      counts = memory.resize(counts, capacity);
     }
     if (row >= lengths.length) {
-      lengths = Arrays.copyOf(lengths, Math.max(row + 1, lengths.length * 2));
+      lengths = memory.resize(lengths, Math.max(row + 1, lengths.length * 2));
     }
     lengths[row]++;
     int count = counts[term];
-    var list = count == 0 ? new int[2] : pairs[term];
+    var list = count == 0 ? memory.ints(2) : pairs[term];
     if (count > 0 && list[2 * count - 2] == row) {
       list[2 * count - 1]++;
       return;
     }
     if (2 * count == list.length) {
-      list = Arrays.copyOf(list, 2 * list.length);
+      list = memory.resize(list, 2 * list.length);
     }
     list[2 * count] = row;
     list[2 * count + 1] = 1;
@@ -69,15 +74,15 @@ final class Frequencies {
     }
   }
 
-  static Frequencies read(DataInput in) throws IOException {
-    var frequencies = new Frequencies();
+  static Frequencies read(DataInput in, IndexMemory memory) throws IOException {
+    var frequencies = new Frequencies(memory);
     int terms = in.readInt();
-    frequencies.pairs = new int[terms][];
-    frequencies.counts = new int[terms];
+    frequencies.pairs = memory.resize(frequencies.pairs, terms);
+    frequencies.counts = memory.resize(frequencies.counts, terms);
     for (int term = 0; term < terms; term++) {
       int count = in.readInt();
       frequencies.counts[term] = count;
-      frequencies.pairs[term] = new int[2 * count];
+      frequencies.pairs[term] = memory.ints(2 * count);
       for (int i = 0; i < 2 * count; i++) {
         frequencies.pairs[term][i] = in.readInt();
       }
@@ -90,7 +95,7 @@ final class Frequencies {
     for (int i = 0; i < 2 * counts[term]; i += 2) {
       int row = pairs[term][i];
       if (row >= lengths.length) {
-        lengths = Arrays.copyOf(lengths, Math.max(row + 1, lengths.length * 2));
+        lengths = memory.resize(lengths, Math.max(row + 1, lengths.length * 2));
       }
       lengths[row] += pairs[term][i + 1];
     }

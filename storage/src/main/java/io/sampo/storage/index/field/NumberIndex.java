@@ -11,7 +11,6 @@ import io.sampo.storage.payload.Datetimes;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Set;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +34,7 @@ final class NumberIndex implements ValueIndex {
   private final Kind kind;
   private final boolean lookup;
   private final boolean range;
+  private final IndexMemory memory;
   private final OrderedRuns pairs;
 
   private final RoaringBitmap indexed;
@@ -48,12 +48,18 @@ final class NumberIndex implements ValueIndex {
    * @param lookup whether exact matches are answered
    * @param range whether ranges and order are answered
    */
-  NumberIndex(Kind kind, boolean lookup, boolean range) {
-    this(kind, lookup, range, new OrderedRuns(), new RoaringBitmap());
+  NumberIndex(Kind kind, boolean lookup, boolean range, IndexMemory memory) {
+    this(kind, lookup, range, memory, new OrderedRuns(memory), new RoaringBitmap());
   }
 
   private NumberIndex(
-      Kind kind, boolean lookup, boolean range, OrderedRuns pairs, RoaringBitmap indexed) {
+      Kind kind,
+      boolean lookup,
+      boolean range,
+      IndexMemory memory,
+      OrderedRuns pairs,
+      RoaringBitmap indexed) {
+    this.memory = memory;
     this.kind = kind;
     this.lookup = lookup;
     this.range = range;
@@ -96,7 +102,7 @@ final class NumberIndex implements ValueIndex {
 
   private boolean addKey(long key) {
     if (keyCount == keysOfRow.length) {
-      keysOfRow = Arrays.copyOf(keysOfRow, keyCount * 2);
+      keysOfRow = memory.resize(keysOfRow, keyCount * 2);
     }
     keysOfRow[keyCount++] = key;
     return true;
@@ -297,8 +303,10 @@ final class NumberIndex implements ValueIndex {
     indexed.serialize(out);
   }
 
-  static NumberIndex read(Kind kind, boolean lookup, boolean range, DataInput in)
+  static NumberIndex read(
+      Kind kind, boolean lookup, boolean range, DataInput in, IndexMemory memory)
       throws IOException {
-    return new NumberIndex(kind, lookup, range, OrderedRuns.read(in), Bitmaps.read(in));
+    return new NumberIndex(
+        kind, lookup, range, memory, OrderedRuns.read(in, memory), Bitmaps.read(in));
   }
 }

@@ -38,10 +38,10 @@ final class OrderedRuns {
       return key == Long.MAX_VALUE ? size : lower(key + 1);
     }
 
-    Run merge(Run other) {
+    Run merge(Run other, IndexMemory memory) {
       int sum = Math.addExact(size, other.size);
-      long[] mergedKeys = new long[sum];
-      int[] mergedRows = new int[sum];
+      long[] mergedKeys = memory.longs(sum);
+      int[] mergedRows = memory.ints(sum);
       int left = 0;
       int right = 0;
       for (int i = 0; i < sum; i++) {
@@ -58,14 +58,26 @@ final class OrderedRuns {
           mergedRows[i] = other.rows[right++];
         }
       }
+      free(memory);
+      other.free(memory);
       return new Run(mergedKeys, mergedRows, sum);
+    }
+
+    private void free(IndexMemory memory) {
+      memory.free(keys);
+      memory.free(rows);
     }
   }
 
+  private final IndexMemory memory;
   private final List<Run> runs = new ArrayList<>();
   private final long[] tailKeys = new long[TAIL];
   private final int[] tailRows = new int[TAIL];
   private int tailSize;
+
+  OrderedRuns(IndexMemory memory) {
+    this.memory = memory;
+  }
 
   /** Adds the pairs of a row, each once; the keys may be in any order and are sorted in place. */
   void add(long[] keys, int count, int row) {
@@ -85,9 +97,14 @@ final class OrderedRuns {
         keys[distinct++] = keys[i];
       }
     }
-    int[] rows = new int[distinct];
-    Arrays.fill(rows, row);
-    push(new Run(Arrays.copyOf(keys, distinct), rows, distinct));
+    var run = newRun(distinct);
+    System.arraycopy(keys, 0, run.keys, 0, distinct);
+    Arrays.fill(run.rows, row);
+    push(run);
+  }
+
+  private Run newRun(int size) {
+    return new Run(memory.longs(size), memory.ints(size), size);
   }
 
   private void insert(long key, int row) {
@@ -108,14 +125,17 @@ final class OrderedRuns {
 
   private void flushTail() {
     if (tailSize > 0) {
-      push(new Run(Arrays.copyOf(tailKeys, tailSize), Arrays.copyOf(tailRows, tailSize), tailSize));
+      var run = newRun(tailSize);
+      System.arraycopy(tailKeys, 0, run.keys, 0, tailSize);
+      System.arraycopy(tailRows, 0, run.rows, 0, tailSize);
+      push(run);
       tailSize = 0;
     }
   }
 
   private void push(Run run) {
     while (!runs.isEmpty() && runs.getLast().size <= 2 * run.size) {
-      run = runs.removeLast().merge(run);
+      run = runs.removeLast().merge(run, memory);
     }
     runs.add(run);
   }
@@ -141,25 +161,23 @@ final class OrderedRuns {
   }
 
   void write(DataOutput out) throws IOException {
-    var all = new Run(new long[0], new int[0], 0);
-    for (var run : snapshot().reversed()) {
-      all = all.merge(run);
-    }
-    out.writeInt(all.size);
-    for (int i = 0; i < all.size; i++) {
-      out.writeLong(all.keys[i]);
-      out.writeInt(all.rows[i]);
+    var all = snapshot();
+    out.writeInt(all.stream().mapToInt(Run::size).sum());
+    var pairs = new OrderedRows(all, null, true, Long.MIN_VALUE, Integer.MAX_VALUE, false);
+    while (pairs.next()) {
+      out.writeLong(pairs.key());
+      out.writeInt(pairs.row());
     }
   }
 
-  static OrderedRuns read(DataInput in) throws IOException {
+  static OrderedRuns read(DataInput in, IndexMemory memory) throws IOException {
     int size = in.readInt();
-    var run = new Run(new long[size], new int[size], size);
+    var ordered = new OrderedRuns(memory);
+    var run = ordered.newRun(size);
     for (int i = 0; i < size; i++) {
       run.keys[i] = in.readLong();
       run.rows[i] = in.readInt();
     }
-    var ordered = new OrderedRuns();
     if (size > 0) {
       ordered.runs.add(run);
     }

@@ -5,17 +5,21 @@ import io.sampo.storage.payload.Places;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Rows and their places in columns, all looked at: no payload is fetched for it. */
 final class PlaceIndex implements ValueIndex {
+  private final IndexMemory memory;
   private int[] rows = new int[16];
   private double[] lons = new double[16];
   private double[] lats = new double[16];
   private int size;
   private final RoaringBitmap indexed = new RoaringBitmap();
+
+  PlaceIndex(IndexMemory memory) {
+    this.memory = memory;
+  }
 
   @Override
   public boolean add(int row, byte[] bytes, int at) {
@@ -30,9 +34,9 @@ final class PlaceIndex implements ValueIndex {
 
   private void append(int row, double lon, double lat) {
     if (size == rows.length) {
-      rows = Arrays.copyOf(rows, size * 2);
-      lons = Arrays.copyOf(lons, size * 2);
-      lats = Arrays.copyOf(lats, size * 2);
+      rows = memory.resize(rows, size * 2);
+      lons = memory.resize(lons, size * 2);
+      lats = memory.resize(lats, size * 2);
     }
     indexed.add(row);
     rows[size] = row;
@@ -84,8 +88,8 @@ final class PlaceIndex implements ValueIndex {
     }
   }
 
-  static PlaceIndex read(DataInput in) throws IOException {
-    var index = new PlaceIndex();
+  static PlaceIndex read(DataInput in, IndexMemory memory) throws IOException {
+    var index = new PlaceIndex(memory);
     for (int i = in.readInt(); i > 0; i--) {
       index.append(in.readInt(), in.readDouble(), in.readDouble());
     }

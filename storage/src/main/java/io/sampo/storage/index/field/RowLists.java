@@ -3,7 +3,6 @@ package io.sampo.storage.index.field;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -15,10 +14,27 @@ final class RowLists {
   /** From here on a bitmap is smaller than an array, or nearly so. */
   private static final int MAX_ARRAY_ROWS = 254;
 
+  /** A bitmap with its arrays and first container, without rows. */
+  private static final int BITMAP_BYTES = 160;
+
+  /** Two bytes in a sparse container, and its spare capacity. Dense containers take far less. */
+  private static final int MAX_BYTES_PER_BITMAP_ROW = 3;
+
+  private final IndexMemory memory;
+
+  /** The size of all bitmaps when it was last measured, and an upper bound of their growth. */
+  private long measuredBytes;
+
+  private long estimatedBytes;
+
   private int[] firsts = new int[16];
   private int[] @Nullable [] arrays = new int[16][];
   private @Nullable RoaringBitmap[] bitmaps = new RoaringBitmap[16];
   private int terms;
+
+  RowLists(IndexMemory memory) {
+    this.memory = memory;
+  }
 
   int terms() {
     return terms;
@@ -33,13 +49,19 @@ final class RowLists {
     }
     var bitmap = bitmaps[term];
     if (bitmap != null) {
-      bitmap.add(row);
+      if (bitmap.checkedAdd(row)) {
+        growBitmaps(MAX_BYTES_PER_BITMAP_ROW);
+      }
       return;
     }
     int[] array = arrays[term];
     if (array == null) {
       if (firsts[term] != row) {
-        arrays[term] = new int[] {2, firsts[term], row, 0};
+        array = memory.ints(4);
+        array[0] = 2;
+        array[1] = firsts[term];
+        array[2] = row;
+        arrays[term] = array;
       }
       return;
     }
@@ -53,14 +75,39 @@ final class RowLists {
       bitmap.add(row);
       bitmaps[term] = bitmap;
       arrays[term] = null;
+      memory.free(array);
+      growBitmaps(size(bitmap));
       return;
     }
     if (count + 1 == array.length) {
-      array = Arrays.copyOf(array, Math.min(array.length * 2, MAX_ARRAY_ROWS + 1));
+      array = memory.resize(array, Math.min(array.length * 2, MAX_ARRAY_ROWS + 1));
       arrays[term] = array;
     }
     array[count + 1] = row;
     array[0] = count + 1;
+  }
+
+  /** Measuring visits every term, so it is done only when the estimate has grown in proportion. */
+  private void growBitmaps(long bytes) {
+    memory.grow(bytes);
+    estimatedBytes += bytes;
+    if (estimatedBytes < Math.max(measuredBytes / 8, 4L * terms + 4096)) {
+      return;
+    }
+    long actualBytes = 0;
+    for (int term = 0; term < terms; term++) {
+      var bitmap = bitmaps[term];
+      actualBytes += bitmap == null ? 0 : size(bitmap);
+    }
+    memory.shrink(measuredBytes + estimatedBytes);
+    measuredBytes = actualBytes;
+    estimatedBytes = 0;
+    memory.grow(actualBytes);
+  }
+
+  private static long size(RoaringBitmap bitmap) {
+    long containerBytes = 48L * bitmap.getContainerCount();
+    return BITMAP_BYTES + containerBytes + bitmap.getLongSizeInBytes() * 5 / 4;
   }
 
   int count(int term) {
@@ -120,9 +167,9 @@ final class RowLists {
   private void grow() {
     if (terms == firsts.length) {
       int capacity = terms + (terms >> 1);
-      firsts = Arrays.copyOf(firsts, capacity);
-      arrays = Arrays.copyOf(arrays, capacity);
-      bitmaps = Arrays.copyOf(bitmaps, capacity);
+      firsts = memory.resize(firsts, capacity);
+      arrays = memory.resize(arrays, capacity);
+      bitmaps = memory.resize(bitmaps, capacity);
     }
   }
 
@@ -146,23 +193,24 @@ final class RowLists {
     }
   }
 
-  static RowLists read(DataInput in) throws IOException {
-    var lists = new RowLists();
+  static RowLists read(DataInput in, IndexMemory memory) throws IOException {
+    var lists = new RowLists(memory);
     lists.terms = in.readInt();
     int capacity = Math.max(lists.terms, 16);
-    lists.firsts = new int[capacity];
-    lists.arrays = new int[capacity][];
-    lists.bitmaps = new RoaringBitmap[capacity];
+    lists.firsts = memory.resize(lists.firsts, capacity);
+    lists.arrays = memory.resize(lists.arrays, capacity);
+    lists.bitmaps = memory.resize(lists.bitmaps, capacity);
     for (int term = 0; term < lists.terms; term++) {
       int count = in.readUnsignedByte();
       if (count == 0) {
         var bitmap = new RoaringBitmap();
         bitmap.deserialize(in);
         lists.bitmaps[term] = bitmap;
+        lists.growBitmaps(size(bitmap));
       } else if (count == 1) {
         lists.firsts[term] = in.readInt();
       } else {
-        int[] array = new int[count + 1];
+        int[] array = memory.ints(count + 1);
         array[0] = count;
         for (int i = 1; i <= count; i++) {
           array[i] = in.readInt();

@@ -43,8 +43,8 @@ final class TermIndex implements ValueIndex {
   /** The term of the row that is being added; -1 = none yet. */
   private int termOfRow = -1;
 
-  TermIndex(Kind kind) {
-    this(kind, new Terms(), new RowLists(), new RoaringBitmap(), new RoaringBitmap());
+  TermIndex(Kind kind, IndexMemory memory) {
+    this(kind, new Terms(memory), new RowLists(memory), new RoaringBitmap(), new RoaringBitmap());
   }
 
   private TermIndex(
@@ -270,8 +270,12 @@ final class TermIndex implements ValueIndex {
     several.serialize(out);
   }
 
-  static TermIndex read(Kind kind, DataInput in) throws IOException {
+  static TermIndex read(Kind kind, DataInput in, IndexMemory memory) throws IOException {
     return new TermIndex(
-        kind, Terms.read(in), RowLists.read(in), Bitmaps.read(in), Bitmaps.read(in));
+        kind,
+        Terms.read(in, memory),
+        RowLists.read(in, memory),
+        Bitmaps.read(in),
+        Bitmaps.read(in));
   }
 }

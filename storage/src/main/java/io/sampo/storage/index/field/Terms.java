@@ -11,6 +11,7 @@ import java.util.Arrays;
  * and about twelve more.
  */
 final class Terms {
+  private final IndexMemory memory;
   private byte[] arena = new byte[256];
 
   /** Where each term starts; one more than terms. */
@@ -20,6 +21,10 @@ final class Terms {
   private int[] slots = new int[32];
 
   private int size;
+
+  Terms(IndexMemory memory) {
+    this.memory = memory;
+  }
 
   int size() {
     return size;
@@ -42,11 +47,11 @@ final class Terms {
     }
     int start = starts[size];
     if (arena.length - start < length) {
-      arena = Arrays.copyOf(arena, Math.max(Math.addExact(start, length), arena.length * 2));
+      arena = memory.resize(arena, IndexMemory.capacity(arena.length, (long) start + length));
     }
     System.arraycopy(bytes, from, arena, start, length);
     if (size + 2 > starts.length) {
-      starts = Arrays.copyOf(starts, starts.length * 2);
+      starts = memory.resize(starts, IndexMemory.capacity(starts.length, size + 2));
     }
     starts[++size] = start + length;
     slots[slot] = size;
@@ -86,7 +91,9 @@ final class Terms {
   }
 
   private void rehash(int capacity) {
-    slots = new int[capacity];
+    var old = slots;
+    slots = memory.ints(capacity);
+    memory.free(old);
     for (int term = 0; term < size; term++) {
       int slot = hash(arena, starts[term], starts[term + 1] - starts[term]) & (capacity - 1);
       while (slots[slot] != 0) {
@@ -113,14 +120,14 @@ final class Terms {
     out.write(arena, 0, starts[size]);
   }
 
-  static Terms read(DataInput in) throws IOException {
-    var terms = new Terms();
+  static Terms read(DataInput in, IndexMemory memory) throws IOException {
+    var terms = new Terms(memory);
     terms.size = in.readInt();
-    terms.starts = new int[terms.size + 2];
+    terms.starts = memory.resize(terms.starts, terms.size + 2);
     for (int term = 0; term < terms.size; term++) {
       terms.starts[term + 1] = terms.starts[term] + in.readInt();
     }
-    terms.arena = new byte[Math.max(terms.starts[terms.size], 16)];
+    terms.arena = memory.resize(terms.arena, Math.max(terms.starts[terms.size], 16));
     in.readFully(terms.arena, 0, terms.starts[terms.size]);
     terms.rehash(Math.max(Integer.highestOneBit(Math.max(terms.size, 1)) * 4, 32));
     return terms;

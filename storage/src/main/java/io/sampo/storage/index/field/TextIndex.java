@@ -27,14 +27,14 @@ final class TextIndex implements ValueIndex {
   private final @Nullable TokenLists phrases;
   private final @Nullable Frequencies frequencies;
 
-  TextIndex(TextParams params) {
+  TextIndex(TextParams params, IndexMemory memory) {
     this(
         params,
-        new Terms(),
-        new RowLists(),
+        new Terms(memory),
+        new RowLists(memory),
         new RoaringBitmap(),
-        Objects.equals(params.phraseMatching(), true) ? new TokenLists() : null,
-        params.ranks() ? new Frequencies() : null);
+        Objects.equals(params.phraseMatching(), true) ? new TokenLists(memory) : null,
+        params.ranks() ? new Frequencies(memory) : null);
   }
 
   private TextIndex(
@@ -188,13 +188,13 @@ final class TextIndex implements ValueIndex {
     }
   }
 
-  static TextIndex read(TextParams params, DataInput in) throws IOException {
+  static TextIndex read(TextParams params, DataInput in, IndexMemory memory) throws IOException {
     return new TextIndex(
         params,
-        Terms.read(in),
-        RowLists.read(in),
+        Terms.read(in, memory),
+        RowLists.read(in, memory),
         Bitmaps.read(in),
-        in.readBoolean() ? TokenLists.read(in) : null,
-        in.readBoolean() ? Frequencies.read(in) : null);
+        in.readBoolean() ? TokenLists.read(in, memory) : null,
+        in.readBoolean() ? Frequencies.read(in, memory) : null);
   }
 }

@@ -10,6 +10,7 @@ final class TokenLists {
   /** Between two texts of a row: no phrase goes over it. */
   static final int BREAK = -1;
 
+  private final IndexMemory memory;
   private int[] tokens = new int[64];
 
   /** Where each row begins; one more than rows. */
@@ -17,12 +18,16 @@ final class TokenLists {
 
   private int rows;
 
+  TokenLists(IndexMemory memory) {
+    this.memory = memory;
+  }
+
   /** Adds to the row, which may be any behind the last. */
   void add(int row, int token) {
     endBefore(row);
     int end = starts[rows];
     if (end == tokens.length) {
-      tokens = Arrays.copyOf(tokens, end + (end >> 1));
+      tokens = memory.resize(tokens, IndexMemory.capacity(end, end + 1L));
     }
     tokens[end] = token;
     starts[rows]++;
@@ -32,7 +37,7 @@ final class TokenLists {
   private void endBefore(int row) {
     while (rows <= row) {
       if (rows + 2 > starts.length) {
-        starts = Arrays.copyOf(starts, starts.length * 2);
+        starts = memory.resize(starts, starts.length * 2);
       }
       starts[rows + 1] = starts[rows];
       rows++;
@@ -62,8 +67,8 @@ final class TokenLists {
     }
   }
 
-  static TokenLists read(DataInput in) throws IOException {
-    var lists = new TokenLists();
+  static TokenLists read(DataInput in, IndexMemory memory) throws IOException {
+    var lists = new TokenLists(memory);
     for (int row = 0, count = in.readInt(); row < count; row++) {
       lists.endBefore(row);
       for (int left = in.readInt(); left > 0; left--) {

@@ -20,8 +20,8 @@ final class ValueCounts {
 
   private final long[] number = new long[1];
 
-  ValueCounts() {
-    this(new RoaringBitmap(), new RoaringBitmap(), new OrderedRuns());
+  ValueCounts(IndexMemory memory) {
+    this(new RoaringBitmap(), new RoaringBitmap(), new OrderedRuns(memory));
   }
 
   private ValueCounts(RoaringBitmap none, RoaringBitmap one, OrderedRuns several) {
@@ -85,7 +85,7 @@ final class ValueCounts {
     several.write(out);
   }
 
-  static ValueCounts read(DataInput in) throws IOException {
-    return new ValueCounts(Bitmaps.read(in), Bitmaps.read(in), OrderedRuns.read(in));
+  static ValueCounts read(DataInput in, IndexMemory memory) throws IOException {
+    return new ValueCounts(Bitmaps.read(in), Bitmaps.read(in), OrderedRuns.read(in, memory));
   }
 }

@@ -1,10 +1,17 @@
 package io.sampo.storage.index.sparse;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** An inverted index in memory, to which one thread adds rows while others read. */
 public final class GrowingIndex implements InvertedIndex {
   private static final int INITIAL = 1 << 10;
+
+  /** The postings of an index with their first arrays, and its places in the table. */
+  private static final int BYTES_PER_INDEX = 136;
+
+  /** A row and a weight, in arrays that grow by half. */
+  private static final int BYTES_PER_WEIGHT = 11;
 
   /**
    * A hash table with open addressing. Postings know their index, which is final, so that a reader
@@ -13,6 +20,7 @@ public final class GrowingIndex implements InvertedIndex {
   private volatile @Nullable GrowingPostings[] table = new GrowingPostings[INITIAL];
 
   private int count;
+  private long weights;
   private volatile int rows;
 
   /** The weights of the next row, in any order. */
@@ -20,8 +28,30 @@ public final class GrowingIndex implements InvertedIndex {
     for (int i = 0; i < indices.length; i++) {
       postings(indices[i]).add(row, values[i]);
     }
+    weights += indices.length;
+    countRow(indices);
+  }
+
+  /** Like {@link #add}, but keeps only the weights at the {@code wanted} indices, which ascend. */
+  public void addOnly(int[] wanted, int row, int[] indices, float[] values) {
+    for (int i = 0; i < indices.length; i++) {
+      if (Arrays.binarySearch(wanted, indices[i]) >= 0) {
+        postings(indices[i]).add(row, values[i]);
+        weights++;
+      }
+    }
+    countRow(indices);
+  }
+
+  private void countRow(int[] indices) {
     int before = rows;
     rows = indices.length > 0 ? before + 1 : before;
+  }
+
+  /** Its heap at most, once it has so many more weights. For the thread that adds. */
+  public long heapBytes(int moreWeights) {
+    return ((long) count + moreWeights) * BYTES_PER_INDEX
+        + (weights + moreWeights) * BYTES_PER_WEIGHT;
   }
 
   @Override

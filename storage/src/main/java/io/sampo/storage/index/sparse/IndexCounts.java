@@ -1,5 +1,6 @@
 package io.sampo.storage.index.sparse;
 
+import io.sampo.storage.model.Reservation;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
@@ -7,12 +8,30 @@ import java.util.stream.IntStream;
 final class IndexCounts {
   private static final int INITIAL = 1 << 10;
 
+  /** Enough for the usual vocabularies, whose merges must succeed also when the budget is full. */
+  private static final int MAX_UNRESERVED_PLACES = 1 << 18;
+
+  /** The table, the sorted indices, and the writer's position in each list. */
+  private static final int BYTES_PER_PLACE = 20;
+
   private int[] indices = new int[INITIAL];
 
   /** Where it is 0 the place is free. */
   private int[] counts = new int[INITIAL];
 
+  private final Reservation memory;
+  private long reservedBytes;
   private int size;
+
+  IndexCounts(Reservation memory) {
+    this.memory = memory;
+  }
+
+  /** Returns the memory to the budget. */
+  void release() {
+    memory.shrink(reservedBytes);
+    reservedBytes = 0;
+  }
 
   void add(int index) {
     int place = place(index);
@@ -25,6 +44,11 @@ final class IndexCounts {
   }
 
   private void grow() {
+    if (counts.length >= MAX_UNRESERVED_PLACES) {
+      long bytes = 2L * counts.length * BYTES_PER_PLACE;
+      memory.grow(bytes - reservedBytes);
+      reservedBytes = bytes;
+    }
     var oldIndices = indices;
     var oldCounts = counts;
     indices = new int[2 * oldIndices.length];

@@ -3,6 +3,8 @@ package io.sampo.storage.index.sparse;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.vector.SparseRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -22,7 +24,7 @@ public final class PostingsWriter {
   private final SparseRows rows;
   private final int rowCount;
   private final long bufferBytes;
-  private final IndexCounts counts = new IndexCounts();
+  private final IndexCounts counts;
 
   /** By place: the next free one of its rows in the buffer, or {@code -1} in another walk. */
   private long[] next = {};
@@ -30,16 +32,26 @@ public final class PostingsWriter {
   /** Rows with a weight. */
   private int weighted;
 
-  PostingsWriter(SparseRows rows, int rowCount, long bufferBytes) {
+  PostingsWriter(SparseRows rows, int rowCount, long bufferBytes, Reservation memory) {
+    this.counts = new IndexCounts(memory);
     this.rows = rows;
     this.rowCount = rowCount;
     this.bufferBytes = bufferBytes;
   }
 
   /** Of the rows below {@code rowCount}. */
-  public static PostingsFile write(Disk disk, Path path, SparseRows rows, int rowCount) {
-    return new PostingsWriter(rows, rowCount, BUFFER_BYTES)
-        .write(AppendFile.create(disk, path, PostingsFile.CHUNK));
+  public static PostingsFile write(
+      Disk disk, Path path, SparseRows rows, int rowCount, Reservation memory) {
+    var writer = new PostingsWriter(rows, rowCount, BUFFER_BYTES, memory);
+    var file = AppendFile.create(disk, path, PostingsFile.CHUNK);
+    try {
+      return writer.write(file);
+    } catch (RefusedException e) {
+      file.close();
+      throw e;
+    } finally {
+      writer.counts.release();
+    }
   }
 
   PostingsFile write(AppendFile file) {

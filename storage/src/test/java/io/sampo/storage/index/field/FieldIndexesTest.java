@@ -9,6 +9,7 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy.Direction;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
@@ -169,7 +170,9 @@ final class FieldIndexesTest {
     for (int format = 1; format <= 2; format++) {
       byte[] file = Base64.getDecoder().decode(OLDER);
       file[0] = (byte) format;
-      var indexes = FieldIndexes.read(new DataInputStream(new ByteArrayInputStream(file)), wanted);
+      var indexes =
+          FieldIndexes.read(
+              new DataInputStream(new ByteArrayInputStream(file)), wanted, Reservation.UNLIMITED);
       assertThat(indexes.schemas().containsKey(N))
           .as("moments of 1 lack some")
           .isEqualTo(format == 2);
@@ -257,7 +260,9 @@ final class FieldIndexesTest {
   private static FieldIndexes read(ByteArrayOutputStream file, Map<JsonPath, FieldSchema> wanted)
       throws IOException {
     return FieldIndexes.read(
-        new DataInputStream(new ByteArrayInputStream(file.toByteArray())), wanted);
+        new DataInputStream(new ByteArrayInputStream(file.toByteArray())),
+        wanted,
+        Reservation.UNLIMITED);
   }
 
   private static int count(FieldIndexes indexes, String keyword, int bound) {

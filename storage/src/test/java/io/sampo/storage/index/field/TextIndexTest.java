@@ -6,6 +6,7 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
@@ -87,7 +88,7 @@ class TextIndexTest {
     var bytes = new ByteArrayOutputStream();
     indexes.write(new DataOutputStream(bytes));
     var in = new DataInputStream(new ByteArrayInputStream(bytes.toByteArray()));
-    var read = FieldIndexes.read(in, Map.of(T, wanted));
+    var read = FieldIndexes.read(in, Map.of(T, wanted), Reservation.UNLIMITED);
     if (!read.schemas().isEmpty()) {
       check(read);
     }
@@ -121,8 +122,8 @@ class TextIndexTest {
     out.writeUTF("TEXT");
     out.writeUTF(text.toString());
     out.writeUTF("");
-    new FieldIndex(T, wanted).write(out);
+    new FieldIndex(T, wanted, new IndexMemory(Reservation.UNLIMITED, Long.MAX_VALUE)).write(out);
     var in = new DataInputStream(new ByteArrayInputStream(earlier.toByteArray()));
-    assertThat(FieldIndexes.read(in, Map.of(T, wanted)).schemas()).isEmpty();
+    assertThat(FieldIndexes.read(in, Map.of(T, wanted), Reservation.UNLIMITED).schemas()).isEmpty();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.vector.SparseRows;
 import io.sampo.storage.vector.VariableRows;
@@ -83,7 +84,7 @@ class InvertedIndexTest {
     }
     var path = folder.resolve("postings");
     var written =
-        new PostingsWriter(rows, ROWS, bufferBytes)
+        new PostingsWriter(rows, ROWS, bufferBytes, Reservation.UNLIMITED)
             .write(AppendFile.create(LocalDisk.INSTANCE, path, PostingsFile.CHUNK));
     var opened = PostingsFile.open(LocalDisk.INSTANCE, path, written.file().extent());
 

@@ -1,0 +1,130 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.Reservation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes that this node's replicas have accepted and not yet applied, counted in the memory
+ * budget. Thread-safe.
+ *
+ * <p>While the backlog is full, a client's write waits before it is logged anywhere, and is then
+ * rejected. A write from another replica is logged elsewhere already, and rejecting it would make
+ * this replica Dead: it is acknowledged late instead, which slows down the other peer's clients.
+ */
+public final class WriteBacklog {
+  /** Outlasts a burst of uploads, and stays below the usual timeouts of clients. */
+  static final Duration MAX_CLIENT_WAIT = Duration.ofSeconds(10);
+
+  /** Half the time after which the sender of a write declares this replica Dead. */
+  static final Duration MAX_ACKNOWLEDGEMENT_DELAY = Duration.ofSeconds(30);
+
+  /** More only lengthens the time until an acknowledged write can be read. */
+  private static final long MAX_LIMIT_BYTES = 256L << 20;
+
+  private static final CompletionStage<Void> ROOM = CompletableFuture.completedFuture(null);
+
+  private final MemoryBudget budget;
+  private final Reservation reservation;
+  private final Scheduler scheduler;
+  private final long limitBytes;
+  private final Map<UUID, Long> bytesByCollection = new HashMap<>();
+  private final Map<UUID, CompletableFuture<Void>> awaitedRoom = new HashMap<>();
+  private long totalBytes;
+
+  WriteBacklog(MemoryBudget budget, Scheduler scheduler) {
+    this.budget = budget;
+    this.reservation = budget.open(MemoryBudget.Use.WRITE_BACKLOG);
+    this.scheduler = scheduler;
+    this.limitBytes = Math.min(budget.limitBytes() / 4, MAX_LIMIT_BYTES);
+  }
+
+  /**
+   * Completes when a client's write to the collection may begin, or fails with {@link
+   * Refusal.Overloaded}.
+   *
+   * @param timeout the client's, {@code null} if it set none
+   */
+  public CompletionStage<Void> admit(UUID collection, @Nullable Duration timeout) {
+    var room = room(collection);
+    if (room == null) {
+      return ROOM;
+    }
+    var wait =
+        timeout == null || timeout.compareTo(MAX_CLIENT_WAIT) > 0 ? MAX_CLIENT_WAIT : timeout;
+    return scheduler
+        .within(wait, room)
+        .exceptionallyCompose(
+            _ ->
+                CompletableFuture.failedFuture(
+                    new RefusedException(
+                        new Refusal.Overloaded(
+                            "writes arrive faster than this node applies them; retry later"))));
+  }
+
+  /** Completes like {@code logged}, but not before there is room or the delay is used up. */
+  CompletionStage<Long> acknowledge(UUID collection, CompletionStage<Long> logged) {
+    var room = room(collection);
+    return room == null
+        ? logged
+        : logged.thenCompose(
+            operation ->
+                scheduler.within(MAX_ACKNOWLEDGEMENT_DELAY, room).handle((_, _) -> operation));
+  }
+
+  /** Whether late acknowledgements have not helped, so that more writes would end the process. */
+  synchronized boolean isExhausted() {
+    return totalBytes > budget.limitBytes();
+  }
+
+  /** Counts bytes that are on the heap already, until {@code applied} completes in any way. */
+  void hold(UUID collection, long bytes, CompletionStage<?> applied) {
+    reservation.force(bytes);
+    synchronized (this) {
+      totalBytes += bytes;
+      bytesByCollection.merge(collection, bytes, Long::sum);
+    }
+    applied.whenComplete((_, _) -> release(collection, bytes));
+  }
+
+  /** For finding out which points an update is about. The caller closes it. */
+  Reservation openScratch() {
+    return budget.open(MemoryBudget.Use.REQUEST);
+  }
+
+  private void release(UUID collection, long bytes) {
+    var woken = new ArrayList<CompletableFuture<Void>>();
+    synchronized (this) {
+      totalBytes -= bytes;
+      bytesByCollection.computeIfPresent(collection, (_, own) -> own == bytes ? null : own - bytes);
+      awaitedRoom
+          .entrySet()
+          .removeIf(awaited -> !isFull(awaited.getKey()) && woken.add(awaited.getValue()));
+    }
+    reservation.shrink(bytes);
+    woken.forEach(room -> room.complete(null));
+  }
+
+  /** A future of the caller's own that completes when there is room; {@code null} if there is. */
+  private synchronized @Nullable CompletableFuture<Void> room(UUID collection) {
+    return isFull(collection)
+        ? awaitedRoom.computeIfAbsent(collection, _ -> new CompletableFuture<>()).copy()
+        : null;
+  }
+
+  /** A slow collection gets half, and one without a backlog is hardly held up by the others. */
+  private boolean isFull(UUID collection) {
+    long own = bytesByCollection.getOrDefault(collection, 0L);
+    return own > limitBytes / 2 || totalBytes > (own == 0 ? 2 * limitBytes : limitBytes);
+  }
+}

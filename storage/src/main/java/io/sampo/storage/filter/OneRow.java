@@ -1,0 +1,37 @@
+package io.sampo.storage.filter;
+
+import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.schema.FieldSchema;
+import java.util.Map;
+
+/**
+ * One row as a segment of its own. Where an index is not loaded, each row is indexed alone, so that
+ * a condition matches exactly the rows that it would match with the index.
+ */
+record OneRow(CurrentRow row, FieldIndexes indexes) implements SegmentRows {
+  static boolean matches(Condition condition, CurrentRow row, Map<JsonPath, FieldSchema> schemas) {
+    var payload = new Payload(row.payload());
+    var alone = new OneRow(row, FieldIndexes.ofOneRow(schemas, payload));
+    return FilterPlan.of(Filter.must(condition), alone).newTest(_ -> payload).test(0);
+  }
+
+  @Override
+  public int rows() {
+    return 1;
+  }
+
+  @Override
+  public PointId id(int number) {
+    return row.id();
+  }
+
+  @Override
+  public boolean hasVector(int number, String name) {
+    return row.hasVector(name);
+  }
+}

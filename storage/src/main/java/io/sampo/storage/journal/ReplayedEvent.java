@@ -1,0 +1,28 @@
+package io.sampo.storage.journal;
+
+import java.util.concurrent.Callable;
+
+/**
+ * A replayed event that is still encoded in the mapped WAL. Pekko has no backpressure for replays,
+ * so decoded events of all replicas would wait in their mailboxes at once. The actor decodes each
+ * in its event adapter instead.
+ */
+public final class ReplayedEvent {
+  /** Marks a serializer whose events are replayed in this form. */
+  public interface Deferring {}
+
+  private final Callable<Object> decoder;
+
+  ReplayedEvent(Callable<Object> decoder) {
+    this.decoder = decoder;
+  }
+
+  /** To be called once. */
+  public Object decode() {
+    try {
+      return decoder.call();
+    } catch (Exception e) {
+      throw new IllegalStateException("an event of the WAL cannot be decoded: " + e, e);
+    }
+  }
+}

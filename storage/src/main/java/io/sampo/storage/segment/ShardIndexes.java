@@ -1,0 +1,215 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.index.field.FieldIndexes.Failure;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.operation.LoggedOperation;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.segment.UsageMeter.Tally;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The payload indexes of a shard, and which of them have failed. An index that fails in one segment
+ * is unloaded in all, which leaves the memory to other indexes, and is built again when there is
+ * room. Used under the shard's lock, except where noted.
+ */
+final class ShardIndexes {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardIndexes.class);
+
+  private final Path folder;
+  private final Reservation memory;
+  private final Tally tally;
+  private final Map<JsonPath, LoggedOperation> creations = new LinkedHashMap<>();
+
+  /** With the bytes that all segments together needed. */
+  private final Map<JsonPath, Failure> failures = new ConcurrentHashMap<>();
+
+  /** A merged segment lacks an index that the shard has. */
+  private volatile boolean incomplete;
+
+  ShardIndexes(Path folder, Reservation memory, Tally tally) {
+    this.folder = folder;
+    this.memory = memory;
+    this.tally = tally;
+  }
+
+  Map<JsonPath, FieldSchema> schemas() {
+    return IndexBuild.schemas(creations.values());
+  }
+
+  List<LoggedOperation> creations() {
+    return List.copyOf(creations.values());
+  }
+
+  /** Takes over an index from the manifest; {@link #restore} loads it. */
+  void declare(LoggedOperation creation) {
+    creations.put(IndexBuild.creation(creation).field(), creation);
+  }
+
+  /** The operation that created the index, {@code null} if there is none. */
+  @Nullable LoggedOperation creation(JsonPath field) {
+    return creations.get(field);
+  }
+
+  /** Creates or replaces an index; readers see it in a segment whole or not at all. */
+  void create(LoggedOperation creation, List<Segment> segments) {
+    var create = IndexBuild.creation(creation);
+    creations.put(create.field(), creation);
+    failures.remove(create.field());
+    build(create.field(), create.schema(), segments);
+  }
+
+  void drop(JsonPath field, List<Segment> segments) {
+    creations.remove(field);
+    failures.remove(field);
+    segments.forEach(segment -> segment.indexes().drop(field));
+  }
+
+  /** The indexes of a new segment. */
+  FieldIndexes empty() {
+    var indexes = FieldIndexes.empty(memory);
+    schemas()
+        .forEach(
+            (field, schema) -> {
+              var failure = failures.get(field);
+              if (failure == null) {
+                indexes.create(field, schema, 0, _ -> Payload.EMPTY);
+              } else {
+                indexes.unload(field, schema, failure);
+              }
+            });
+    return indexes;
+  }
+
+  /** Loads the indexes of the last of these segments, which is being opened. */
+  void restore(List<Segment> opened) {
+    var segment = opened.getLast();
+    var wanted = schemas();
+    wanted.keySet().removeAll(failures.keySet());
+    segment.readIndexes(wanted, tally);
+    schemas()
+        .forEach(
+            (field, schema) -> {
+              var failure = failures.get(field);
+              if (failure != null) {
+                segment.indexes().unload(field, schema, failure);
+              } else if (segment.indexes().failure(field) == null) {
+                IndexBuild.restore(segment, field, schema, tally);
+              }
+              noticeFailure(field, segment, opened);
+            });
+    tally.publish();
+  }
+
+  /** To be called when rows were added to the group's appendable segment. */
+  void noticeFailures(SegmentGroup points) {
+    for (var field : creations.keySet()) {
+      var segment = points.appender().segment();
+      if (segment.indexes().failure(field) != null && !failures.containsKey(field)) {
+        noticeFailure(field, segment, points.segments());
+      }
+    }
+  }
+
+  /** A merge holds each index twice, so one that did not fit beside its sources may fit now. */
+  void merged(Segment merged, List<Segment> sources) {
+    schemas()
+        .forEach(
+            (field, schema) -> {
+              var failure = failures.get(field);
+              if (failure != null) {
+                merged.indexes().unload(field, schema, failure);
+              } else if (merged.indexes().failure(field) != null) {
+                incomplete = true;
+                sources.forEach(source -> source.indexes().unloadAll());
+              }
+            });
+  }
+
+  /** Whether {@link #retry} has something to do. Any thread. */
+  boolean isRetryDue() {
+    return incomplete || failures.values().stream().anyMatch(this::mayFit);
+  }
+
+  /** Builds the missing indexes that may fit now. */
+  void retry(List<Segment> segments) {
+    incomplete = false;
+    schemas()
+        .forEach(
+            (field, schema) -> {
+              var failure = failures.get(field);
+              if (failure == null || mayFit(failure)) {
+                failures.remove(field);
+                build(field, schema, segments);
+                if (failure != null && !failures.containsKey(field)) {
+                  LOG.info("{}: the payload index of `{}` is built again", folder, field);
+                }
+              }
+            });
+    tally.publish();
+  }
+
+  /** Each failed attempt raises the need, so the attempts end unless more memory is freed. */
+  private boolean mayFit(Failure failure) {
+    long bytes = failure.neededBytes() + failure.neededBytes() / 4;
+    if (!(failure.cause() instanceof RefusedException) || !memory.tryGrow(bytes)) {
+      return false;
+    }
+    memory.shrink(bytes);
+    return true;
+  }
+
+  private void build(JsonPath field, FieldSchema schema, List<Segment> segments) {
+    for (var segment : segments) {
+      IndexBuild.create(segment, field, schema, tally);
+      if (segment.indexes().failure(field) != null) {
+        noticeFailure(field, segment, segments);
+        return;
+      }
+    }
+  }
+
+  private void noticeFailure(JsonPath field, Segment failed, List<Segment> segments) {
+    var first = failed.indexes().failure(field);
+    var creation = creations.get(field);
+    if (first == null || creation == null || failures.containsKey(field)) {
+      return;
+    }
+    long neededBytes = first.neededBytes();
+    for (var segment : segments) {
+      neededBytes += segment.indexes().bytes(field);
+    }
+    var failure = new Failure(first.cause(), neededBytes);
+    failures.put(field, failure);
+    var schema = IndexBuild.creation(creation).schema();
+    segments.forEach(segment -> segment.indexes().unload(field, schema, failure));
+    LOG.atWarn()
+        .setCause(first.cause() instanceof RefusedException ? null : first.cause())
+        .log("{}: {}", folder, describe(field, failure));
+  }
+
+  /** The reason for each index that has failed. Any thread. */
+  Map<JsonPath, String> failures() {
+    var reasons = new LinkedHashMap<JsonPath, String>();
+    failures.forEach((field, failure) -> reasons.put(field, describe(field, failure)));
+    return reasons;
+  }
+
+  private static String describe(JsonPath field, Failure failure) {
+    var why =
+        failure.cause() instanceof RefusedException denied
+            ? denied.refusal().text()
+            : failure.cause().toString();
+    return "the payload index of `%s` is not built. %s".formatted(field, why);
+  }
+}
