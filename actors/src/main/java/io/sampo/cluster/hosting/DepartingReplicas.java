@@ -168,9 +168,10 @@ public final class DepartingReplicas {
   }
 
   private boolean isPast(Replica now) {
-    long shiftMillis = ShardTime.shiftMillis(now.latestHlt(), peers.now().toEpochMilli());
+    var time = peers.bounded(peers.now());
+    long shiftMillis = ShardTime.shiftMillis(now.latestHlt(), time.toEpochMilli());
     var last = Instant.ofEpochMilli((now.latestHlt() >> COUNTER_BITS) - shiftMillis);
-    return last.plus(LONGEST_ABSENCE).isBefore(peers.now());
+    return last.plus(LONGEST_ABSENCE).isBefore(time);
   }
 
   private void give(Leaving leaves, int attempt, Runnable over) {

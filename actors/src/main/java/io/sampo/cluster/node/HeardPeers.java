@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -79,6 +80,17 @@ record HeardPeers(
   @Override
   public Instant now() {
     return clock.instant();
+  }
+
+  @Override
+  public Instant bounded(Instant local) {
+    return Instant.ofEpochMilli(
+        liveness.clocks().bounded(local.toEpochMilli(), nanoTime.getAsLong()));
+  }
+
+  @Override
+  public Map<PeerId, Duration> clockSkews() {
+    return liveness.clocks().skews(clock.millis(), nanoTime.getAsLong());
   }
 
   @Override

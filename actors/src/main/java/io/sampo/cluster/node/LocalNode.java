@@ -235,7 +235,7 @@ public final class LocalNode {
                         new SetCopying(sets, client),
                         new SetDeletions(sets, plane.peers()),
                         self,
-                        settings.clock()),
+                        () -> plane.peers().bounded(settings.clock().instant())),
                     settings.mode().recoveryMode(),
                     executors.opens(),
                     idle.watching(executors.applies()))),
@@ -275,6 +275,7 @@ public final class LocalNode {
             quotas,
             new PeerQuotas(quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
             new Issues(catalog::state, registry::find, settings.clock(), care.slowRead()));
+    upkeep.issues().watchClocks(plane.peers()::clockSkews);
     var apis =
         LocalApis.of(
             new LocalApis.Dependencies(

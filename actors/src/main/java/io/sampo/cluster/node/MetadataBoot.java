@@ -135,6 +135,7 @@ final class MetadataBoot {
 
   private MetadataPlane clustered(ClusterSetup setup, PeerNetwork network, Executor joins) {
     var liveness = new Liveness(setup.silenceLimit());
+    liveness.onBeat(new ClockWatch(liveness.clocks(), settings.clock(), settings.nanoTime()));
     var admitted =
         setup.bootstrap().flatMap(at -> joinIfNeeded(setup, PeerAddress.of(at), network));
     var joined = admitted.isPresent();

@@ -3,6 +3,7 @@ package io.sampo.cluster.upkeep;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.FieldSchema.FieldType;
+import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,13 @@ public sealed interface Issue {
   record FailedIndex(String collection, JsonPath field, String reason, Instant seen)
       implements Issue {}
 
+  /**
+   * A peer's clock is far from this peer's.
+   *
+   * @param ahead negative if that clock is behind
+   */
+  record ClockSkew(PeerId peer, Duration ahead, Instant seen) implements Issue {}
+
   /** The collection it is about. */
   default @Nullable String relatedCollection() {
     return switch (this) {
@@ -42,7 +50,7 @@ public sealed interface Issue {
       case DifferingReplicas replicas -> replicas.collection();
       case ShardSetAside shard -> shard.collection();
       case FailedIndex index -> index.collection();
-      case TooManyCollections _ -> null;
+      case ClockSkew _, TooManyCollections _ -> null;
     };
   }
 }

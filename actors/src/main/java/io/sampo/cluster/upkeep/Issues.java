@@ -2,6 +2,7 @@ package io.sampo.cluster.upkeep;
 
 import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.cluster.upkeep.Issue.ClockSkew;
 import io.sampo.cluster.upkeep.Issue.DifferingReplicas;
 import io.sampo.cluster.upkeep.Issue.FailedIndex;
 import io.sampo.cluster.upkeep.Issue.ShardSetAside;
@@ -40,6 +41,8 @@ public final class Issues {
 
   /** How many collections there were when the issues were cleared. */
   private volatile int accepted;
+
+  private volatile Supplier<Map<PeerId, Duration>> clockSkews = Map::of;
 
   private record Field(String collection, JsonPath path) {}
 
@@ -90,6 +93,11 @@ public final class Issues {
                         entry.name(), replica.shard().value(), peer, self, clock.instant())));
   }
 
+  /** Sets the source of the peers whose clocks are too far ahead of this peer's, or behind. */
+  public void watchClocks(Supplier<Map<PeerId, Duration>> skews) {
+    clockSkews = skews;
+  }
+
   /** Both hold the same. */
   public void agrees(ReplicaId replica, PeerId peer) {
     differing.remove(new Pair(replica, peer));
@@ -112,6 +120,7 @@ public final class Issues {
                     .isEmpty());
     var all = new ArrayList<Issue>(fields.values());
     all.addAll(differing.values());
+    clockSkews.get().forEach((peer, ahead) -> all.add(new ClockSkew(peer, ahead, clock.instant())));
     state.collections().values().forEach(entry -> all.addAll(ofReplicas(entry)));
     int collections = state.collections().size();
     if (collections > Math.max(MANY_COLLECTIONS, accepted)) {

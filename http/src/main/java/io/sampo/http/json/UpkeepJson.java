@@ -102,6 +102,23 @@ public final class UpkeepJson {
                   "Collection `%s` was slow to answer: a filter uses `%s`, which has no index for it"
                       .formatted(collection, field))
               .object("solution", all -> all.object("immediate", it -> index(issue, it)));
+      case Issue.ClockSkew(var peer, var ahead, _) ->
+          members
+              .always("id", "CLOCK_SKEW/" + peer)
+              .always(
+                  "description",
+                  "The clock of peer %s is %s s %s this peer's"
+                      .formatted(
+                          peer,
+                          ahead.abs().toSeconds(),
+                          ahead.isNegative() ? "behind" : "ahead of"))
+              .object(
+                  "solution",
+                  all ->
+                      all.always(
+                          "refactor",
+                          "Synchronize the clocks, for example with NTP. Until then writes get"
+                              + " their timestamps from the median clock of the cluster"));
       case Issue.DifferingReplicas(var collection, var shard, var peer, var from, _) ->
           members
               .always("id", "DIFFERING_REPLICAS/%s.%d.%s".formatted(collection, shard, peer))

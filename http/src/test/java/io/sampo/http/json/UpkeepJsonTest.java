@@ -9,6 +9,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,12 +24,14 @@ class UpkeepJsonTest {
           List.of(
               new Issue.UnindexedField("cities", country, FieldType.KEYWORD, Instant.EPOCH),
               new Issue.FailedIndex("cities", country, "too large", Instant.EPOCH),
+              new Issue.ClockSkew(new PeerId(7), Duration.ofMinutes(-2), Instant.EPOCH),
               new Issue.ShardSetAside("cities", 2, "torn", Instant.EPOCH)),
           out);
     }
     assertThat(text.toString())
         .contains("\"id\":\"UNINDEXED_FIELD/cities/country\"")
         .contains("\"id\":\"FAILED_INDEX/cities/country\"", "too large")
+        .contains("\"id\":\"CLOCK_SKEW/7\"", "120 s behind")
         .contains("\"id\":\"SHARD_SET_ASIDE/cities/2\"", "torn");
   }
 

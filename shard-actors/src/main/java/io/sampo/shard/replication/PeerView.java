@@ -4,6 +4,7 @@ import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -28,6 +29,16 @@ public interface PeerView {
 
   /** This moment, on this peer's clock. */
   Instant now();
+
+  /** The time for timestamps: that of the local clock, bounded by the clocks of other peers. */
+  default Instant bounded(Instant local) {
+    return local;
+  }
+
+  /** The live peers whose clocks are too far from this peer's, and how far each is ahead. */
+  default Map<PeerId, Duration> clockSkews() {
+    return Map.of();
+  }
 
   /** Whether that moment on the clock of that peer has passed. */
   boolean hasPassed(Instant moment, PeerId onClockOf);
