@@ -1,6 +1,5 @@
 package io.sampo.storage.quantization;
 
-import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -9,7 +8,8 @@ import java.nio.ByteOrder;
 /// equal steps, and two numbers that make the estimated similarity to a query right on average (as
 /// "RaBitQ" does for one bit, SIGMOD 2024):
 ///
-/// `similarity(query, vector) ≈ similarity(query, middle) + add + times * Σ level * rotated query`
+/// `similarity(query, vector) ≈ similarity(query, middle) + weight * add + times * Σ level *
+/// rotated query`
 ///
 /// Levels are the odd numbers around zero: -1 and 1, or -3, -1, 1 and 3, and so on.
 ///
@@ -32,17 +32,14 @@ final class CompactCodes {
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private final int bits;
-  private final Distance distance;
+  private final CodeSpace space;
   private final float[] middle;
   private final int[] levels;
 
-  /**
-   * @param middle rotated
-   */
-  CompactCodes(int bits, Distance distance, float[] middle) {
+  CompactCodes(int bits, CodeSpace space) {
     this.bits = bits;
-    this.distance = distance;
-    this.middle = middle;
+    this.space = space;
+    middle = space.encodedMiddle();
     levels = new int[middle.length];
   }
 
@@ -51,7 +48,7 @@ final class CompactCodes {
   }
 
   /** Half of the best distance of levels for normally distributed numbers (Max, 1960). */
-  private static float half(int bits) {
+  static float half(int bits) {
     return switch (bits) {
       case 1 -> 0.798f;
       case 2 -> 0.498f;
@@ -87,9 +84,9 @@ final class CompactCodes {
       product += middle[i] * gap;
     }
     float times = match > 0 ? squares / match : 0;
-    boolean isEuclid = distance == Distance.EUCLID;
+    boolean isEuclid = space.isEuclid();
     float add = isEuclid ? -squares - 2 * times * ofMiddle : product - times * ofMiddle;
-    memory.set(FLOAT, offset + ADD, add);
+    memory.set(FLOAT, offset + ADD, add + space.shift(middle, vector));
     memory.set(FLOAT, offset + TIMES, isEuclid ? 2 * times : times);
     CompactKernels.pack(bits, levels, memory, offset + LEVELS);
     return times;

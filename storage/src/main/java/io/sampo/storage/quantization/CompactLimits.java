@@ -1,7 +1,5 @@
 package io.sampo.storage.quantization;
 
-import io.sampo.storage.schema.Distance;
-
 /**
  * Says what the similarity of a row to a query cannot be above, whatever was rounded: by the
  * inequality of Cauchy and Schwarz an estimate is off by at most what was cut off of both vectors,
@@ -19,8 +17,10 @@ public final class CompactLimits {
 
   private final float error;
 
-  /** Of the query and of the middle together. */
-  private final float length;
+  /** Bounds on the lengths of both factors of any product that is summed, less a row's own. */
+  private final float queryLength;
+
+  private final float middleLength;
 
   /**
    * @param rows that are {@linkplain CompactRows#limited limited}
@@ -32,18 +32,21 @@ public final class CompactLimits {
     this.rows = rows;
     this.query = new CompactQuery(rows);
     this.query.set(query);
-    float factor = rows.distance() == Distance.EUCLID ? 2 : 1;
-    gap = factor * query.distanceTo(rows.middle());
+    var space = rows.space();
+    float factor = space.isEuclid() ? 2 : 1;
+    gap = factor * query.middleDistance();
     error = factor * this.query.error(query);
-    length = length(query.rotated) + length(rows.middle());
+    if (space.isEuclid()) {
+      middleLength = length(query.rotated) + length(space.encodedMiddle());
+      queryLength = middleLength;
+    } else {
+      middleLength = length(space.middle());
+      queryLength = 4 * (query.length + query.weight * middleLength);
+    }
   }
 
   private static float length(float[] vector) {
-    double squares = 0;
-    for (float number : vector) {
-      squares += number * number;
-    }
-    return (float) Math.sqrt(squares);
+    return (float) Math.sqrt(VectorSample.squaredLength(vector));
   }
 
   /** What the similarity of a row is not above. */
@@ -51,10 +54,11 @@ public final class CompactLimits {
     long at = rows.gaps(row);
     float far = rows.memory().get(CompactCodes.FLOAT, at);
     float cut = rows.memory().get(CompactCodes.FLOAT, at + Float.BYTES);
-    float all = length + far;
+    float rowLength = middleLength + far;
+    float products = rowLength * (rows.space().isEuclid() ? rowLength : queryLength);
     return query.score(row)
         + gap * cut
         + error * (far + cut)
-        + ROUNDING * rows.middle().length * all * all;
+        + ROUNDING * rows.space().size() * products;
   }
 }

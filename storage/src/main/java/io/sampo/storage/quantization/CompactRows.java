@@ -9,22 +9,14 @@ import java.lang.foreign.MemorySegment;
  *
  * @param first where the first one begins
  * @param strideBytes from one to the next
- * @param middle around which they lie, rotated
  * @param bits of a dimension: 1, 2, 4 or 8
  */
 public record CompactRows(
-    MemorySegment memory,
-    long first,
-    long strideBytes,
-    Rotation rotation,
-    float[] middle,
-    Distance distance,
-    int bits) {
+    MemorySegment memory, long first, long strideBytes, CodeSpace space, int bits) {
 
   /** Of rows with nothing between them. */
-  public CompactRows(
-      MemorySegment memory, Rotation rotation, float[] middle, Distance distance, int bits) {
-    this(memory, 0, strideBytes(rotation.size(), bits), rotation, middle, distance, bits);
+  public CompactRows(MemorySegment memory, CodeSpace space, int bits) {
+    this(memory, 0, strideBytes(space.size(), bits), space, bits);
   }
 
   /** Whether vectors compared like this can be rotated. */
@@ -39,14 +31,12 @@ public record CompactRows(
 
   /** What one takes, without what lies between two. */
   public long rowBytes() {
-    return strideBytes(rotation.size(), bits);
+    return strideBytes(space.size(), bits);
   }
 
   /** Of rows that have behind them what limits the errors of their estimates. */
-  public static CompactRows limited(
-      MemorySegment memory, Rotation rotation, float[] middle, Distance distance, int bits) {
-    long strideBytes = limitedBytes(rotation.size(), bits);
-    return new CompactRows(memory, 0, strideBytes, rotation, middle, distance, bits);
+  public static CompactRows limited(MemorySegment memory, CodeSpace space, int bits) {
+    return new CompactRows(memory, 0, limitedBytes(space.size(), bits), space, bits);
   }
 
   /** What one of these takes. */
@@ -55,7 +45,7 @@ public record CompactRows(
   }
 
   boolean areLimited() {
-    return strideBytes == limitedBytes(rotation.size(), bits);
+    return strideBytes == limitedBytes(space.size(), bits);
   }
 
   /** Where what limits the errors of a row begins. */
@@ -79,11 +69,23 @@ public record CompactRows(
     float times = memory.get(CompactCodes.FLOAT, at + CompactCodes.TIMES);
     CompactKernels.best()
         .decode(
-            middle,
-            distance == Distance.EUCLID ? times / 2 : times,
+            space.encodedMiddle(),
+            space.isEuclid() ? times / 2 : times,
             memory,
             at + CompactCodes.LEVELS,
             rotated);
+  }
+
+  /**
+   * What centring has taken from a row's dot products. The similarity of two rows is that of what
+   * {@link #read} returns, plus this value of each.
+   */
+  public float centringTerm(int row) {
+    return space.isCentred() && !space.isEuclid()
+        ? (float)
+            (memory.get(CompactCodes.FLOAT, offset(row) + CompactCodes.ADD)
+                + space.middleSquared() / 2)
+        : 0;
   }
 
   /** Writes rows, for one thread. */
@@ -95,13 +97,13 @@ public record CompactRows(
 
     public Writer(CompactRows rows) {
       this.rows = rows;
-      codes = new CompactCodes(rows.bits, rows.distance, rows.middle);
-      rotated = new float[rows.middle.length];
-      spare = new float[rows.middle.length];
+      codes = new CompactCodes(rows.bits, rows.space);
+      rotated = new float[rows.space.size()];
+      spare = new float[rows.space.size()];
     }
 
     public void put(int row, float[] vector) {
-      rows.rotation.apply(vector, rotated, spare);
+      rows.space.apply(vector, rotated, spare);
       float times = codes.put(rows.memory, rows.offset(row), rotated);
       if (rows.areLimited()) {
         codes.putGaps(rows.memory, rows.gaps(row), rotated, times);

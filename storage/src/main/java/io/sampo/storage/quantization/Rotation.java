@@ -25,7 +25,7 @@ public final class Rotation {
 
   public Rotation(int dimension) {
     this.dimension = dimension;
-    size = (dimension + STEP - 1) / STEP * STEP;
+    size = size(dimension);
     int levels = 0;
     for (int half = size / 2; half >= NEAREST && half % NEAREST == 0; half /= 2) {
       levels++;
@@ -43,6 +43,11 @@ public final class Rotation {
         sign[round][i] = mixed(~state) < 0 ? -scale : scale;
       }
     }
+  }
+
+  /** Numbers that a vector of this dimension has once it is rotated. */
+  public static int size(int dimension) {
+    return (dimension + STEP - 1) / STEP * STEP;
   }
 
   /** SplitMix64: a fixed sequence, since every file and peer has to use the same one. */
@@ -69,7 +74,7 @@ public final class Rotation {
   /**
    * Rotates {@code vector[0..dimension)} into {@code rotated}.
    *
-   * @param spare overwritten; as long as {@code rotated}
+   * @param spare overwritten; as long as {@code rotated}; may be {@code vector}
    */
   public void apply(float[] vector, float[] rotated, float[] spare) {
     System.arraycopy(vector, 0, rotated, 0, dimension);

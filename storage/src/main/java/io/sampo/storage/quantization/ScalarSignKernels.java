@@ -28,7 +28,7 @@ public final class ScalarSignKernels implements SignKernels {
       float signed = sum * query.step + query.offset;
       var estimate =
           block.get(FLOAT, offset + SignCodes.TIMES + 4L * place) * signed
-              + (block.get(FLOAT, offset + 4L * place) + middle);
+              + (block.get(FLOAT, offset + 4L * place) * query.weight + middle);
       query.estimates[place] = estimate;
       if (estimate > floor) {
         above |= 1 << place;

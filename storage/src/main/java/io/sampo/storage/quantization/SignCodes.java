@@ -10,7 +10,8 @@ import java.nio.ByteOrder;
 /// middle one to a query, that of the others can be estimated without bias ("RaBitQ", SIGMOD 2024;
 /// relative to a node of a graph as in "SymphonyQG", SIGMOD 2025):
 ///
-/// `similarity(query, vector) ≈ similarity(query, middle) + add + times * Σ ±rotated query`
+/// `similarity(query, vector) ≈ similarity(query, middle) + weight * add + times * Σ ±rotated
+/// query`
 ///
 /// | byte | holds |
 /// |---|---|
@@ -32,13 +33,13 @@ public final class SignCodes {
   private static final ValueLayout.OfFloat FLOAT =
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  private final Distance distance;
+  private final CodeSpace space;
   private final SignKernels kernels = SignKernels.best();
   private final float[] sums = new float[4];
 
   /** An encoder for one thread. */
-  public SignCodes(Distance distance) {
-    this.distance = distance;
+  public SignCodes(CodeSpace space) {
+    this.space = space;
   }
 
   /** Whether similarities of this kind can be estimated. */
@@ -57,14 +58,14 @@ public final class SignCodes {
     block.set(FLOAT, offset + TIMES + 4L * place, 0);
   }
 
-  /** Puts a vector at a place; both rotated. */
+  /** Puts a vector at a place; both in the coordinates of the space. */
   public void put(MemorySegment block, long offset, int place, float[] middle, float[] vector) {
     kernels.encode(middle, vector, block, offset + BITS, place, sums);
     // Σ r², Σ |r|, middle · r, middle · signs
     float times = sums[1] > 0 ? sums[0] / sums[1] : 0;
-    boolean isEuclid = distance == Distance.EUCLID;
+    boolean isEuclid = space.isEuclid();
     float add = isEuclid ? -sums[0] - 2 * times * sums[3] : sums[2] - times * sums[3];
-    block.set(FLOAT, offset + 4L * place, add);
+    block.set(FLOAT, offset + 4L * place, add + space.shift(middle, vector));
     block.set(FLOAT, offset + TIMES + 4L * place, isEuclid ? 2 * times : times);
   }
 
@@ -76,7 +77,7 @@ public final class SignCodes {
     float squares = sums[0];
     float spread = sums[1] > 0 ? squares * size / (sums[1] * sums[1]) - 1 : 0;
     var error = (float) Math.sqrt(squares * Math.max(spread, 0) / (size - 1));
-    errors.set(FLOAT, offset + 4L * place, distance == Distance.EUCLID ? 2 * error : error);
+    errors.set(FLOAT, offset + 4L * place, space.isEuclid() ? 2 * error : error);
   }
 
   /** In which byte of sixteen the signs of a place are. */

@@ -1,7 +1,5 @@
 package io.sampo.storage.quantization;
 
-import io.sampo.storage.schema.Distance;
-
 /**
  * A query as {@link SignKernels} compare it with codes: for every four dimensions the sixteen sums
  * that signs can make of them, in six bits each. One thread; reused from query to query.
@@ -10,7 +8,7 @@ public final class SignQuery {
   /** Largest entry of a table: four of them fit a byte. */
   static final int MOST = 63;
 
-  final Rotation rotation;
+  final CodeSpace space;
   final float[] rotated;
   final byte[] tables;
   final short[] sums = new short[SignCodes.BLOCK];
@@ -27,11 +25,24 @@ public final class SignQuery {
 
   float offset;
 
-  public SignQuery(Rotation rotation) {
-    this.rotation = rotation;
-    rotated = new float[rotation.size()];
-    spare = new float[rotation.size()];
-    tables = new byte[4 * rotation.size()];
+  /**
+   * The factor of the codes' {@code add}: 1 for Euclid, else the query's length as a share of the
+   * longest vector's. Estimates are unbiased with any factor, and their error is proportional to
+   * {@code |query - weight * middle|}. With this one it does not depend on the query's scale.
+   */
+  float weight;
+
+  /** The query's length. */
+  float length;
+
+  private float middleSimilarity;
+  private float middleDistance;
+
+  public SignQuery(CodeSpace space) {
+    this.space = space;
+    rotated = new float[space.size()];
+    spare = new float[space.size()];
+    tables = new byte[4 * space.size()];
   }
 
   /** The similarities that the last call of {@link SignKernels#estimate} came to. */
@@ -47,32 +58,39 @@ public final class SignQuery {
     return signs;
   }
 
-  /** How far the query is from a rotated vector. */
-  public float distanceTo(float[] middle) {
-    float squares = 0;
-    for (int i = 0; i < middle.length; i++) {
-      float gap = rotated[i] - middle[i];
-      squares += gap * gap;
-    }
-    return (float) Math.sqrt(squares);
+  /** The distance from the weighted middle, to which errors of estimates are proportional. */
+  public float middleDistance() {
+    return middleDistance;
   }
 
-  /** The similarity to a rotated vector: to rotate both does not change it. */
-  public float similarityTo(float[] middle, Distance distance) {
-    if (distance == Distance.EUCLID) {
-      var gap = distanceTo(middle);
-      return -gap * gap;
-    }
-    float product = 0;
+  /** The similarity to the middle of the space. */
+  public float middleSimilarity() {
+    return middleSimilarity;
+  }
+
+  private void locate(float[] query) {
+    var middle = space.middle();
+    double squares = 0;
+    double product = 0;
     for (int i = 0; i < middle.length; i++) {
-      product += rotated[i] * middle[i];
+      double number = query[i];
+      squares += number * number;
+      product += number * middle[i];
     }
-    return product;
+    length = (float) Math.sqrt(squares);
+    weight = space.isEuclid() ? 1 : length / space.maxLength();
+    if (!Float.isFinite(weight)) {
+      weight = 0;
+    }
+    double gap = Math.max(0, squares - weight * (2 * product - weight * space.middleSquared()));
+    middleDistance = (float) Math.sqrt(gap);
+    middleSimilarity = (float) (space.isEuclid() ? -gap : product);
   }
 
   /** Makes ready for a query, prepared as points are. */
   public void set(float[] query) {
-    rotation.apply(query, rotated, spare);
+    locate(query);
+    space.apply(query, weight, rotated, spare);
     var numbers = rotated;
     float most = Float.MIN_NORMAL;
     for (int i = 0; i < numbers.length; i += 4) {

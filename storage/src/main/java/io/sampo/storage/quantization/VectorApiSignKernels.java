@@ -58,7 +58,10 @@ public final class VectorApiSignKernels implements SignKernels {
       var estimate =
           FloatVector.fromMemorySegment(FLOATS, block, at + SignCodes.TIMES, ORDER)
               .mul(signed)
-              .add(FloatVector.fromMemorySegment(FLOATS, block, at, ORDER).add(middle));
+              .add(
+                  FloatVector.fromMemorySegment(FLOATS, block, at, ORDER)
+                      .mul(query.weight)
+                      .add(middle));
       estimate.intoArray(query.estimates, place);
       above |= (int) estimate.compare(VectorOperators.GT, floor).toLong() << place;
     }

@@ -1,14 +1,14 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.segment.UsageMeter.Tally;
+import java.util.function.Supplier;
 import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Estimates the few rows that a filter leaves, each from the code that a graph keeps of it: a
- * quarter of what the vectors take to read. Scores are estimates, off by a hundredth.
+ * Scores the few rows that a filter leaves, a block at a time. It is meant for the codes that a
+ * graph keeps of each row, which take a quarter of the bytes of the vectors.
  */
 final class CandidateScan implements Searcher {
   /** Rows whose codes are fetched together, while the processor waits for memory once. */
@@ -22,12 +22,19 @@ final class CandidateScan implements Searcher {
   private final int slot;
   private final FilterPlan plan;
   private final RoaringBitmap candidates;
-  private final GraphIndex graph;
+  private final long bytesPerRow;
+  private final Supplier<BlockScorer> newScorer;
+
+  /** Scores rows. One thread. */
+  interface BlockScorer {
+    /** Of {@code rows[0..count)}, into {@code scores}. */
+    void scores(int[] rows, int count, float[] scores);
+  }
 
   /**
    * @param segment number of the view, for the hits
    * @param candidates of the plan
-   * @param graph with codes of rows
+   * @param newScorer for one thread
    */
   CandidateScan(
       NearestQuery query,
@@ -36,14 +43,16 @@ final class CandidateScan implements Searcher {
       int slot,
       FilterPlan plan,
       RoaringBitmap candidates,
-      GraphIndex graph) {
+      long bytesPerRow,
+      Supplier<BlockScorer> newScorer) {
     this.query = query;
     this.view = view;
     this.segment = segment;
     this.slot = slot;
     this.plan = plan;
     this.candidates = candidates;
-    this.graph = graph;
+    this.bytesPerRow = bytesPerRow;
+    this.newScorer = newScorer;
   }
 
   @Override
@@ -58,20 +67,20 @@ final class CandidateScan implements Searcher {
 
   @Override
   public long costNanos() {
-    return SearchCost.estimates(size(), graph.ownBytes());
+    return SearchCost.estimates(size(), bytesPerRow);
   }
 
   @Override
   public void search(int from, int to, TopHits hits, Tally tally) {
     var matching = new MatchingRows(view, plan, tally);
-    var estimator = graph.estimator(query.dense());
+    var scorer = newScorer.get();
     var rows = new int[BLOCK];
     var scores = new float[BLOCK];
     var left = from(from);
     for (int next = from; next < to; next += BLOCK) {
       query.deadline().check();
       int count = take(left, Math.min(BLOCK, to - next), rows);
-      estimator.scores(rows, count, scores);
+      scorer.scores(rows, count, scores);
       for (int i = 0; i < count; i++) {
         if (!(scores[i] < hits.floor())
             && view.segment().rows().hasVector(rows[i], slot)
@@ -80,7 +89,7 @@ final class CandidateScan implements Searcher {
         }
       }
     }
-    tally.vectorsCompared((to - from) * graph.ownBytes());
+    tally.vectorsCompared((to - from) * bytesPerRow);
   }
 
   private PeekableIntIterator from(int number) {

@@ -86,7 +86,7 @@ final class CodeScan implements Searcher {
   @Override
   public void search(int from, int to, TopHits hits, Tally tally) {
     var matching = new MatchingRows(view, plan, tally);
-    var signs = new SignQuery(table.rotation());
+    var signs = new SignQuery(table.space());
     signs.set(query.dense());
     var promising = new Promising(Math.max(MOST_PROMISING, query.search().limit()));
     int first = from - from % SignCodes.BLOCK;
@@ -135,9 +135,9 @@ final class CodeScan implements Searcher {
       float[] bounds,
       float[] highest,
       Promising promising) {
-    var middle = signs.similarityTo(table.middle(), query.distance());
-    var slack = errors * signs.distanceTo(table.middle());
-    long errorsAt = SignCodes.bytes(table.rotation().size());
+    var middle = signs.middleSimilarity();
+    var slack = errors * signs.middleDistance();
+    long errorsAt = SignCodes.bytes(table.space().size());
     int first = from - from % SignCodes.BLOCK;
     int checked = from;
     int row = matching.nextCandidate(from);

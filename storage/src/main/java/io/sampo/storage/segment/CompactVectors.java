@@ -44,7 +44,7 @@ final class CompactVectors {
                 case null -> 4;
               };
         };
-    int size = new Rotation(field.size()).size();
+    int size = Rotation.size(field.size());
     return CompactRows.strideBytes(size, bits) < field.encoding().bytes(field.size()) ? bits : 0;
   }
 

@@ -94,6 +94,12 @@ final class DenseSlot extends GraphSlot {
     return row -> kernels.score(distance, values, rows.chunkOf(row), rows.offsetInChunk(row));
   }
 
+  /** Compares several rows of a sealed segment at a time. */
+  CandidateScan.BlockScorer blockScorer(float[] query) {
+    var vectors = sealed();
+    return (chosen, count, scores) -> vectors.scores(query, chosen, count, scores);
+  }
+
   @Override
   Map<String, AppendFile> rowFiles() {
     return Map.of(SegmentFiles.vectors(field()), rows.file());

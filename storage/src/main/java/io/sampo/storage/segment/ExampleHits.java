@@ -90,6 +90,7 @@ record ExampleHits(VectorField field, ExampleSearch search, ExampleScore score, 
     if (score.positives() == 0
         || !field.isPlain()
         || graph == null
+        || !graph.isReliable()
         || graph.settings().group() != 0
         || search.params().exact()) {
       return scan;

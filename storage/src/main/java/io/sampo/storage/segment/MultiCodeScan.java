@@ -152,10 +152,10 @@ final class MultiCodeScan implements Searcher {
       float errors = MOST_LIKELY / (float) Math.sqrt(parts.length);
       for (int i = 0; i < parts.length; i++) {
         int at = i * multi.dimension();
-        parts[i] = new SignQuery(table.rotation());
+        parts[i] = new SignQuery(table.space());
         parts[i].set(Arrays.copyOfRange(multi.flat(), at, at + multi.dimension()));
-        middles[i] = parts[i].similarityTo(table.middle(), query.distance());
-        slacks[i] = errors * parts[i].distanceTo(table.middle());
+        middles[i] = parts[i].middleSimilarity();
+        slacks[i] = errors * parts[i].middleDistance();
       }
     }
 
@@ -186,7 +186,7 @@ final class MultiCodeScan implements Searcher {
       }
       block = wanted;
       long at = table.offset(block * SignCodes.BLOCK);
-      long errorsAt = at + SignCodes.bytes(table.rotation().size());
+      long errorsAt = at + SignCodes.bytes(table.space().size());
       for (int part = 0; part < parts.length; part++) {
         kernels.estimate(parts[part], table.memory(), at, middles[part], Float.POSITIVE_INFINITY);
         kernels.bound(parts[part], table.memory(), errorsAt, slacks[part], bounds[part], 0);

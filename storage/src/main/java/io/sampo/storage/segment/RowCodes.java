@@ -1,15 +1,15 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.quantization.Rotation;
+import io.sampo.storage.quantization.CodeSpace;
 import io.sampo.storage.quantization.SignTable;
+import io.sampo.storage.quantization.VectorSample;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * microsecond each, and extended when vectors have come. Any thread.
  */
 final class RowCodes {
-  /** Vectors whose mean the codes lie around. */
-  private static final int SAMPLE = 512;
 
   private static final int NANOS_PER_DIMENSION = 4;
   private static final int LEAST_STEP = 64;
@@ -76,7 +74,7 @@ final class RowCodes {
       return old;
     }
     var table = old == null ? first(bound) : room(old, bound);
-    var writer = new SignTable.Writer(table, distance);
+    var writer = new SignTable.Writer(table);
     int from = old == null ? 0 : old.count();
     int to = from + Math.min(most, bound - from);
     int row = from;
@@ -90,33 +88,28 @@ final class RowCodes {
   }
 
   private SignTable first(int bound) {
-    var mean = new float[dimension];
-    int count = Math.min(bound, SAMPLE);
-    for (int i = 0; i < count; i++) {
-      var vector = vectors.apply((int) ((long) i * bound / count));
-      for (int j = 0; j < mean.length; j++) {
-        mean[j] += vector[j] / count;
-      }
-    }
-    var memory = Arena.ofAuto().allocate((long) mean.length * Float.BYTES, Float.BYTES);
-    MemorySegment.copy(mean, 0, memory, ValueLayout.JAVA_FLOAT, 0, mean.length);
-    var rotation = new Rotation(mean.length);
-    return SignTable.around(
-        allocate(bound, rotation), rotation, new VectorRows(memory, mean.length, distance));
+    int count = Math.min(bound, VectorSample.size(dimension));
+    var sample =
+        new VectorSample(
+            IntStream.range(0, count)
+                .mapToObj(i -> vectors.apply((int) ((long) i * bound / count)))
+                .toList());
+    var space = CodeSpace.fitting(distance, sample, sample.maxLength());
+    return new SignTable(allocate(bound, space), space);
   }
 
-  private static MemorySegment allocate(int rows, Rotation rotation) {
-    return Arena.ofAuto().allocate(SignTable.bytes(rows, rotation.size()), Long.BYTES);
+  private static MemorySegment allocate(int rows, CodeSpace space) {
+    return Arena.ofAuto().allocate(SignTable.bytes(rows, space.size()), Long.BYTES);
   }
 
   /** The same table, in a larger place if it has to be; views of the old one stay true. */
   private static SignTable room(Known old, int bound) {
     var table = old.table();
-    if (SignTable.bytes(bound, table.rotation().size()) <= table.memory().byteSize()) {
+    if (SignTable.bytes(bound, table.space().size()) <= table.memory().byteSize()) {
       return table;
     }
-    var larger = allocate(Math.max(bound + bound / 2, 2 * old.count()), table.rotation());
+    var larger = allocate(Math.max(bound + bound / 2, 2 * old.count()), table.space());
     MemorySegment.copy(table.memory(), 0, larger, 0, table.memory().byteSize());
-    return new SignTable(larger, table.rotation(), table.middle());
+    return new SignTable(larger, table.space());
   }
 }

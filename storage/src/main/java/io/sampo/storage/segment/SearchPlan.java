@@ -2,19 +2,20 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.filter.Cardinality;
 import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.index.graph.CompactComparison;
 import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.quantization.CompactQuery;
 import io.sampo.storage.quantization.CompactRows;
 import io.sampo.storage.quantization.SignCodes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Decides how each segment is searched: its graph, a scan of codes, or a comparison with every row
- * that may match, whichever is cheapest. Only the last one is exact beyond doubt, also where
- * outlines rule out most of the rows.
+ * that may match, whichever is cheapest. Only the last one is exact, also where outlines rule out
+ * most of the rows. It serves all segments as long as none of them has a graph.
  */
 final class SearchPlan {
   /** Errors of estimates that are reckoned with: see {@link CodeScan}. */
@@ -36,6 +37,12 @@ final class SearchPlan {
 
   /** Of all points that may match, those of this segment. */
   private double share = 1;
+
+  /**
+   * Whether any segment has a graph, so that the result is approximate in any case. The others are
+   * then scanned by codes, which miss far fewer rows than a graph does.
+   */
+  private boolean isApproximate;
 
   private SearchPlan(NearestQuery query, SegmentView view, int segment, int slot) {
     this.query = query;
@@ -60,9 +67,12 @@ final class SearchPlan {
       }
     }
     double all = plans.stream().mapToDouble(SearchPlan::expected).sum();
+    boolean isApproximate =
+        plans.stream().anyMatch(plan -> plan.view.segment().vectors(plan.slot).graph() != null);
     var searchers = new ArrayList<Searcher>();
     for (var plan : plans) {
       plan.share = plan.expected() / all;
+      plan.isApproximate = isApproximate;
       var searcher = plan.choose();
       if (searcher != null) {
         searchers.add(searcher);
@@ -98,8 +108,12 @@ final class SearchPlan {
     if (query.search().params().exact()) {
       return rows;
     }
-    return isLeftOut()
-        ? null
+    if (isLeftOut()) {
+      return null;
+    }
+    var graph = multi.graph();
+    return graph == null || !graph.isReliable()
+        ? rows
         : cheapest(
             multi, query.search().limit(), new Steering.Multivectors(multi), scan(rows, multi));
   }
@@ -122,6 +136,9 @@ final class SearchPlan {
     if (isLeftOut()) {
       return null;
     }
+    if (graph == null ? !isApproximate : !graph.isReliable()) {
+      return exact(rows, dense);
+    }
     var compact = graph == null || CompactVectors.areIgnored(params) ? null : graph.compact();
     int limit = query.search().limit();
     if (compact == null) {
@@ -130,7 +147,8 @@ final class SearchPlan {
     boolean isRescored = CompactVectors.areRescored(compact.bits(), params);
     int wanted =
         Math.min(view.bound(), CompactVectors.oversampled(isRescored ? widened() : limit, params));
-    var estimating = cheapest(dense, wanted, new Steering.Quantized(), scan(compact));
+    var estimating =
+        cheapest(dense, wanted, new Steering.Quantized(), scan(dense, compact, wanted));
     return isRescored
         ? new Rescoring(estimating, wanted, dense, query.vector(), segment)
         : estimating;
@@ -152,16 +170,50 @@ final class SearchPlan {
   }
 
   /** Estimates all that may match from a few bits of each dimension. */
-  private Searcher scan(CompactRows compact) {
-    return new ScorerScan(
-        query,
-        view,
-        segment,
-        slot,
-        filter,
-        SearchCost.rows(1, compact.strideBytes(), false),
-        compact.strideBytes(),
-        () -> new CompactQuery(compact, query.dense())::score);
+  private Searcher scan(DenseSlot dense, CompactRows compact, int wanted) {
+    var codes = new QueryCodes(compact, query.dense());
+    long bytes = compact.strideBytes();
+    var estimating =
+        new ScorerScan(
+            query,
+            view,
+            segment,
+            slot,
+            filter,
+            SearchCost.rows(1, bytes, false),
+            bytes,
+            () -> codes.get()::score);
+
+    var exact =
+        new ScorerScan(
+            query, view, segment, slot, filter, SearchCost.rows(1, dense.bytesOfOne(), false));
+    return new CheckedScan(estimating, exact, codes, wanted, segment);
+  }
+
+  /** Estimates a few rows from the codes that a graph keeps of them. */
+  private Searcher scan(DenseSlot dense, RoaringBitmap few, CompactRows own) {
+    var codes = new QueryCodes(own, query.dense());
+    var estimating =
+        new CandidateScan(
+            query,
+            view,
+            segment,
+            slot,
+            filter,
+            few,
+            own.rowBytes(),
+            () -> new CompactComparison(own, codes.get())::scores);
+    var exact =
+        new CandidateScan(
+            query,
+            view,
+            segment,
+            slot,
+            filter,
+            few,
+            dense.bytesOfOne(),
+            () -> dense.blockScorer(query.dense()));
+    return new CheckedScan(estimating, exact, codes, widened(), segment);
   }
 
   /** The graph, or a scan where that is cheaper. */
@@ -183,7 +235,9 @@ final class SearchPlan {
       @Nullable GraphIndex graph, int wanted, Steering steering, Searcher scan) {
     int key = graph == null ? 0 : graph.settings().group();
     var group = key == 0 ? null : Groups.of(query.search().filter(), view, key);
-    if (graph == null || (key != 0 && (group == null || graph.linked() == 0))) {
+    if (graph == null
+        || !graph.isReliable()
+        || (key != 0 && (group == null || graph.linked() == 0))) {
       return null;
     }
     var given = query.search().params().hnswEf();
@@ -227,8 +281,9 @@ final class SearchPlan {
             filter.candidates() == null ? Long.MAX_VALUE : matching.max());
     long least = Math.min(rows.costNanos(), SearchCost.codes(blocks, dense.rows().effortBytes()));
     var few = filter.candidates();
-    if (graph != null && graph.ownBytes() > 0 && few != null) {
-      var estimates = new CandidateScan(query, view, segment, slot, filter, few, graph);
+    var own = graph == null ? null : graph.ownCodes();
+    if (own != null && few != null) {
+      var estimates = scan(dense, few, own);
       if (estimates.costNanos() < least) {
         return new Rescoring(estimates, widened(), dense, query.vector(), segment);
       }

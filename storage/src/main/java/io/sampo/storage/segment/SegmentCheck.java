@@ -114,8 +114,8 @@ record SegmentCheck(Path folder, SegmentEntry entry, Layout layout, VectorSchema
   private void checkVectors(VectorField field, int rows) {
     require(
         entry.sealed()
-            || !(has(SegmentFiles.graph(field))
-                || has(SegmentFiles.groups(field))
+            || !(entry.files().graphFile(SegmentFiles.graph(field)).isPresent()
+                || entry.files().graphFile(SegmentFiles.groups(field)).isPresent()
                 || has(SegmentFiles.postings(field))),
         "an appendable segment has a vector index");
     if (field.isPlain()) {

@@ -1,5 +1,6 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.Extent;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Names of a segment's files, each with what of it is valid. */
 record SegmentFiles(Map<String, Extent> extents) {
@@ -65,6 +67,11 @@ record SegmentFiles(Map<String, Extent> extents) {
     var extents = new LinkedHashMap<String, Extent>();
     files.forEach((name, file) -> extents.put(name, file.extent()));
     return new SegmentFiles(extents);
+  }
+
+  /** The file of the graph with this name, whose format may add a suffix. */
+  Optional<String> graphFile(String name) {
+    return GraphIndex.fileNames(name).stream().filter(extents::containsKey).findFirst();
   }
 
   Extent extent(String name) {

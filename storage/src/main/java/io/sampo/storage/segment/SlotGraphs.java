@@ -44,15 +44,10 @@ final class SlotGraphs {
 
   Map<String, AppendFile> files() {
     var files = new HashMap<String, AppendFile>();
-    put(main, SegmentFiles.graph(field), files);
-    put(groups, SegmentFiles.groups(field), files);
-    return files;
-  }
-
-  private static void put(@Nullable GraphIndex graph, String name, Map<String, AppendFile> files) {
-    if (graph != null) {
-      files.put(name, graph.file());
+    for (var graph : all()) {
+      files.put(String.valueOf(graph.file().path().getFileName()), graph.file());
     }
+    return files;
   }
 
   /** Takes those that are there from their files. */
@@ -63,9 +58,10 @@ final class SlotGraphs {
 
   private static @Nullable GraphIndex open(
       Place place, SegmentFiles files, String name, VectorRows rows) {
-    return files.extents().containsKey(name)
-        ? GraphIndex.open(place.disk(), place.file(name), files.extent(name), rows)
-        : null;
+    return files
+        .graphFile(name)
+        .map(found -> GraphIndex.open(place.disk(), place.file(found), files.extent(found), rows))
+        .orElse(null);
   }
 
   /**
@@ -132,7 +128,8 @@ final class SlotGraphs {
     }
     var wanted = indexing.graph(field, bytes);
     var beside = groups;
-    return !built.settings().equals(wanted)
+    return !all().stream().allMatch(GraphIndex::isReliable)
+        || !built.settings().equals(wanted)
         || !Objects.equals(
             beside == null ? null : beside.settings(), indexing.groupsBeside(field, bytes));
   }

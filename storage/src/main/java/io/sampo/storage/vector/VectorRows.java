@@ -56,6 +56,18 @@ public record VectorRows(
     encoding.decode(distance, memory, offset(row), values);
   }
 
+  /** Returns a vector, as it is compared, in a new array. */
+  public float[] get(int row) {
+    var values = new float[dimension];
+    read(row, values);
+    return values;
+  }
+
+  /** The stored bytes of a vector. */
+  public MemorySegment bytes(int row) {
+    return memory.asSlice(offset(row), strideBytes());
+  }
+
   /** Similarity of a row and a query that was prepared as rows are. */
   public float score(float[] query, int row) {
     return kernels().score(distance, query, memory, offset(row));

@@ -34,13 +34,11 @@ class CompactRowsTest {
   }
 
   private static CompactRows rows(Arena arena, int dimension, Distance distance, int bits) {
-    var rotation = new Rotation(dimension);
     var middle = new float[dimension];
     Arrays.fill(middle, 1);
-    var rotated = new float[rotation.size()];
-    rotation.apply(middle, rotated, new float[rotation.size()]);
-    var memory = arena.allocate(ROWS * CompactRows.strideBytes(rotation.size(), bits));
-    return new CompactRows(memory, rotation, rotated, distance, bits);
+    var space = new CodeSpace(distance, middle, false, (float) Math.sqrt(2 * dimension));
+    var memory = arena.allocate(ROWS * CompactRows.strideBytes(space.size(), bits));
+    return new CompactRows(memory, space, bits);
   }
 
   /** Errors that the best levels leave of normally distributed numbers, and a little. */
@@ -92,10 +90,10 @@ class CompactRowsTest {
       int above = 0;
       for (int round = 0; round < 20; round++) {
         var asked = vector(dimension, 1);
-        var rotated = new SignQuery(rows.rotation());
+        var rotated = new SignQuery(rows.space());
         rotated.set(asked);
         var query = new CompactQuery(rows, asked);
-        float errors = 1.5f * rotated.distanceTo(rows.middle());
+        float errors = 1.5f * rotated.middleDistance();
         for (int row = 0; row < ROWS; row++) {
           above += similarity(distance, asked, vectors[row]) > query.bound(row, errors) ? 1 : 0;
         }
@@ -109,9 +107,9 @@ class CompactRowsTest {
   void noneIsMoreSimilarThanItsLimit(Distance distance, int dimension, int bits) {
     try (var arena = Arena.ofConfined()) {
       var plain = rows(arena, dimension, distance, bits);
-      var rotation = plain.rotation();
-      var memory = arena.allocate(ROWS * CompactRows.limitedBytes(rotation.size(), bits));
-      var rows = CompactRows.limited(memory, rotation, plain.middle(), distance, bits);
+      var space = plain.space();
+      var memory = arena.allocate(ROWS * CompactRows.limitedBytes(space.size(), bits));
+      var rows = CompactRows.limited(memory, space, bits);
       var writer = new CompactRows.Writer(rows);
       var vectors = new float[ROWS][];
       for (int row = 0; row < ROWS; row++) {
@@ -122,7 +120,7 @@ class CompactRowsTest {
       for (int round = 0; round < 40; round++) {
         // What lies in the direction of an error is as far off as anything can be.
         var asked = round % 2 == 0 ? vectors[round] : vector(dimension, 1);
-        var rotated = new SignQuery(rotation);
+        var rotated = new SignQuery(space);
         rotated.set(asked);
         var limits = new CompactLimits(rows, rotated);
         for (int row = 0; row < ROWS; row++) {
@@ -169,8 +167,8 @@ class CompactRowsTest {
       var rows = rows(arena, dimension, distance, 8);
       var vector = vector(dimension, 1);
       new CompactRows.Writer(rows).put(7, vector);
-      var rotated = new float[rows.middle().length];
-      rows.rotation().apply(vector, rotated, new float[rotated.length]);
+      var rotated = new float[rows.space().size()];
+      rows.space().apply(vector, rotated, new float[rotated.length]);
       var read = new float[rotated.length];
       rows.read(7, read);
       assertThat(Math.sqrt(-similarity(Distance.EUCLID, rotated, read)))

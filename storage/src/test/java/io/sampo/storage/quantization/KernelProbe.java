@@ -76,7 +76,7 @@ final class KernelProbe {
   }
 
   private static void probeSigns(MemorySegment block) {
-    var query = new SignQuery(new Rotation(SIZE));
+    var query = new SignQuery(new CodeSpace(Distance.DOT, new float[SIZE], false, 1));
     query.set(vector(SIZE));
     var scalar = new ScalarSignKernels();
     var best = SignKernels.best();

@@ -71,18 +71,21 @@ class SignCodesTest {
     for (int round = 0; round < 60; round++) {
       try (var arena = Arena.ofConfined()) {
         var memory = arena.allocate(SignTable.bytes(32, rotation.size()), 64);
-        var codes = new SignTable(memory, rotation, rotated(rotation, middle));
-        var writer = new SignTable.Writer(codes, distance);
+        var codes =
+            new SignTable(
+                memory,
+                new CodeSpace(distance, middle, round % 2 == 0, (float) Math.sqrt(dimension)));
+        var writer = new SignTable.Writer(codes);
         var vectors = new float[32][];
         for (int place = 0; place < 32; place++) {
           vectors[place] = around(middle);
           writer.put(place, vectors[place]);
         }
-        var query = new SignQuery(rotation);
+        var query = new SignQuery(codes.space());
         var asked = around(middle);
         query.set(asked);
-        var near = query.similarityTo(codes.middle(), distance);
-        var far = query.distanceTo(codes.middle());
+        var near = query.middleSimilarity();
+        var far = query.middleDistance();
         SignKernels.best().estimate(query, memory, 0, near, Float.NEGATIVE_INFINITY);
         for (int place = 0; place < 32; place++) {
           double error = query.estimates()[place] - similarity(distance, asked, vectors[place]);
@@ -109,12 +112,13 @@ class SignCodesTest {
     var scalar = new ScalarSignKernels();
     try (var arena = Arena.ofConfined()) {
       var memory = arena.allocate(SignTable.bytes(32, rotation.size()), 64);
-      var codes = new SignTable(memory, rotation, rotated(rotation, vector(dimension, 1)));
-      var writer = new SignTable.Writer(codes, Distance.DOT);
+      var codes =
+          new SignTable(memory, new CodeSpace(Distance.DOT, vector(dimension, 1), false, 3));
+      var writer = new SignTable.Writer(codes);
       for (int place = 0; place < 32; place++) {
         writer.put(place, vector(dimension, 1));
       }
-      var query = new SignQuery(rotation);
+      var query = new SignQuery(codes.space());
       query.set(vector(dimension, 1));
       int above = SignKernels.best().estimate(query, memory, 0, 2, 1);
       var estimates = query.estimates().clone();

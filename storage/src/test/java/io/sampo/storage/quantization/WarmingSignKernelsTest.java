@@ -3,6 +3,7 @@ package io.sampo.storage.quantization;
 import static io.sampo.storage.quantization.WarmingSignKernels.BLOCKS_PER_PROBE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.schema.Distance;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.reflect.Proxy;
@@ -17,7 +18,8 @@ class WarmingSignKernelsTest {
   private static final Duration SLOW = Duration.ofMillis(1);
   private static final Duration FAST = Duration.ofNanos(100);
 
-  private final SignQuery query = new SignQuery(new Rotation(64));
+  private final SignQuery query =
+      new SignQuery(new CodeSpace(Distance.DOT, new float[64], false, 1));
   private final MemorySegment block = Arena.ofAuto().allocate(SignTable.blockBytes(64));
   private final Map<String, Duration> takes =
       new HashMap<>(Map.of("estimate", SLOW, "bound", SLOW));

@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
@@ -14,6 +15,8 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.shard.ShardRead;
@@ -35,6 +38,9 @@ class MultiCodeScanTest {
   private static final int POINTS = 3_000;
   private static final int QUERIES = 50;
   private static final SearchParams EXACT = new SearchParams(null, true, false, null, null, null);
+
+  private static final HnswConfig SCANS_ALWAYS =
+      new HnswConfig(4L, 8L, 1_000_000L, null, null, null, null, null);
 
   @TempDir Path folder;
 
@@ -94,11 +100,15 @@ class MultiCodeScanTest {
   @ParameterizedTest
   @EnumSource(Distance.class)
   void findsNearlyAllOfTheBest(Distance distance) {
-    var params = new VectorParams(DIMENSIONS, distance, null, null, null, null, null, true);
-    try (var rig = new EngineRig(folder, EngineRig.config(VectorsConfig.unnamed(params)))) {
-      put(rig, 0, POINTS / 2);
-      assertThat(recall(rig, Filter.ALL)).isGreaterThan(0.98);
-      put(rig, POINTS / 2, POINTS);
+    var params = new VectorParams(DIMENSIONS, distance, SCANS_ALWAYS, null, null, null, null, true);
+    var soon = new OptimizersConfig(null, null, 1L, null, null, 80L, null, null, null);
+    var config = EngineRig.config(VectorsConfig.unnamed(params), soon);
+    try (var rig = new EngineRig(folder, config, LocalDisk.INSTANCE, 1 << 26)) {
+      put(rig, 0, POINTS);
+      assertThat(compared(rig, SearchParams.DEFAULT))
+          .as("without a graph")
+          .isEqualTo(compared(rig, EXACT));
+      rig.runBackground();
       rig.apply(new UpdateOperation.DeletePoints(List.of(PointId.num(3), PointId.num(9))));
       assertThat(recall(rig, Filter.ALL)).isGreaterThan(0.98);
       var third = LongStream.range(0, POINTS / 3).mapToObj(id -> PointId.num(3 * id));

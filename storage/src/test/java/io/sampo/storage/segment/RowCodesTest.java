@@ -11,6 +11,9 @@ import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.VectorParams;
+import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.VectorSearch;
 import java.nio.file.Path;
@@ -57,17 +60,36 @@ class RowCodesTest {
     }
   }
 
-  private static EngineRig filled(Path folder) {
-    var rig =
+  @Test
+  void aShardWithoutGraphsIsSearchedExactly(@TempDir Path folder) {
+    try (var rig =
         new EngineRig(
-            folder, EngineRig.plain(DIMENSIONS, Distance.DOT), LocalDisk.INSTANCE, 1 << 24);
-    var random = new Random(1);
+            folder, EngineRig.plain(DIMENSIONS, Distance.DOT), LocalDisk.INSTANCE, 1 << 24)) {
+      put(rig, 0, POINTS);
+
+      assertThat(planned(rig, EngineRig.LATE)).isInstanceOf(RowScan.class);
+    }
+  }
+
+  /** A small segment with a graph, and a larger one without. */
+  private static EngineRig filled(Path folder) {
+    var soon = new OptimizersConfig(null, null, null, null, null, 10L, null, null, null);
+    var vectors = VectorsConfig.unnamed(VectorParams.of(DIMENSIONS, Distance.DOT));
+    var rig = new EngineRig(folder, EngineRig.config(vectors, soon), LocalDisk.INSTANCE, 1 << 24);
+    put(rig, POINTS, POINTS + 50);
+    rig.runBackground();
+    rig.engine().configure(EngineRig.config(vectors));
+    put(rig, 0, POINTS);
+    return rig;
+  }
+
+  private static void put(EngineRig rig, int from, int to) {
+    var random = new Random(from);
     var points =
-        IntStream.range(0, POINTS)
+        IntStream.range(from, to)
             .mapToObj(id -> new Point(PointId.num(id), Map.of("", vector(random)), Payload.EMPTY))
             .toList();
     rig.apply(new UpdateOperation.Upsert(points));
-    return rig;
   }
 
   private static VectorValue vector(Random random) {

@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.Rotation;
+import io.sampo.storage.quantization.CodeSpace;
 import io.sampo.storage.quantization.SignKernels;
 import io.sampo.storage.quantization.SignQuery;
 
@@ -26,9 +26,9 @@ final class CodeWalk implements Walk {
   /** Keeps reads that only fetch memory from being optimised away. */
   private int fetched;
 
-  CodeWalk(Rotation rotation, Comparison comparison) {
+  CodeWalk(CodeSpace space, Comparison comparison) {
     this.comparison = comparison;
-    query = new SignQuery(rotation);
+    query = new SignQuery(space);
   }
 
   int fetched() {
@@ -61,6 +61,11 @@ final class CodeWalk implements Walk {
         follow(links, row, score, floor);
       }
     }
+  }
+
+  @Override
+  public boolean canRank(Beam found, int count) {
+    return comparison.canRank(found, count);
   }
 
   private float compare(Links links, int row) {

@@ -5,7 +5,7 @@ import io.sampo.storage.quantization.CompactRows;
 import io.sampo.storage.quantization.SignQuery;
 
 /** Estimates similarities from a few bits a dimension. */
-final class CompactComparison implements Comparison {
+public final class CompactComparison implements Comparison {
   private final CompactRows rows;
   private final CompactQuery query;
 
@@ -13,8 +13,13 @@ final class CompactComparison implements Comparison {
   private int touched;
 
   CompactComparison(CompactRows rows) {
+    this(rows, new CompactQuery(rows));
+  }
+
+  /** For a query that is already set. */
+  public CompactComparison(CompactRows rows, CompactQuery query) {
     this.rows = rows;
-    query = new CompactQuery(rows);
+    this.query = query;
   }
 
   int touched() {
@@ -39,6 +44,15 @@ final class CompactComparison implements Comparison {
     for (int i = 0; i < count; i++) {
       scores[i] = query.score(chosen[i]);
     }
+  }
+
+  @Override
+  public boolean canRank(Beam found, int count) {
+    if (found.size() < count) {
+      return true;
+    }
+    long last = found.get(count - 1);
+    return query.canRank(Beam.score(found.get(count / 4 - 1)), Beam.score(last), Beam.row(last));
   }
 
   @Override

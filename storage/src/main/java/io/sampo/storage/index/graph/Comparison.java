@@ -19,4 +19,9 @@ interface Comparison {
 
   /** Reads a word of each cache line of a row; see {@link CacheLines}. */
   int touch(int row);
+
+  /** Whether the scores are precise enough to rank the first {@code count} rows that were found. */
+  default boolean canRank(Beam found, int count) {
+    return true;
+  }
 }

@@ -19,17 +19,17 @@ final class Entrance {
   static void choose(
       Graph graph, float[] vector, SignQuery query, Scope scope, int most, Beam beam) {
     if (scope.first() == null) {
-      choose(graph, vector, query, most, beam);
+      choose(graph, query, most, beam);
     } else {
       choose(graph.rows(), vector, scope.first(), most, beam);
     }
   }
 
   /** Of those that are spread over all rows. */
-  static void choose(Graph graph, float[] vector, SignQuery query, int most, Beam beam) {
+  static void choose(Graph graph, SignQuery query, int most, Beam beam) {
     var codes = SignKernels.forWalk();
     var entries = graph.entries();
-    float middle = graph.middle().score(vector, 0);
+    float middle = query.middleSimilarity();
     beam.reset(Math.min(most, ROWS));
     for (int block = 0; block < graph.entryBlocks(); block++) {
       long at = entries.offset(block);

@@ -1,8 +1,9 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.quantization.SignCodes;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import io.sampo.storage.quantization.VectorSample;
+import io.sampo.storage.vector.VectorRows;
+import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /** The rows at which walks begin, with codes around the middle of all. */
@@ -23,11 +24,11 @@ final class Entries {
    */
   static int write(Graph graph, int[] first) {
     int count = Math.min(MOST, first.length);
-    var middle = graph.rotatedMiddle();
+    var middle = graph.space().encodedMiddle();
     var rotated = new float[middle.length];
     var spare = new float[middle.length];
     var vector = new float[graph.rows().dimension()];
-    var codes = new SignCodes(graph.rows().distance());
+    var codes = new SignCodes(graph.space());
     var entries = graph.entries();
     for (int block = 0; block < graph.entryBlocks(); block++) {
       entries.clear(block);
@@ -37,36 +38,27 @@ final class Entries {
       int place = i % SignCodes.BLOCK;
       entries.set(block, place, first[i]);
       graph.rows().read(first[i], vector);
-      graph.rotation().apply(vector, rotated, spare);
+      graph.space().apply(vector, rotated, spare);
       codes.put(entries.memory(), Links.codes(entries.offset(block)), place, middle, rotated);
     }
     return count;
   }
 
   /** Those of a graph. */
-  static int[] rows(Graph graph) {
-    var entries = graph.entries();
-    return IntStream.range(0, graph.entryBlocks() * SignCodes.BLOCK)
+  static int[] rows(Links entries) {
+    int blocks = (int) (entries.memory().byteSize() / entries.strideBytes());
+    return IntStream.range(0, blocks * SignCodes.BLOCK)
         .map(i -> entries.get(i / SignCodes.BLOCK, i % SignCodes.BLOCK))
         .filter(row -> row != Links.FREE)
         .toArray();
   }
 
-  /** Sets the middle of a graph: the mean of the first of these rows, which lie anywhere. */
-  static void putMiddle(Graph graph, int[] rows) {
-    int count = Math.min(MOST, rows.length);
-    var vector = new float[graph.rows().dimension()];
-    var sum = new double[vector.length];
-    for (int i = 0; i < count; i++) {
-      graph.rows().read(rows[i], vector);
-      for (int j = 0; j < sum.length; j++) {
-        sum[j] += vector[j];
-      }
-    }
-    for (int j = 0; j < sum.length; j++) {
-      vector[j] = (float) (sum[j] / count);
-    }
-    MemorySegment.copy(
-        vector, 0, graph.middle().memory(), ValueLayout.JAVA_FLOAT, 0, vector.length);
+  /** Reads the vectors of the first of these rows. */
+  static VectorSample sample(VectorRows rows, int[] first) {
+    return new VectorSample(
+        Arrays.stream(first)
+            .limit(VectorSample.size(rows.dimension()))
+            .mapToObj(rows::get)
+            .toList());
   }
 }

@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.Rotation;
+import io.sampo.storage.quantization.CodeSpace;
 import io.sampo.storage.vector.VectorRows;
 
 /**
@@ -9,16 +9,10 @@ import io.sampo.storage.vector.VectorRows;
  * look through.
  *
  * @param entries a record for every 32 of these, with codes relative to the middle
- * @param middle one vector, the mean of these
+ * @param space of all codes
+ * @param copies rows that are not linked because a linked row has the same vector
  */
-record Graph(VectorRows rows, Links links, Links entries, VectorRows middle, Rotation rotation) {
-  float[] rotatedMiddle() {
-    var vector = new float[rotation.dimension()];
-    middle.read(0, vector);
-    var rotated = new float[rotation.size()];
-    rotation.apply(vector, rotated, new float[rotated.length]);
-    return rotated;
-  }
+record Graph(VectorRows rows, Links links, Links entries, CodeSpace space, Copies copies) {
 
   /** For one thread; compares rows by their own codes where they have some. */
   Walk newWalk() {
@@ -28,8 +22,13 @@ record Graph(VectorRows rows, Links links, Links entries, VectorRows middle, Rot
 
   Walk newWalk(Comparison comparison) {
     return links.areCoded()
-        ? new CodeWalk(rotation, comparison)
-        : new PlainWalk(rotation, comparison, Outlook.of(this));
+        ? new CodeWalk(space, comparison)
+        : new PlainWalk(space, comparison, Outlook.of(this));
+  }
+
+  /** For one thread; compares the vector of every row that it meets. */
+  Walk newExactWalk() {
+    return new PlainWalk(space, new ExactComparison(rows), null);
   }
 
   int entryBlocks() {

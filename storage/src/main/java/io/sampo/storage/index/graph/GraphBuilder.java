@@ -1,7 +1,7 @@
 package io.sampo.storage.index.graph;
 
+import io.sampo.storage.quantization.CodeSpace;
 import io.sampo.storage.quantization.CompactRows;
-import io.sampo.storage.quantization.Rotation;
 import io.sampo.storage.quantization.SignCodes;
 import io.sampo.storage.quantization.SignTable;
 import io.sampo.storage.vector.VectorRows;
@@ -26,8 +26,12 @@ final class GraphBuilder {
 
   private final GraphSettings settings;
   private final Workers workers;
+
+  /** The originals of each group, in the order in which they are linked. */
   private final List<int[]> groups;
+
   private final int[] all;
+  private final float[] lengths;
   private final Graph graph;
   private final Optional<Inheritance> inheritance;
   private final Batch batch;
@@ -50,34 +54,45 @@ final class GraphBuilder {
     this.settings = settings;
     this.workers = workers;
     this.inheritance = inheritance.filter(known -> known.isWorth(settings));
-    this.groups = groups;
-    all = spread(members);
-    var rotation = new Rotation(rows.dimension());
-    int size = settings.coded() ? rotation.size() : 0;
-    long ownBytes = OwnCodes.bytes(rows, rotation.size(), settings.coded());
+    var copies =
+        Copies.find(
+            rows, groups, row -> this.inheritance.isPresent() && this.inheritance.get().has(row));
+    // A vector with many copies comes early in these orders, so walks can begin at it.
+    var originals = copies.toOriginals(rows.count());
+    this.groups = groups.stream().map(group -> originals.apply(spread(group))).toList();
+    all = originals.apply(spread(members));
+    lengths = lengths(rows);
+    var space = CodeSpace.fitting(rows.distance(), Entries.sample(rows, all), max(lengths));
+    int size = settings.coded() ? space.size() : 0;
+    long ownBytes = OwnCodes.bytes(rows, space.size(), settings.coded());
     long stride = Links.linkBytes(settings.places(), size) + ownBytes;
     var links =
         new Links(workspace.allocate(rows.count() * stride), settings.places(), size, ownBytes);
-    int blocks = Entries.blocks(all.length);
-    graph =
-        new Graph(
-            rows,
-            links,
-            new Links(
-                workspace.allocate(blocks * Links.linkBytes(SignCodes.BLOCK, rotation.size())),
-                SignCodes.BLOCK,
-                rotation.size(),
-                0),
-            new VectorRows(
-                workspace.allocate(VectorRows.plainBytes(rows.dimension())),
-                rows.dimension(),
-                rows.distance()),
-            rotation);
-    Entries.putMiddle(graph, all);
+    long entriesBytes = Entries.blocks(all.length) * Links.linkBytes(SignCodes.BLOCK, space.size());
+    var entries = new Links(workspace.allocate(entriesBytes), SignCodes.BLOCK, space.size(), 0);
+    graph = new Graph(rows, links, entries, space, copies);
+    var isCrowded = new boolean[rows.count()];
     batch = new Batch(settings.m());
     for (int i = 0; i < workers.threads(); i++) {
-      linkers.add(new Linker(graph, settings, batch, workspace));
+      linkers.add(new Linker(graph, settings, batch, lengths, isCrowded, workspace));
     }
+  }
+
+  /** The length of each row; empty unless the similarity is the dot product. */
+  private static float[] lengths(VectorRows rows) {
+    var lengths = new float[rows.distance().largerIsBetter() ? rows.count() : 0];
+    for (int row = 0; row < lengths.length; row++) {
+      lengths[row] = (float) Math.sqrt(rows.between(row, row));
+    }
+    return lengths;
+  }
+
+  private static float max(float[] lengths) {
+    float max = 0;
+    for (float length : lengths) {
+      max = Math.max(max, length);
+    }
+    return max;
   }
 
   /**
@@ -124,8 +139,7 @@ final class GraphBuilder {
   }
 
   /** Links rows with each other; the entries are theirs meanwhile. */
-  private void link(int[] group) {
-    var order = spread(group);
+  private void link(int[] order) {
     int done = inheritance.map(known -> inherit(known, order)).orElse(0);
     if (done == 0) {
       done = seed(order);
@@ -161,7 +175,7 @@ final class GraphBuilder {
     var others = Arrays.stream(order).filter(row -> !from.has(row)).toArray();
     System.arraycopy(old, 0, order, 0, old.length);
     System.arraycopy(others, 0, order, old.length, others.length);
-    var heirs = linkers.stream().map(_ -> new Heir(graph, from, workspace)).toList();
+    var heirs = linkers.stream().map(_ -> new Heir(graph, from, lengths)).toList();
     workers.run(
         old.length,
         heirs,
@@ -219,10 +233,9 @@ final class GraphBuilder {
   /** Codes of all rows, members or not. */
   SignTable table() {
     var rows = graph.rows();
-    var rotation = graph.rotation();
-    var memory = workspace.allocate(SignTable.bytes(rows.count(), rotation.size()));
-    var table = new SignTable(memory, rotation, graph.rotatedMiddle());
-    read(() -> new SignTable.Writer(table, rows.distance())::put);
+    var memory = workspace.allocate(SignTable.bytes(rows.count(), graph.space().size()));
+    var table = new SignTable(memory, graph.space());
+    read(() -> new SignTable.Writer(table)::put);
     return table;
   }
 
@@ -235,34 +248,26 @@ final class GraphBuilder {
   }
 
   /** All rows in a few bits; {@code null} if they are not wanted. */
-  @Nullable CompactRows compact(SignTable table) {
+  @Nullable CompactRows compact() {
     if (settings.bits() == 0) {
       return null;
     }
-    long stride = CompactRows.strideBytes(graph.rotation().size(), settings.bits());
+    long stride = CompactRows.strideBytes(graph.space().size(), settings.bits());
     return filled(
         new CompactRows(
-            workspace.allocate(graph.rows().count() * stride),
-            graph.rotation(),
-            table.middle(),
-            graph.rows().distance(),
-            settings.bits()));
+            workspace.allocate(graph.rows().count() * stride), graph.space(), settings.bits()));
   }
 
   /** What lets exact searches pass over rows; {@code null} where that would hardly be less. */
-  @Nullable CompactRows outlines(SignTable table) {
+  @Nullable CompactRows outlines() {
     var rows = graph.rows();
-    if (!Outlines.areWorth(rows, graph.rotation().size())) {
+    if (!Outlines.areWorth(rows, graph.space().size())) {
       return null;
     }
-    long stride = CompactRows.limitedBytes(graph.rotation().size(), Outlines.BITS);
+    long stride = CompactRows.limitedBytes(graph.space().size(), Outlines.BITS);
     return filled(
         CompactRows.limited(
-            workspace.allocate(rows.count() * stride),
-            graph.rotation(),
-            table.middle(),
-            rows.distance(),
-            Outlines.BITS));
+            workspace.allocate(rows.count() * stride), graph.space(), Outlines.BITS));
   }
 
   private CompactRows filled(CompactRows compact) {

@@ -4,12 +4,13 @@ package io.sampo.storage.index.graph;
 public final class GraphCheck {
   private GraphCheck() {}
 
-  /** Whether all links and entry points lead to rows that exist. */
+  /** Whether all links, entry points and copies lead to rows that exist. */
   public static boolean isValid(GraphIndex index) {
     var graph = index.graph();
     int rows = graph.rows().count();
     return index.linked() >= 0
         && index.linked() <= rows
+        && graph.copies().areBelow(rows)
         && leadBelow(graph.links(), rows, rows)
         && leadBelow(graph.entries(), graph.entryBlocks(), rows);
   }

@@ -5,10 +5,12 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.Extent;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.quantization.CodeSpace;
 import io.sampo.storage.quantization.CompactRows;
 import io.sampo.storage.quantization.Rotation;
 import io.sampo.storage.quantization.SignCodes;
 import io.sampo.storage.quantization.SignTable;
+import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -24,12 +26,13 @@ import org.jspecify.annotations.Nullable;
 /// | part | holds |
 /// |---|---|
 /// | header | 64 bytes: see the constants |
-/// | middle | the mean vector |
+/// | middle | the middle of the {@link CodeSpace} |
 /// | entries | {@link Links} of 32 places with codes, one for every 32 entries |
 /// | links | {@link Links} of all rows |
 /// | table | {@link SignTable} of all rows, around the middle |
 /// | compact rows | {@link CompactRows} of all rows, around the middle, where they are wanted |
 /// | outlines | {@link Outlines} of all rows, where they spare exact searches time |
+/// | copies | {@link Copies}, if there are any |
 final class GraphFile {
   private static final long CHUNK = 64L << 20;
   private static final int ALIGNMENT = 64;
@@ -38,7 +41,16 @@ final class GraphFile {
   private static final int PAGES = 1 << 16;
 
   /** To be raised when the same bytes would mean something else. */
-  private static final int FORMAT = 1;
+  private static final int FORMAT = 2;
+
+  /** Written where it suffices, so that peers of earlier releases can use the graph. */
+  private static final int FIRST_FORMAT = 1;
+
+  /**
+   * Ends the name of a file in a later format. A peer of an earlier release that receives the
+   * segment does not know this name, so it opens the segment and builds a graph of its own.
+   */
+  static final String SUFFIX = "-v2";
 
   private static final int FORMAT_AT = 0;
   private static final int DIMENSION_AT = 4;
@@ -56,8 +68,18 @@ final class GraphFile {
 
   private static final int GROUP_AT = 44;
 
+  /** 1 if the next three fields are set; 0 in the files of earlier releases. */
+  private static final int FITTED_AT = 48;
+
+  private static final int CENTRED_AT = 52;
+  private static final int MAX_LENGTH_AT = 56;
+  private static final int COPIES_AT = 60;
+
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  private static final ValueLayout.OfFloat FLOAT =
+      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private GraphFile() {}
 
@@ -67,6 +89,7 @@ final class GraphFile {
    * @param linked rows that are in the graph; others have no links
    * @param compact {@code null} if there are none
    * @param outlines {@code null} if there are none
+   * @param isLegacy whether an earlier release built it: see {@link LegacyGraphs}
    */
   record Content(
       AppendFile file,
@@ -75,7 +98,8 @@ final class GraphFile {
       Graph graph,
       SignTable table,
       @Nullable CompactRows compact,
-      @Nullable CompactRows outlines) {}
+      @Nullable CompactRows outlines,
+      boolean isLegacy) {}
 
   private static long aligned(long bytes) {
     return aligned(bytes, ALIGNMENT);
@@ -85,7 +109,11 @@ final class GraphFile {
     return (bytes + to - 1) / to * to;
   }
 
-  /** Writes a graph and ends the file; durable after its next {@code force}. */
+  /**
+   * Writes a graph and ends the file; durable after its next {@code force}.
+   *
+   * @param path gets the {@link #SUFFIX} unless the file has the first format
+   */
   static AppendFile write(
       Disk disk,
       Path path,
@@ -95,10 +123,14 @@ final class GraphFile {
       @Nullable CompactRows outlines,
       GraphSettings settings,
       int linked) {
-    var file = AppendFile.create(disk, path, CHUNK);
+    var file =
+        AppendFile.create(
+            disk,
+            format(graph) == FIRST_FORMAT ? path : path.resolveSibling(path.getFileName() + SUFFIX),
+            CHUNK);
     try (var arena = Arena.ofConfined()) {
       var header = arena.allocate(ALIGNMENT);
-      header.set(INT, FORMAT_AT, FORMAT);
+      header.set(INT, FORMAT_AT, format(graph));
       header.set(INT, DIMENSION_AT, graph.rows().dimension());
       header.set(INT, ROWS_AT, graph.rows().count());
       header.set(INT, LINKED_AT, linked);
@@ -110,8 +142,12 @@ final class GraphFile {
       header.set(INT, OWN_AT, (int) graph.links().ownBytes());
       header.set(INT, GROUP_AT, settings.group());
       header.set(INT, OUTLINE_BITS_AT, outlines == null ? 0 : outlines.bits());
+      header.set(INT, FITTED_AT, 1);
+      header.set(INT, CENTRED_AT, graph.space().isCentred() ? 1 : 0);
+      header.set(FLOAT, MAX_LENGTH_AT, graph.space().maxLength());
+      header.set(INT, COPIES_AT, graph.copies().count());
       append(file, header);
-      append(file, graph.middle().memory());
+      append(file, arena.allocateFrom(FLOAT, graph.space().middle()));
       append(file, graph.entries().memory());
       append(file, graph.links().memory());
       append(file, table.memory());
@@ -122,9 +158,18 @@ final class GraphFile {
       if (outlines != null) {
         append(file, outlines.memory());
       }
+      append(file, graph.copies().memory());
     }
     file.seal();
     return file;
+  }
+
+  private static int format(Graph graph) {
+    return graph.space().isCentred()
+            || graph.copies().count() > 0
+            || graph.rows().distance() == Distance.MANHATTAN
+        ? FORMAT
+        : FIRST_FORMAT;
   }
 
   private static void append(AppendFile file, MemorySegment part) {
@@ -144,7 +189,9 @@ final class GraphFile {
    */
   static Content read(AppendFile file, VectorRows rows) {
     var memory = file.whole();
-    if (memory.get(INT, FORMAT_AT) != FORMAT
+    int format = memory.get(INT, FORMAT_AT);
+    if (format < FIRST_FORMAT
+        || format > FORMAT
         || memory.get(INT, DIMENSION_AT) != rows.dimension()
         || memory.get(INT, ROWS_AT) != rows.count()) {
       throw new StorageException(
@@ -157,8 +204,7 @@ final class GraphFile {
             memory.get(INT, CODED_AT) != 0,
             memory.get(INT, BITS_AT),
             memory.get(INT, GROUP_AT));
-    var rotation = new Rotation(rows.dimension());
-    int size = rotation.size();
+    int size = Rotation.size(rows.dimension());
     int coded = settings.coded() ? size : 0;
     long middleAt = ALIGNMENT;
     long middleBytes = VectorRows.plainBytes(rows.dimension());
@@ -168,42 +214,43 @@ final class GraphFile {
     long ownBytes = memory.get(INT, OWN_AT);
     long linksBytes = rows.count() * (Links.linkBytes(settings.places(), coded) + ownBytes);
     long tableAt = linksAt + aligned(linksBytes);
-    var middle =
-        new VectorRows(memory.asSlice(middleAt, middleBytes), rows.dimension(), rows.distance());
-    var graph =
-        new Graph(
-            rows,
-            new Links(memory.asSlice(linksAt, linksBytes), settings.places(), coded, ownBytes),
-            new Links(memory.asSlice(entriesAt, entriesBytes), SignCodes.BLOCK, size, 0),
-            middle,
-            rotation);
     long tableBytes = SignTable.bytes(rows.count(), size);
-    var table = new SignTable(memory.asSlice(tableAt, tableBytes), rotation, graph.rotatedMiddle());
     long compactAt =
         settings.bits() == 0 ? tableAt + tableBytes : aligned(tableAt + tableBytes, PAGES);
     long compactBytes =
         settings.bits() == 0 ? 0 : rows.count() * CompactRows.strideBytes(size, settings.bits());
-    var compact =
+    int outlineBits = memory.get(INT, OUTLINE_BITS_AT);
+    long outlinesAt = aligned(compactAt + compactBytes);
+    long outlinesBytes =
+        outlineBits == 0 ? 0 : rows.count() * CompactRows.limitedBytes(size, outlineBits);
+    long copiesBytes = (long) memory.get(INT, COPIES_AT) * Long.BYTES;
+    boolean isLegacy = memory.get(INT, FITTED_AT) == 0;
+    var entries = new Links(memory.asSlice(entriesAt, entriesBytes), SignCodes.BLOCK, size, 0);
+    var space =
+        new CodeSpace(
+            rows.distance(),
+            memory.asSlice(middleAt, middleBytes).toArray(FLOAT),
+            memory.get(INT, CENTRED_AT) != 0,
+            isLegacy ? LegacyGraphs.maxLength(rows, entries) : memory.get(FLOAT, MAX_LENGTH_AT));
+    var graph =
+        new Graph(
+            rows,
+            new Links(memory.asSlice(linksAt, linksBytes), settings.places(), coded, ownBytes),
+            entries,
+            space,
+            new Copies(memory.asSlice(aligned(outlinesAt + outlinesBytes), copiesBytes)));
+    return new Content(
+        file,
+        settings,
+        memory.get(INT, LINKED_AT),
+        graph,
+        new SignTable(memory.asSlice(tableAt, tableBytes), space),
         settings.bits() == 0
             ? null
-            : new CompactRows(
-                memory.asSlice(compactAt, compactBytes),
-                rotation,
-                table.middle(),
-                rows.distance(),
-                settings.bits());
-    int outlineBits = memory.get(INT, OUTLINE_BITS_AT);
-    var outlines =
+            : new CompactRows(memory.asSlice(compactAt, compactBytes), space, settings.bits()),
         outlineBits == 0
             ? null
-            : CompactRows.limited(
-                memory.asSlice(
-                    aligned(compactAt + compactBytes),
-                    rows.count() * CompactRows.limitedBytes(size, outlineBits)),
-                rotation,
-                table.middle(),
-                rows.distance(),
-                outlineBits);
-    return new Content(file, settings, memory.get(INT, LINKED_AT), graph, table, compact, outlines);
+            : CompactRows.limited(memory.asSlice(outlinesAt, outlinesBytes), space, outlineBits),
+        isLegacy);
   }
 }

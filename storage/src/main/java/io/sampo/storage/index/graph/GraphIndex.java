@@ -4,7 +4,6 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.Extent;
 import io.sampo.storage.quantization.CompactRows;
-import io.sampo.storage.quantization.SignQuery;
 import io.sampo.storage.quantization.SignTable;
 import io.sampo.storage.vector.VectorRows;
 import java.nio.file.Path;
@@ -28,10 +27,17 @@ public final class GraphIndex {
   /** {@code null} if there are no compact rows. */
   private final @Nullable Searches estimating;
 
+  /** Where codes cannot rank the nearest rows of a query. */
+  private final Searches withoutCodes;
+
+  private final boolean isReliable;
+
   private GraphIndex(GraphFile.Content content) {
     this.content = content;
     var graph = content.graph();
     var compact = content.compact();
+    isReliable = !content.isLegacy() || LegacyGraphs.isReliable(graph);
+    withoutCodes = Searches.asFound(graph, graph::newExactWalk);
     exact =
         OwnCodes.of(graph) == null
             ? Searches.asFound(graph, graph::newWalk)
@@ -45,12 +51,6 @@ public final class GraphIndex {
   /** Told the rows that a search has found. */
   public interface Hits {
     void take(int row, float score);
-  }
-
-  /** Estimates how similar rows are to a query. One thread. */
-  public interface Estimator {
-    /** Of {@code rows[0..count)}, into {@code scores}. */
-    void scores(int[] rows, int count, float[] scores);
   }
 
   /** Builds a graph of rows about which nothing is known. */
@@ -88,13 +88,17 @@ public final class GraphIndex {
           new GraphBuilder(rows, members, groups, settings, inheritance, workers, workspace);
       var graph = builder.build();
       var table = builder.table();
-      var compact = builder.compact(table);
+      var compact = builder.compact();
       int linked = groups.stream().mapToInt(group -> group.length).sum();
       var file =
-          GraphFile.write(
-              disk, path, graph, table, compact, builder.outlines(table), settings, linked);
+          GraphFile.write(disk, path, graph, table, compact, builder.outlines(), settings, linked);
       return new GraphIndex(GraphFile.read(file, rows));
     }
+  }
+
+  /** The names that the file of a graph can have, if it was built under {@code name}. */
+  public static List<String> fileNames(String name) {
+    return List.of(name, name + GraphFile.SUFFIX);
   }
 
   /** Opens what {@link #build} wrote. */
@@ -112,6 +116,15 @@ public final class GraphIndex {
 
   Graph graph() {
     return content.graph();
+  }
+
+  /** Whether searches may use it. If not, it has to be rebuilt; its outlines are still valid. */
+  public boolean isReliable() {
+    return isReliable;
+  }
+
+  boolean isLegacy() {
+    return content.isLegacy();
   }
 
   /** Rows that can be found. */
@@ -134,20 +147,9 @@ public final class GraphIndex {
     return content.table();
   }
 
-  /** Bytes that an {@link #estimator} reads of a row; 0 if there is none. */
-  public long ownBytes() {
-    var links = content.graph().links();
-    return links.areCoded() ? links.ownBytes() : 0;
-  }
-
-  /** Goes by the codes in eight bits a dimension that rows have, which there must be. */
-  public Estimator estimator(float[] query) {
-    var own = Objects.requireNonNull(OwnCodes.of(content.graph()));
-    var comparison = new CompactComparison(own);
-    var rotated = new SignQuery(own.rotation());
-    rotated.set(query);
-    comparison.set(query, rotated);
-    return comparison::scores;
+  /** The 8-bit codes that rows have beside their links; {@code null} if there are none. */
+  public @Nullable CompactRows ownCodes() {
+    return OwnCodes.of(content.graph());
   }
 
   /** What an exact search can rule rows out by, {@code null} if there is nothing. */
@@ -186,9 +188,9 @@ public final class GraphIndex {
   public void climb(
       float[] near, Similarity similarity, int ef, Scope scope, int limit, Hits hits) {
     int most = Math.min(limit, linked());
-    Searches.asFound(
-            graph(), () -> new PlainWalk(graph().rotation(), new GivenComparison(similarity), null))
-        .search(near, Reach.of(width(ef, scope, most)), scope, most, hits);
+    var _ =
+        Searches.by(graph(), similarity)
+            .search(near, Reach.of(width(ef, scope, most)), scope, most, hits);
   }
 
   private static int width(int ef, Scope scope, int most) {
@@ -216,6 +218,8 @@ public final class GraphIndex {
         scope.accepted() == null && !isRough
             ? Reach.of(settings(), wanted, most, content.graph().rows().distance())
             : Reach.of(settings().width(wanted));
-    searches.search(query, reach, scope, most, hits);
+    if (!searches.search(query, reach, scope, most, hits)) {
+      var _ = withoutCodes.search(query, Reach.of(wanted), scope, most, hits);
+    }
   }
 }

@@ -1,6 +1,8 @@
 package io.sampo.storage.index.graph;
 
+import io.sampo.storage.quantization.CompactRows;
 import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes over links from an older graph, on one thread. A row that was linked to one that is gone
@@ -9,6 +11,10 @@ import java.lang.foreign.MemorySegment;
 final class Heir {
   private final Graph graph;
   private final Inheritance inheritance;
+
+  /** Set where the old codes of links do not fit: those of a centred space depend on its middle. */
+  private final @Nullable CompactRows recodeFrom;
+
   private final LinkWriter writer;
   private final Choice choice;
   private final RowMarks met = new RowMarks();
@@ -20,13 +26,15 @@ final class Heir {
   private final int[] near;
   private final float[] scores;
 
-  Heir(Graph graph, Inheritance inheritance, Workspace workspace) {
+  Heir(Graph graph, Inheritance inheritance, float[] lengths) {
     this.graph = graph;
     this.inheritance = inheritance;
-    writer = new LinkWriter(graph.links(), graph.rows().distance());
-    choice = new Choice(graph, workspace, graph.links().places());
+    recodeFrom =
+        graph.space().isCentred() || inheritance.space().isCentred() ? OwnCodes.of(graph) : null;
+    writer = new LinkWriter(graph.links(), graph.space());
+    choice = Choice.exact(graph, lengths);
     vector = new float[graph.rows().dimension()];
-    own = new float[graph.rotation().size()];
+    own = new float[graph.space().size()];
     other = new float[own.length];
     spare = new float[own.length];
     int places = graph.links().capacity();
@@ -54,8 +62,22 @@ final class Heir {
         }
       }
     }
+    if (recodeFrom != null) {
+      recode(row, recodeFrom);
+    }
     if (!isWhole) {
       mend(row, origin);
+    }
+  }
+
+  private void recode(int row, CompactRows codes) {
+    codes.read(row, own);
+    for (int place = 0; place < graph.links().capacity(); place++) {
+      int linked = graph.links().get(row, place);
+      if (linked != Links.FREE) {
+        codes.read(linked, other);
+        writer.put(row, place, linked, own, other);
+      }
     }
   }
 
@@ -84,7 +106,7 @@ final class Heir {
     for (int i = 0; i < count; i++) {
       candidates.offer(Beam.entry(scores[i], near[i]));
     }
-    choice.make(candidates, links.places());
+    choice.make(row, candidates, links.places());
     for (int place = 0; place < links.capacity(); place++) {
       int linked = links.get(row, place);
       if (linked != Links.FREE && !choice.contains(linked)) {
@@ -107,7 +129,7 @@ final class Heir {
   private void add(int row) {
     var links = graph.links();
     if (links.areCoded()) {
-      graph.rotation().apply(vector, own, spare);
+      graph.space().apply(vector, own, spare);
     }
     int place = 0;
     for (int i = 0; i < choice.count(); i++) {
@@ -120,7 +142,7 @@ final class Heir {
       }
       if (links.areCoded()) {
         graph.rows().read(linked, vector);
-        graph.rotation().apply(vector, other, spare);
+        graph.space().apply(vector, other, spare);
       }
       writer.put(row, place, linked, own, other);
     }

@@ -1,5 +1,6 @@
 package io.sampo.storage.index.graph;
 
+import io.sampo.storage.quantization.CodeSpace;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
@@ -63,11 +64,17 @@ public final class Inheritance {
 
   /** Whether a graph of these settings gets on sooner with it. */
   public boolean isWorth(GraphSettings settings) {
-    return settings.linksAsIn(graph.settings()) && count >= LEAST_LEFT * graph.linked();
+    return !graph.isLegacy()
+        && settings.linksAsIn(graph.settings())
+        && count >= LEAST_LEFT * graph.linked();
   }
 
   Links links() {
     return graph.graph().links();
+  }
+
+  CodeSpace space() {
+    return graph.graph().space();
   }
 
   boolean has(int row) {

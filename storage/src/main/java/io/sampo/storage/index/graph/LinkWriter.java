@@ -1,16 +1,16 @@
 package io.sampo.storage.index.graph;
 
+import io.sampo.storage.quantization.CodeSpace;
 import io.sampo.storage.quantization.SignCodes;
-import io.sampo.storage.schema.Distance;
 
 /** Puts links into records, with codes where the graph has them. One thread. */
 final class LinkWriter {
   private final Links links;
   private final SignCodes codes;
 
-  LinkWriter(Links links, Distance distance) {
+  LinkWriter(Links links, CodeSpace space) {
     this.links = links;
-    codes = new SignCodes(distance);
+    codes = new SignCodes(space);
   }
 
   /** Links a row to another; both vectors rotated, if there are codes. */

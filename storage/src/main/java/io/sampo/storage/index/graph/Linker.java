@@ -1,5 +1,6 @@
 package io.sampo.storage.index.graph;
 
+import io.sampo.storage.quantization.CompactQuery;
 import io.sampo.storage.quantization.CompactRows;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +17,14 @@ final class Linker {
   private final @Nullable CompactRows codes;
 
   private final Walk walk;
+  private final Walk exactWalk;
   private final LinkWriter writer;
-  private final Choice choice;
+  private final Choice codedChoice;
+  private final Choice exactChoice;
+
+  /** By row: whether codes cannot rank its neighbours. Shared; each row has one writer. */
+  private final boolean[] isCrowded;
+
   private final Beam candidates = new Beam();
   private final float[] vector;
   private final float[] own;
@@ -25,15 +32,24 @@ final class Linker {
   private int[] near = new int[0];
   private float[] scores = new float[0];
 
-  Linker(Graph graph, GraphSettings settings, Batch batch, Workspace workspace) {
+  Linker(
+      Graph graph,
+      GraphSettings settings,
+      Batch batch,
+      float[] lengths,
+      boolean[] isCrowded,
+      Workspace workspace) {
+    this.isCrowded = isCrowded;
     this.graph = graph;
     this.settings = settings;
     this.batch = batch;
-    var size = graph.rotation().size();
+    var size = graph.space().size();
     walk = graph.newWalk();
-    writer = new LinkWriter(graph.links(), graph.rows().distance());
+    exactWalk = graph.newExactWalk();
+    writer = new LinkWriter(graph.links(), graph.space());
     codes = OwnCodes.of(graph);
-    choice = new Choice(graph, workspace, settings.places());
+    codedChoice = new Choice(graph, Pairs.of(graph, workspace, settings.places()), lengths);
+    exactChoice = Choice.exact(graph, lengths);
     vector = new float[graph.rows().dimension()];
     own = new float[size];
     other = new float[size];
@@ -42,13 +58,35 @@ final class Linker {
   /** Finds links for new rows of the batch. */
   void find(int from, int to) {
     for (int index = from; index < to; index++) {
-      graph.rows().read(batch.row(index), vector);
-      var reach = Reach.of(settings.buildWidth());
-      candidates.reset(settings.ef());
-      walk.search(graph, vector, reach, Scope.ALL, candidates);
-      choice.make(candidates, settings.m());
+      var choice = search(batch.row(index), settings.ef(), settings.buildWidth(), Scope.ALL);
+      choice.make(batch.row(index), candidates, settings.m());
       batch.put(index, choice);
     }
+  }
+
+  /** Fills the candidates with the nearest rows, and returns the choice that is precise enough. */
+  private Choice search(int row, int count, int width, Scope scope) {
+    graph.rows().read(row, vector);
+    if (!isCrowded[row]) {
+      candidates.reset(count);
+      walk.search(graph, vector, Reach.of(width), scope, candidates);
+      if (walk.canRank(candidates, CompactQuery.MIN_RANKED)) {
+        return codedChoice;
+      }
+      isCrowded[row] = true;
+    }
+    candidates.reset(count);
+    exactWalk.search(graph, vector, Reach.of(count), scope, candidates);
+    return exactChoice;
+  }
+
+  /** The choice among the links that an old row has and gets. */
+  private Choice choiceFor(int old) {
+    boolean isExact = isCrowded[batch.old(old)];
+    for (int i = 0; i < batch.added(old) && !isExact; i++) {
+      isExact = isCrowded[batch.row(batch.newIndex(old, i))];
+    }
+    return isExact ? exactChoice : codedChoice;
   }
 
   private void load(int row, float[] rotated) {
@@ -68,8 +106,9 @@ final class Linker {
         free += graph.links().get(row, place) == Links.FREE ? 1 : 0;
       }
       boolean isFull = added > free;
+      var choice = isFull ? choiceFor(old) : codedChoice;
       if (isFull) {
-        prune(row, old, added);
+        prune(row, old, added, choice);
       }
       int place = 0;
       for (int i = 0; i < added; i++) {
@@ -113,11 +152,8 @@ final class Linker {
     int wide = Math.max(1, settings.ef() / 4);
     for (int index = from; index < to; index++) {
       int row = batch.row(index);
-      graph.rows().read(row, vector);
-      candidates.reset(wide);
-      var reach = Reach.of(settings.width(wide));
-      walk.search(graph, vector, reach, Scope.of(other -> other != row), candidates);
-      choice.make(candidates, settings.places(), NEARER);
+      var choice = search(row, wide, settings.width(wide), Scope.of(other -> other != row));
+      choice.make(row, candidates, settings.places(), NEARER);
       int count = 0;
       for (int i = 0; i < choice.count() && count < settings.m(); i++) {
         int other = Beam.row(choice.get(i));
@@ -151,7 +187,7 @@ final class Linker {
   }
 
   /** Chooses anew among the links that a row has and those that it is to get. */
-  private void prune(int row, int old, int added) {
+  private void prune(int row, int old, int added, Choice choice) {
     var links = graph.links();
     int count = 0;
     room(settings.places());
@@ -168,7 +204,7 @@ final class Linker {
     for (int i = 0; i < added; i++) {
       candidates.offer(Beam.entry(batch.score(old, i), batch.row(batch.newIndex(old, i))));
     }
-    choice.make(candidates, settings.places());
+    choice.make(row, candidates, settings.places());
     for (int place = 0; place < settings.places(); place++) {
       int linked = links.get(row, place);
       if (linked != Links.FREE && !choice.contains(linked)) {
@@ -179,6 +215,7 @@ final class Linker {
 
   /** Links each of the first rows to its nearest among them, having compared all. */
   void seed(int[] rows, int count) {
+    var choice = exactChoice;
     room(count);
     for (int i = 0; i < count; i++) {
       graph.rows().read(rows[i], vector);
@@ -189,7 +226,7 @@ final class Linker {
           candidates.offer(Beam.entry(scores[j], rows[j]));
         }
       }
-      choice.make(candidates, settings.places());
+      choice.make(rows[i], candidates, settings.places());
       load(rows[i], own);
       for (int place = 0; place < choice.count(); place++) {
         int linked = Beam.row(choice.get(place));

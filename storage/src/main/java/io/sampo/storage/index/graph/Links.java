@@ -89,6 +89,16 @@ record Links(MemorySegment memory, int places, int size, long ownBytes) {
     return false;
   }
 
+  /** Whether a row is linked to any other. */
+  boolean hasAny(int row) {
+    for (int place = 0; place < capacity(); place++) {
+      if (get(row, place) != FREE) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   void set(int row, int place, int linked) {
     memory.set(INT, block(row, place) + 4L * (place % SignCodes.BLOCK), linked);
   }

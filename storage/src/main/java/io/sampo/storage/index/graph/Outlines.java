@@ -40,7 +40,7 @@ public final class Outlines {
 
   /** For one thread and one query, prepared as rows are. */
   public Test test(float[] query) {
-    var rotated = new SignQuery(rows.rotation());
+    var rotated = new SignQuery(rows.space());
     rotated.set(query);
     return new Test(rows, rotated);
   }

@@ -39,7 +39,7 @@ final class Outlook {
   /** Takes the next query. */
   void set(SignQuery rotated) {
     query.set(rotated);
-    errors = ERRORS * rotated.distanceTo(signs.middle());
+    errors = ERRORS * rotated.middleDistance();
   }
 
   /**

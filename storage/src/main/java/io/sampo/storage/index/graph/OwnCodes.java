@@ -47,9 +47,7 @@ final class OwnCodes {
             links.memory(),
             links.linkBytes(),
             links.strideBytes(),
-            graph.rotation(),
-            graph.rotatedMiddle(),
-            graph.rows().distance(),
+            graph.space(),
             bits(links.areCoded()));
   }
 }

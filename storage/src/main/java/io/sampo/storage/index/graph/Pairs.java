@@ -22,6 +22,11 @@ interface Pairs {
     return own == null ? new Exact(graph.rows(), most) : new Decoded(own, workspace, most);
   }
 
+  /** The same, always by the vectors. */
+  static Pairs exact(Graph graph, int most) {
+    return new Exact(graph.rows(), most);
+  }
+
   /** Vectors as they are. */
   final class Exact implements Pairs {
     private final VectorRows rows;
@@ -57,24 +62,29 @@ interface Pairs {
     private final CompactRows rows;
     private final VectorRows kept;
     private final float[] vector;
+    private final float[] keptTerms;
+    private float term;
 
     private Decoded(CompactRows rows, Workspace workspace, int most) {
       this.rows = rows;
-      vector = new float[rows.rotation().size()];
+      vector = new float[rows.space().size()];
+      keptTerms = new float[most];
       kept =
           new VectorRows(
               workspace.allocate(most * VectorRows.plainBytes(vector.length)),
               vector.length,
-              rows.distance());
+              rows.space().distance());
     }
 
     @Override
     public void set(int row) {
       rows.read(row, vector);
+      term = rows.centringTerm(row);
     }
 
     @Override
     public void keep(int number) {
+      keptTerms[number] = term;
       MemorySegment.copy(
           vector,
           0,
@@ -86,7 +96,7 @@ interface Pairs {
 
     @Override
     public float similarity(int number) {
-      return kept.score(vector, number);
+      return kept.score(vector, number) + term + keptTerms[number];
     }
   }
 }

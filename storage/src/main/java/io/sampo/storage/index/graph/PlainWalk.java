@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.Rotation;
+import io.sampo.storage.quantization.CodeSpace;
 import io.sampo.storage.quantization.SignQuery;
 import org.jspecify.annotations.Nullable;
 
@@ -20,10 +20,10 @@ final class PlainWalk implements Walk {
   /**
    * @param outlook {@code null} if nothing is known of rows before they are compared
    */
-  PlainWalk(Rotation rotation, Comparison comparison, @Nullable Outlook outlook) {
+  PlainWalk(CodeSpace space, Comparison comparison, @Nullable Outlook outlook) {
     this.comparison = comparison;
     this.outlook = outlook;
-    query = new SignQuery(rotation);
+    query = new SignQuery(space);
   }
 
   @Override
@@ -68,6 +68,11 @@ final class PlainWalk implements Walk {
       }
       meet(count, scope, found);
     }
+  }
+
+  @Override
+  public boolean canRank(Beam found, int count) {
+    return comparison.canRank(found, count);
   }
 
   /** Meets the accepted rows behind one that is not. */

@@ -3,65 +3,93 @@ package io.sampo.storage.index.graph;
 import io.sampo.storage.index.graph.GraphIndex.Hits;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Searches of one kind over one graph, which reuse what they need. Any thread. */
 final class Searches {
   private final Graph graph;
-  private final Supplier<Search> newSearch;
+  private final Supplier<Walk> newWalk;
+  private final boolean isRescored;
+
+  /** What copies are scored by; {@code null} if they have the scores of their originals. */
+  private final @Nullable Similarity similarity;
 
   /** What no search uses at the moment: at most as many as there were searches at once. */
   private final ConcurrentLinkedQueue<Search> idle = new ConcurrentLinkedQueue<>();
 
-  private Searches(Graph graph, Supplier<Search> newSearch) {
+  private Searches(
+      Graph graph, Supplier<Walk> newWalk, boolean isRescored, @Nullable Similarity similarity) {
     this.graph = graph;
-    this.newSearch = newSearch;
+    this.newWalk = newWalk;
+    this.isRescored = isRescored;
+    this.similarity = similarity;
   }
 
   /** Those that tell scores as a walk finds them. */
   static Searches asFound(Graph graph, Supplier<Walk> newWalk) {
-    return new Searches(graph, () -> new Search(newWalk.get()));
+    return new Searches(graph, newWalk, false, null);
   }
 
   /** Those whose walk estimates scores, and which compare what it finds as it is. */
   static Searches rescored(Graph graph, Supplier<Walk> newWalk) {
-    return new Searches(graph, () -> new RescoredSearch(newWalk.get()));
+    return new Searches(graph, newWalk, true, null);
   }
 
-  /** Tells the best rows for a query, at most {@code most}; see {@link Walk#search}. */
-  void search(float[] query, Reach reach, Scope scope, int most, Hits hits) {
+  /** Searches by the caller's similarity, for one query. */
+  static Searches by(Graph graph, Similarity similarity) {
+    return new Searches(
+        graph,
+        () -> new PlainWalk(graph.space(), new GivenComparison(similarity), null),
+        false,
+        similarity);
+  }
+
+  /**
+   * Reports the best rows for a query, at most {@code most}; see {@link Walk#search}.
+   *
+   * @return {@code false}, with nothing reported, if the walk's codes cannot rank the best rows
+   */
+  boolean search(float[] query, Reach reach, Scope scope, int most, Hits hits) {
     var polled = idle.poll();
-    var search = polled == null ? newSearch.get() : polled;
-    var found = search.find(graph, query, reach, scope, most);
-    for (int i = 0; i < Math.min(most, found.size()); i++) {
+    var search = polled == null ? new Search() : polled;
+    var found = search.find(query, reach, scope, most);
+    for (int i = 0; found != null && i < Math.min(most, found.size()); i++) {
       long entry = found.get(i);
       hits.take(Beam.row(entry), Beam.score(entry));
     }
     idle.add(search);
+    return found != null;
   }
 
   /** One search at a time. */
-  private static class Search {
-    private final Walk walk;
+  private final class Search {
+    private final Walk walk = newWalk.get();
     private final Beam found = new Beam();
-
-    Search(Walk walk) {
-      this.walk = walk;
-    }
-
-    Beam find(Graph graph, float[] query, Reach reach, Scope scope, int most) {
-      found.reset(Math.max(most, Reach.FEWEST_FOUND));
-      walk.search(graph, query, reach, scope, found);
-      return found;
-    }
-  }
-
-  private static final class RescoredSearch extends Search {
-    private final Beam best = new Beam();
+    private final Beam withCopies = new Beam();
+    private final RowMarks offered = new RowMarks();
     private int[] rows = new int[0];
     private float[] scores = new float[0];
 
-    RescoredSearch(Walk walk) {
-      super(walk);
+    @Nullable Beam find(float[] query, Reach reach, Scope scope, int most) {
+      var copies = graph.copies();
+      boolean hasCopies = copies.count() > 0;
+      int count = Math.max(isRescored ? widened(most) : most, Reach.FEWEST_FOUND);
+      found.reset(count);
+      walk.search(
+          graph, query, reach, hasCopies ? copies.ofOriginals(scope, graph.links()) : scope, found);
+      if (!walk.canRank(found, count)) {
+        return null;
+      }
+      if (isRescored) {
+        rescore(query, most);
+      }
+      if (!hasCopies) {
+        return found;
+      }
+      withCopies.reset(most);
+      offered.reset(graph.rows().count());
+      copies.expand(found, scope, similarity, offered, withCopies);
+      return withCopies;
     }
 
     /** Estimates are off by so little that hardly one of the best is further behind. */
@@ -69,9 +97,7 @@ final class Searches {
       return most + Math.max(2, most / 8);
     }
 
-    @Override
-    Beam find(Graph graph, float[] query, Reach reach, Scope scope, int most) {
-      var found = super.find(graph, query, reach, scope, widened(most));
+    private void rescore(float[] query, int most) {
       int count = found.size();
       if (rows.length < count) {
         rows = new int[count];
@@ -81,11 +107,10 @@ final class Searches {
         rows[i] = Beam.row(found.get(i));
       }
       graph.rows().scores(query, rows, count, scores);
-      best.reset(most);
+      found.reset(most);
       for (int i = 0; i < count; i++) {
-        best.offer(Beam.entry(scores[i], rows[i]));
+        found.offer(Beam.entry(scores[i], rows[i]));
       }
-      return best;
     }
   }
 }

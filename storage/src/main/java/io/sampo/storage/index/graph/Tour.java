@@ -39,7 +39,7 @@ final class Tour {
   }
 
   private void enter() {
-    var left = Entries.rows(graph);
+    var left = Entries.rows(graph.entries());
     for (int stop = 1; stop < left.length; stop++) {
       int nearest = stop;
       float best = Float.NEGATIVE_INFINITY;
@@ -73,13 +73,13 @@ final class Tour {
   /** Finds out at which stop rows are. One thread. */
   private final class Visitor {
     private final float[] vector = new float[graph.rows().dimension()];
-    private final SignQuery query = new SignQuery(graph.rotation());
+    private final SignQuery query = new SignQuery(graph.space());
     private final Beam beam = new Beam();
 
     void visit(int row) {
       graph.rows().read(row, vector);
       query.set(vector);
-      Entrance.choose(graph, vector, query, 1, beam);
+      Entrance.choose(graph, query, 1, beam);
       stops[row] = stops[Beam.row(beam.get(0))];
     }
   }

@@ -9,4 +9,7 @@ interface Walk {
    * @param found emptied by the caller; gets the best with their true scores
    */
   void search(Graph graph, float[] vector, Reach reach, Scope scope, Beam found);
+
+  /** Whether the last search was precise enough to rank the first {@code count} rows it found. */
+  boolean canRank(Beam found, int count);
 }

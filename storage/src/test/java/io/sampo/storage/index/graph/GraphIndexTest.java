@@ -146,7 +146,7 @@ class GraphIndexTest {
       var rows = rows(arena, ROWS, dimension, distance);
       var graph = build(rows, new GraphSettings(8, 40, false), ALONE).graph();
       var outlook = Objects.requireNonNull(Outlook.of(graph));
-      var rotated = new SignQuery(graph.rotation());
+      var rotated = new SignQuery(graph.space());
       int near = 0;
       int kept = 0;
       for (int i = 0; i < QUERIES; i++) {

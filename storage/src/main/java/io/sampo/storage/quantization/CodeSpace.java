@@ -1,0 +1,132 @@
+package io.sampo.storage.quantization;
+
+import io.sampo.storage.schema.Distance;
+
+/**
+ * The coordinates in which a set of vectors is encoded and queried. Immutable.
+ *
+ * <p>A query is rounded to a few bits, with an error proportional to its length. If the vectors are
+ * far from the origin, that error exceeds the differences between them. Such a space is
+ * <em>centred</em>: the middle is subtracted from vectors and queries before they are rotated.
+ */
+public final class CodeSpace {
+  /** Above this ratio of the middle's length to the radius, rounding a query costs recall. */
+  private static final double MAX_OFFSET = 1.5;
+
+  private final Rotation rotation;
+  private final Distance distance;
+  private final float[] middle;
+  private final double middleSquared;
+  private final boolean isCentred;
+  private final float maxLength;
+
+  /** The middle in this space: zeros if the space is centred. */
+  private final float[] encodedMiddle;
+
+  /** The middle, rotated but not shifted. */
+  private final float[] rotatedMiddle;
+
+  /**
+   * @param distance of the vectors; estimates for Manhattan are those for Euclid
+   * @param maxLength of the longest vector; only dot products depend on it
+   */
+  public CodeSpace(Distance distance, float[] middle, boolean isCentred, float maxLength) {
+    this.distance = distance == Distance.MANHATTAN ? Distance.EUCLID : distance;
+    this.middle = middle;
+    this.isCentred = isCentred;
+    this.maxLength = maxLength;
+    middleSquared = VectorSample.squaredLength(middle);
+    rotation = new Rotation(middle.length);
+    rotatedMiddle = new float[rotation.size()];
+    rotation.apply(middle, rotatedMiddle, new float[rotation.size()]);
+    encodedMiddle = isCentred ? new float[rotation.size()] : rotatedMiddle;
+  }
+
+  /** Returns the space that suits the vectors from which a sample was drawn. */
+  public static CodeSpace fitting(Distance distance, VectorSample sample, float maxLength) {
+    var middle = sample.middle();
+    boolean isFar =
+        Math.sqrt(VectorSample.squaredLength(middle)) > MAX_OFFSET * sample.radius(middle);
+    return new CodeSpace(distance, middle, isFar, maxLength);
+  }
+
+  /** Numbers of a vector. */
+  public int dimension() {
+    return rotation.dimension();
+  }
+
+  /** Numbers of a vector in this space. */
+  public int size() {
+    return rotation.size();
+  }
+
+  public Distance distance() {
+    return distance;
+  }
+
+  public float[] middle() {
+    return middle;
+  }
+
+  public float[] encodedMiddle() {
+    return encodedMiddle;
+  }
+
+  public boolean isCentred() {
+    return isCentred;
+  }
+
+  public float maxLength() {
+    return maxLength;
+  }
+
+  boolean isEuclid() {
+    return distance == Distance.EUCLID;
+  }
+
+  double middleSquared() {
+    return middleSquared;
+  }
+
+  /**
+   * Converts a vector to this space.
+   *
+   * @param spare overwritten; as long as {@code encoded}
+   */
+  public void apply(float[] vector, float[] encoded, float[] spare) {
+    apply(vector, 1, encoded, spare);
+  }
+
+  /** Converts a query, from which a centred space subtracts {@code weight} times the middle. */
+  void apply(float[] vector, float weight, float[] encoded, float[] spare) {
+    if (!isCentred) {
+      rotation.apply(vector, encoded, spare);
+      return;
+    }
+    for (int i = 0; i < middle.length; i++) {
+      spare[i] = vector[i] - weight * middle[i];
+    }
+    rotation.apply(spare, encoded, spare);
+  }
+
+  /**
+   * The part of a dot product that centring removes: the middle times {@code vector - base}, both
+   * in this space. Zero for Euclid, which does not depend on the origin.
+   */
+  float shift(float[] base, float[] vector) {
+    if (!isCentred || isEuclid()) {
+      return 0;
+    }
+    float a = 0;
+    float b = 0;
+    float c = 0;
+    float d = 0;
+    for (int i = 0; i < vector.length; i += 4) {
+      a += rotatedMiddle[i] * (vector[i] - base[i]);
+      b += rotatedMiddle[i + 1] * (vector[i + 1] - base[i + 1]);
+      c += rotatedMiddle[i + 2] * (vector[i + 2] - base[i + 2]);
+      d += rotatedMiddle[i + 3] * (vector[i + 3] - base[i + 3]);
+    }
+    return (a + b) + (c + d);
+  }
+}

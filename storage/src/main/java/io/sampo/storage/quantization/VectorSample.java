@@ -1,0 +1,100 @@
+package io.sampo.storage.quantization;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Some vectors, at least one, that show where all vectors of a segment are. */
+public record VectorSample(List<float[]> vectors) {
+  /** Each round removes the outliers of one order of magnitude. */
+  private static final int MAX_TRIMMINGS = 4;
+
+  private static final int MAX_VECTORS = 512;
+
+  /** Limits the heap that a sample of long vectors takes to 4 MiB. */
+  private static final int MAX_NUMBERS = 1 << 20;
+
+  public VectorSample {
+    vectors = List.copyOf(vectors);
+  }
+
+  /** How many vectors of this dimension a sample should have. */
+  public static int size(int dimension) {
+    return Math.min(MAX_VECTORS, MAX_NUMBERS / dimension);
+  }
+
+  /**
+   * Returns the mean. If outliers, such as zero vectors among sensor readings, pull the mean away
+   * from most vectors, returns the mean of the nearer half instead.
+   */
+  public float[] middle() {
+    var middle = mean(vectors);
+    for (int round = 0; round < MAX_TRIMMINGS; round++) {
+      var distances = distances(middle);
+      double median = median(distances);
+      var trimmed =
+          mean(
+              IntStream.range(0, distances.length)
+                  .filter(i -> !(distances[i] > median))
+                  .mapToObj(vectors::get)
+                  .toList());
+      if (!(distance(middle, trimmed) > radius(trimmed))) {
+        break;
+      }
+      middle = trimmed;
+    }
+    return middle;
+  }
+
+  /** The median distance from a point. */
+  public double radius(float[] centre) {
+    return median(distances(centre));
+  }
+
+  public float maxLength() {
+    return (float)
+        Math.sqrt(vectors.stream().mapToDouble(VectorSample::squaredLength).max().orElseThrow());
+  }
+
+  /** The Euclidean distance. */
+  public static double distance(float[] a, float[] b) {
+    double squares = 0;
+    for (int i = 0; i < a.length; i++) {
+      double gap = a[i] - b[i];
+      squares += gap * gap;
+    }
+    return Math.sqrt(squares);
+  }
+
+  static double squaredLength(float[] vector) {
+    double squares = 0;
+    for (double number : vector) {
+      squares += number * number;
+    }
+    return squares;
+  }
+
+  private double[] distances(float[] centre) {
+    return vectors.stream().mapToDouble(vector -> distance(vector, centre)).toArray();
+  }
+
+  private static double median(double[] values) {
+    var sorted = values.clone();
+    Arrays.sort(sorted);
+    return sorted[sorted.length / 2];
+  }
+
+  private static float[] mean(List<float[]> vectors) {
+    var sum = new double[vectors.getFirst().length];
+    for (var vector : vectors) {
+      for (int i = 0; i < sum.length; i++) {
+        sum[i] += vector[i];
+      }
+    }
+    var mean = new float[sum.length];
+    for (int i = 0; i < sum.length; i++) {
+      mean[i] = (float) (sum[i] / vectors.size());
+    }
+    return mean;
+  }
+}
