@@ -316,7 +316,11 @@ class ConvergenceTest {
 
     @Override
     public void close() {
+      // Whatever a history leaves behind must pass the validation of snapshots and shard copies.
+      var frozen = rig.folder().resolve("frozen");
+      rig.engine().freeze(frozen, new byte[0]).toCompletableFuture().join();
       rig.close();
+      ShardCheck.of(frozen);
     }
   }
 
