@@ -2,18 +2,25 @@ package io.sampo.storage.filter;
 
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.shard.Deadline;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The row that a thread looks at; its payload is fetched at most once, and only when asked for. */
 final class CurrentRow {
+  /** Work between two checks of the timeout, in payload bytes: a few milliseconds at most. */
+  private static final long WORK_PER_CHECK = 1 << 18;
+
   private final SegmentRows rows;
+  private final Deadline deadline;
+  private long work;
   private final IntFunction<Payload> payloads;
   private int number = -1;
   private byte @Nullable [] payload;
 
-  CurrentRow(SegmentRows rows, IntFunction<Payload> payloads) {
+  CurrentRow(SegmentRows rows, IntFunction<Payload> payloads, Deadline deadline) {
     this.rows = rows;
+    this.deadline = deadline;
     this.payloads = payloads;
   }
 
@@ -22,6 +29,19 @@ final class CurrentRow {
       number = row;
       payload = null;
     }
+  }
+
+  /** Counts work that is about to be done, and checks the timeout when enough has added up. */
+  void addWork(long amount) {
+    work += amount;
+    if (work >= WORK_PER_CHECK) {
+      work = 0;
+      deadline.check();
+    }
+  }
+
+  Deadline deadline() {
+    return deadline;
   }
 
   int number() {

@@ -13,17 +13,33 @@ import java.util.List;
  * known of the point, and an empty {@code should} matches nothing.
  */
 final class ElementTests {
-  private ElementTests() {}
+  /** Above this {@link ConditionSize}, the timeout is checked for every element. */
+  private static final int MAX_UNCHECKED_SIZE = 64;
+
+  private final FilterLimits limits;
+
+  ElementTests(FilterLimits limits) {
+    this.limits = limits;
+  }
 
   /** One element, which must be an object, satisfies the whole inner filter. */
-  static ObjectTest nested(Condition.Nested nested) {
+  ObjectTest nested(Condition.Nested nested) {
     var path = new PathReader(nested.key().each());
-    var inner = filter(nested.filter());
+    var test = filter(nested.filter());
+    var inner = ConditionSize.of(nested) > MAX_UNCHECKED_SIZE ? checkingTimeout(test) : test;
     PathReader.Visitor visitor = (bytes, at) -> Cbor.isMap(bytes, at) && inner.test(bytes, at);
     return (bytes, at) -> path.visit(bytes, at, visitor) == Outcome.STOPPED;
   }
 
-  private static ObjectTest filter(Filter filter) {
+  private ObjectTest checkingTimeout(ObjectTest test) {
+    var deadline = limits.deadline();
+    return (bytes, at) -> {
+      deadline.check();
+      return test.test(bytes, at);
+    };
+  }
+
+  private ObjectTest filter(Filter filter) {
     var clauses = new ArrayList<ObjectTest>();
     if (filter.must() != null) {
       clauses.add(atLeast(filter.must(), filter.must().size()));
@@ -41,9 +57,8 @@ final class ElementTests {
     return atLeast(clauses.toArray(ObjectTest[]::new), clauses.size());
   }
 
-  private static ObjectTest atLeast(List<Condition> conditions, long wanted) {
-    return atLeast(
-        conditions.stream().map(ElementTests::condition).toArray(ObjectTest[]::new), wanted);
+  private ObjectTest atLeast(List<Condition> conditions, long wanted) {
+    return atLeast(conditions.stream().map(this::condition).toArray(ObjectTest[]::new), wanted);
   }
 
   private static ObjectTest atLeast(ObjectTest[] tests, long wanted) {
@@ -58,7 +73,8 @@ final class ElementTests {
     };
   }
 
-  private static ObjectTest condition(Condition condition) {
+  private ObjectTest condition(Condition condition) {
+    limits.addCondition();
     return switch (condition) {
       case Condition.Field field -> FieldTests.field(field);
       case Condition.IsEmpty isEmpty -> FieldTests.isEmpty(isEmpty);

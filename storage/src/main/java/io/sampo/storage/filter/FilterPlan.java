@@ -3,6 +3,8 @@ package io.sampo.storage.filter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
+import io.sampo.storage.payload.Places;
+import io.sampo.storage.shard.Deadline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -29,16 +31,34 @@ public final class FilterPlan {
   private final SegmentRows rows;
   private final int bound;
   private final Part part;
+  private final Deadline deadline;
 
-  private FilterPlan(SegmentRows rows, int bound, Part part) {
+  private FilterPlan(SegmentRows rows, int bound, Part part, Deadline deadline) {
+    this.deadline = deadline;
     this.rows = rows;
     this.bound = bound;
     this.part = part;
   }
 
-  public static FilterPlan of(Filter filter, SegmentRows rows) {
+  /** Compiles a filter. Both the compilation and the plan's tests fail after the deadline. */
+  public static FilterPlan of(Filter filter, SegmentRows rows, Deadline deadline) {
     int bound = rows.rows();
-    return new FilterPlan(rows, bound, new Compiler(rows, bound).filter(filter));
+    var limits = new FilterLimits(deadline);
+    var part = new Compiler(rows, bound, limits).filter(filter);
+    if (part.exact()) {
+      limits.release();
+    }
+    return new FilterPlan(rows, bound, part, deadline);
+  }
+
+  /** Compiles one plan per condition. */
+  public static List<FilterPlan> ofEach(
+      List<Condition> conditions, SegmentRows rows, Deadline deadline) {
+    int bound = rows.rows();
+    return new Compiler(rows, bound, new FilterLimits(deadline))
+        .conditions(conditions).stream()
+            .map(part -> new FilterPlan(rows, bound, part, deadline))
+            .toList();
   }
 
   /** Whether every row matches, so that nothing need be tested. */
@@ -62,10 +82,12 @@ public final class FilterPlan {
    * @param payloads reads the payload of a row; called on that thread
    */
   public RowTest newTest(IntFunction<Payload> payloads) {
-    var current = new CurrentRow(rows, payloads);
+    var current = new CurrentRow(rows, payloads, deadline);
+    int cost = part.cost();
     var test = part.test();
     return row -> {
       current.moveTo(row);
+      current.addWork(cost);
       return test.test(current);
     };
   }
@@ -75,7 +97,7 @@ public final class FilterPlan {
     return part.cardinality();
   }
 
-  private record Compiler(SegmentRows rows, int bound) {
+  private record Compiler(SegmentRows rows, int bound, FilterLimits limits) {
 
     /** Empty clauses are no constraints here, other than inside elements. */
     Part filter(Filter filter) {
@@ -87,9 +109,7 @@ public final class FilterPlan {
         clauses.add(Part.or(conditions(filter.should()), bound));
       }
       if (filter.mustNot() != null) {
-        for (var part : conditions(filter.mustNot())) {
-          clauses.add(part.not(bound));
-        }
+        clauses.addAll(Part.none(conditions(filter.mustNot()), bound));
       }
       if (filter.minShould() != null) {
         var minShould = filter.minShould();
@@ -101,7 +121,12 @@ public final class FilterPlan {
     private List<Part> conditions(List<Condition> conditions) {
       var parts = new ArrayList<Part>(conditions.size());
       for (var condition : conditions) {
-        parts.add(condition(condition));
+        limits.addCondition();
+        var part = condition(condition);
+        if (part.candidates() != null) {
+          limits.addBitmap(part.candidates());
+        }
+        parts.add(part);
       }
       return parts;
     }
@@ -122,9 +147,10 @@ public final class FilterPlan {
             Cardinality.unknown(bound));
       }
       return switch (condition) {
-        case Condition.Field field -> payload(FieldTests.field(field), PAYLOAD_COST);
-        case Condition.IsEmpty isEmpty -> payload(FieldTests.isEmpty(isEmpty), PAYLOAD_COST);
-        case Condition.IsNull isNull -> payload(FieldTests.isNull(isNull), PAYLOAD_COST);
+        case Condition.Field field -> field(field);
+        case Condition.IsEmpty isEmpty ->
+            payload(isEmpty, FieldTests.isEmpty(isEmpty), PAYLOAD_COST);
+        case Condition.IsNull isNull -> payload(isNull, FieldTests.isNull(isNull), PAYLOAD_COST);
         case Condition.Nested nested -> nested(nested);
         case Condition.HasId hasId -> hasId(hasId);
         case Condition.HasVector(var name) ->
@@ -137,6 +163,19 @@ public final class FilterPlan {
         case Condition.HashIn ranges -> hashIn(ranges);
         case Condition.Sub(var filter) -> filter(filter);
       };
+    }
+
+    /** A geo index does not evaluate a large polygon, but it finds the rows in its bounding box. */
+    private Part field(Condition.Field field) {
+      var tested = payload(field, FieldTests.field(field), PAYLOAD_COST);
+      if (field.geoPolygon() == null || !NestedPlan.hasOneClause(field)) {
+        return tested;
+      }
+      var box = Places.bounds(field.geoPolygon());
+      var inBox =
+          new Condition.Field(field.key(), null, null, null, box, null, null, null, null, null);
+      var candidates = rows.indexes().rows(inBox, bound);
+      return candidates == null ? tested : tested.among(candidates);
     }
 
     private Part hashIn(Condition.HashIn ranges) {
@@ -158,8 +197,8 @@ public final class FilterPlan {
     }
 
     private Part nested(Condition.Nested nested) {
-      var known = NestedPlan.of(nested, rows, bound);
-      var looked = payload(ElementTests.nested(nested), NESTED_COST);
+      var known = NestedPlan.of(nested, rows, bound, limits);
+      var looked = payload(nested, new ElementTests(limits).nested(nested), NESTED_COST);
       if (known == null) {
         return looked;
       }
@@ -178,8 +217,16 @@ public final class FilterPlan {
           row -> ids.contains(row.id()), ID_COST, new Cardinality(0, expected, bound));
     }
 
-    private Part payload(ObjectTest test, int cost) {
-      return Part.tested(row -> test.test(row.payload(), 0), cost, Cardinality.unknown(bound));
+    private Part payload(Condition condition, ObjectTest test, int cost) {
+      long size = ConditionSize.of(condition);
+      return Part.tested(
+          row -> {
+            byte[] payload = row.payload();
+            row.addWork(size * payload.length);
+            return test.test(payload, 0);
+          },
+          cost,
+          Cardinality.unknown(bound));
     }
   }
 }

@@ -20,8 +20,10 @@ final class NestedPlan {
   private final SegmentRows rows;
   private final int bound;
   private final JsonPath array;
+  private final FilterLimits limits;
 
-  private NestedPlan(SegmentRows rows, int bound, JsonPath array) {
+  private NestedPlan(SegmentRows rows, int bound, JsonPath array, FilterLimits limits) {
+    this.limits = limits;
     this.rows = rows;
     this.bound = bound;
     this.array = array;
@@ -35,8 +37,9 @@ final class NestedPlan {
   record Known(RoaringBitmap rows, boolean exact) {}
 
   /** {@code null} = no index helps. */
-  static @Nullable Known of(Condition.Nested nested, SegmentRows rows, int bound) {
-    var plan = new NestedPlan(rows, bound, nested.key().each());
+  static @Nullable Known of(
+      Condition.Nested nested, SegmentRows rows, int bound, FilterLimits limits) {
+    var plan = new NestedPlan(rows, bound, nested.key().each(), limits);
     var elements = rows.indexes().elements(plan.array, bound);
     if (elements != null) {
       var known = new ByElement(plan, elements, elements.count()).filter(nested.filter());
@@ -52,6 +55,7 @@ final class NestedPlan {
     RoaringBitmap all = null;
     for (var condition : filter.must() == null ? List.<Condition>of() : filter.must()) {
       if (condition instanceof Condition.Field field && isSeenByAnyIndex(field)) {
+        limits.deadline().check();
         var found = rows.indexes().rows(fromRoot(field), bound);
         if (found != null) {
           all = all == null ? found : RoaringBitmap.and(all, found);
@@ -85,7 +89,7 @@ final class NestedPlan {
   }
 
   /** Whether the field has one test of its values, and no other clause. */
-  private static boolean hasOneClause(Condition.Field field) {
+  static boolean hasOneClause(Condition.Field field) {
     int clauses = 0;
     clauses += field.match() == null ? 0 : 1;
     clauses += field.range() == null ? 0 : 1;
@@ -119,13 +123,13 @@ final class NestedPlan {
     @Nullable Known filter(Filter filter) {
       var clauses = new ArrayList<@Nullable Known>();
       if (filter.must() != null) {
-        filter.must().forEach(condition -> clauses.add(condition(condition)));
+        filter.must().forEach(condition -> clauses.add(kept(condition(condition))));
       }
       if (filter.should() != null) {
         clauses.add(any(filter.should()));
       }
       if (filter.mustNot() != null) {
-        filter.mustNot().forEach(condition -> clauses.add(not(condition(condition))));
+        filter.mustNot().forEach(condition -> clauses.add(kept(not(condition(condition)))));
       }
       if (filter.minShould() != null) {
         clauses.add(null);
@@ -133,7 +137,15 @@ final class NestedPlan {
       return all(clauses);
     }
 
+    private @Nullable Known kept(@Nullable Known clause) {
+      if (clause != null) {
+        plan.limits.addBitmap(clause.rows);
+      }
+      return clause;
+    }
+
     private @Nullable Known condition(Condition condition) {
+      plan.limits.deadline().check();
       return switch (condition) {
         case Condition.Field field when isExact(field) ->
             exactly(elements.matching(plan.fromRoot(field)));

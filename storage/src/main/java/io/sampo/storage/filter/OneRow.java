@@ -6,6 +6,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.FieldSchema;
 import java.util.Map;
 
@@ -17,7 +18,9 @@ record OneRow(CurrentRow row, FieldIndexes indexes) implements SegmentRows {
   static boolean matches(Condition condition, CurrentRow row, Map<JsonPath, FieldSchema> schemas) {
     var payload = new Payload(row.payload());
     var alone = new OneRow(row, FieldIndexes.ofOneRow(schemas, payload));
-    return FilterPlan.of(Filter.must(condition), alone).newTest(_ -> payload).test(0);
+    // The plan is garbage after this row, so it must not add to the request's reservation.
+    var deadline = row.deadline().reserving(Reservation.UNLIMITED);
+    return FilterPlan.of(Filter.must(condition), alone, deadline).newTest(_ -> payload).test(0);
   }
 
   @Override

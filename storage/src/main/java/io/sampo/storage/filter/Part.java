@@ -126,8 +126,19 @@ record Part(
         cardinalityOfOr(cheapestFirst, rows));
   }
 
+  /** Clauses that together exclude all parts. Exact parts share one bitmap. */
+  static List<Part> none(List<Part> parts, int rows) {
+    var clauses = new ArrayList<Part>();
+    var exact = parts.stream().filter(Part::exact).toList();
+    if (!exact.isEmpty()) {
+      clauses.add(or(exact, rows).not(rows));
+    }
+    parts.stream().filter(part -> !part.exact).forEach(part -> clauses.add(part.not(rows)));
+    return clauses;
+  }
+
   /** The other rows. */
-  Part not(int rows) {
+  private Part not(int rows) {
     if (exact && candidates != null) {
       return exactly(RoaringBitmap.flip(candidates, 0L, rows));
     }

@@ -118,5 +118,10 @@ public sealed interface Condition {
   record GeoRadius(GeoPoint center, double radiusMetres) {}
 
   /** A ring with holes; each ring is closed and has at least four points. */
-  record GeoPolygon(List<GeoPoint> exterior, List<List<GeoPoint>> interiors) {}
+  record GeoPolygon(List<GeoPoint> exterior, List<List<GeoPoint>> interiors) {
+    /** The number of points in all rings. */
+    public long vertices() {
+      return exterior.size() + interiors.stream().mapToLong(List::size).sum();
+    }
+  }
 }

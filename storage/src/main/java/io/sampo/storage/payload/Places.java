@@ -12,6 +12,8 @@ public final class Places {
   /** Mean radius of the Earth in metres. */
   private static final double EARTH_RADIUS_METRES = 6_371_008.8;
 
+  private static final int MAX_SMALL_POLYGON_VERTICES = 512;
+
   private static final PathReader LON = new PathReader(JsonPath.of("lon"));
   private static final PathReader LAT = new PathReader(JsonPath.of("lat"));
 
@@ -44,6 +46,19 @@ public final class Places {
     return (lon, lat) ->
         Math.abs(lat - center.lat()) <= band
             && metres(center.lon(), center.lat(), lon, lat) < metres;
+  }
+
+  /** Whether one test against the polygon costs more than reading a payload. */
+  public static boolean isLarge(GeoPolygon polygon) {
+    return polygon.vertices() > MAX_SMALL_POLYGON_VERTICES;
+  }
+
+  /** The smallest box that contains the polygon. */
+  public static GeoBoundingBox bounds(GeoPolygon polygon) {
+    var lons = polygon.exterior().stream().mapToDouble(GeoPoint::lon).summaryStatistics();
+    var lats = polygon.exterior().stream().mapToDouble(GeoPoint::lat).summaryStatistics();
+    return new GeoBoundingBox(
+        new GeoPoint(lons.getMin(), lats.getMax()), new GeoPoint(lons.getMax(), lats.getMin()));
   }
 
   public static PlaceTest polygon(GeoPolygon polygon) {

@@ -84,7 +84,7 @@ record ExampleHits(VectorField field, ExampleSearch search, ExampleScore score, 
   }
 
   private Searcher searcher(SegmentView view, int segment, int slot) {
-    var filter = FilterPlan.of(search.filter(), view);
+    var filter = FilterPlan.of(search.filter(), view, deadline);
     var scan = new ExampleScan(this, view, segment, slot, filter);
     var graph = view.segment().vectors(slot).graph();
     if (score.positives() == 0

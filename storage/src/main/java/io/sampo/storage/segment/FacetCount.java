@@ -61,7 +61,7 @@ final class FacetCount {
 
   /** {@code null} = all rows that there are and will ever be. */
   private @Nullable RoaringBitmap matching(SegmentView view, Deadline deadline, Tally tally) {
-    var plan = FilterPlan.of(filter, view);
+    var plan = FilterPlan.of(filter, view, deadline);
     if (plan.matchesAll() && view.live() == view.bound() && view.segment().isSealed()) {
       return null;
     }

@@ -4,7 +4,6 @@ import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.filter.RowTest;
 import io.sampo.storage.formula.Formula;
 import io.sampo.storage.formula.FormulaPoint;
-import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.ScoredPoint;
@@ -44,7 +43,7 @@ final class FormulaScan {
         var view = views.get(i);
         int row = view.find(candidate.id());
         if (row >= 0) {
-          var point = rows[i] == null ? new Row(view) : rows[i];
+          var point = rows[i] == null ? new Row(view, deadline) : rows[i];
           rows[i] = point;
           float score = formula.score(point.at(row, candidate.scores()));
           if (threshold == null || score >= threshold) {
@@ -70,12 +69,11 @@ final class FormulaScan {
     private float[] scores = {};
     private @Nullable Payload payload;
 
-    Row(SegmentView view) {
+    Row(SegmentView view, Deadline deadline) {
       this.view = view;
       indexes = view.indexes().schemas();
       conditions =
-          formula.conditions().stream()
-              .map(condition -> FilterPlan.of(Filter.must(condition), view))
+          FilterPlan.ofEach(formula.conditions(), view, deadline).stream()
               .map(plan -> plan.newTest(_ -> read()))
               .toArray(RowTest[]::new);
     }

@@ -72,7 +72,7 @@ final class InverseFrequency {
       SegmentView view, int slot, SparseSlot sparse, Filter corpus, Deadline deadline) {
     var rows = new RoaringBitmap();
     try (Tally tally = view.segment().place().usage().tally()) {
-      new MatchingRows(view, FilterPlan.of(corpus, view), tally)
+      new MatchingRows(view, FilterPlan.of(corpus, view, deadline), tally)
           .forEach(
               deadline,
               row -> {

@@ -40,7 +40,7 @@ final class OrderedScroll {
       if (rows == null) {
         throw new RefusedException(noIndex(order));
       }
-      var matching = new MatchingRows(view, FilterPlan.of(filter, view), tally);
+      var matching = new MatchingRows(view, FilterPlan.of(filter, view, deadline), tally);
       var cursor = new Cursor(view, rows, matching);
       if (cursor.advance()) {
         cursors.add(cursor);

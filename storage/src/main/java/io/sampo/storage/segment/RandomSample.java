@@ -34,7 +34,7 @@ final class RandomSample {
   List<ScoredPoint> of(List<SegmentView> views, Filter filter, Deadline deadline, Tally tally) {
     for (var view : views) {
       if (limit > 0) {
-        add(view, new MatchingRows(view, FilterPlan.of(filter, view), tally), deadline);
+        add(view, new MatchingRows(view, FilterPlan.of(filter, view, deadline), tally), deadline);
       }
     }
     var points = new ArrayList<ScoredPoint>(chosen.size());

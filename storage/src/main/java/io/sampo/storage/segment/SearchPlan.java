@@ -49,7 +49,7 @@ final class SearchPlan {
     this.view = view;
     this.segment = segment;
     this.slot = slot;
-    filter = FilterPlan.of(query.search().filter(), view);
+    filter = FilterPlan.of(query.search().filter(), view, query.deadline());
   }
 
   /**

@@ -52,7 +52,7 @@ final class SegmentScroll {
   }
 
   private Cursor cursor(SegmentView view, Filter filter, @Nullable PointId from, int limit) {
-    var plan = FilterPlan.of(filter, view);
+    var plan = FilterPlan.of(filter, view, deadline);
     var matching = new MatchingRows(view, plan, tally);
     var candidates = matching.candidates();
     if (candidates != null && areFew(candidates.getLongCardinality(), view.bound(), limit)) {

@@ -229,7 +229,7 @@ record Snapshot(
     try (var tally = usage.tally()) {
       long count = 0;
       for (var view : seen) {
-        var plan = FilterPlan.of(filter, view);
+        var plan = FilterPlan.of(filter, view, deadline);
         if (plan.matchesAll()) {
           count += view.live();
         } else if (exact) {
@@ -247,7 +247,7 @@ record Snapshot(
     var meter = new MemoryMeter(deadline.memory());
     try (var tally = usage.tally()) {
       for (var view : segments) {
-        new MatchingRows(view, FilterPlan.of(filter, view), tally)
+        new MatchingRows(view, FilterPlan.of(filter, view, deadline), tally)
             .forEach(
                 deadline,
                 row -> {
@@ -290,7 +290,7 @@ record Snapshot(
     var builder = new DigestBuilder();
     try (var tally = usage.tally()) {
       for (var view : segments) {
-        new MatchingRows(view, FilterPlan.of(Filter.ALL, view), tally)
+        new MatchingRows(view, FilterPlan.of(Filter.ALL, view, deadline), tally)
             .forEach(
                 deadline,
                 row -> {

@@ -97,7 +97,7 @@ final class TextRanking {
   }
 
   private MatchingRows matching(SegmentView view, Filter filter) {
-    return new MatchingRows(view, FilterPlan.of(filter, view), tally);
+    return new MatchingRows(view, FilterPlan.of(filter, view, deadline), tally);
   }
 
   private void count(SegmentView view, TermRows rows) {

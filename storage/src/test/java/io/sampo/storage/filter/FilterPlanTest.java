@@ -338,13 +338,16 @@ final class FilterPlanTest {
         FilterPlan.of(
                 FilterJson.filter(
                     json("{'must':[" + value("v", "1") + "," + value("w", "1") + "]}")),
-                rows)
+                rows,
+                TestRows.NO_TIMEOUT)
             .newTest(rows::payload);
     test.test(0);
     assertThat(rows.fetches).isOne();
     var byId =
         FilterPlan.of(
-                FilterJson.filter(json("{'must':[" + value("v", "1") + ",{'has_id':[9]}]}")), rows)
+                FilterJson.filter(json("{'must':[" + value("v", "1") + ",{'has_id':[9]}]}")),
+                rows,
+                TestRows.NO_TIMEOUT)
             .newTest(rows::payload);
     byId.test(0);
     assertThat(rows.fetches).isOne();
@@ -352,7 +355,7 @@ final class FilterPlanTest {
 
   @Test
   void aFilterWithoutConstraintMatchesAll() {
-    var plan = FilterPlan.of(Filter.ALL, COLORS);
+    var plan = FilterPlan.of(Filter.ALL, COLORS, TestRows.NO_TIMEOUT);
     assertThat(plan.matchesAll()).isTrue();
     assertThat(plan.exact()).isTrue();
     assertThat(plan.estimate()).isEqualTo(new Cardinality(4, 4, 4));
@@ -360,7 +363,9 @@ final class FilterPlanTest {
 
   @Test
   void theScanKnowsNoCandidates() {
-    var plan = FilterPlan.of(FilterJson.filter(json(match("n", "'value':1"))), COLORS);
+    var plan =
+        FilterPlan.of(
+            FilterJson.filter(json(match("n", "'value':1"))), COLORS, TestRows.NO_TIMEOUT);
     assertThat(plan.candidates()).isNull();
     assertThat(plan.exact()).isFalse();
     assertThat(plan.estimate()).isEqualTo(new Cardinality(0, 2, 4));

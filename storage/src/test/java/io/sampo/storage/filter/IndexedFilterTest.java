@@ -273,7 +273,7 @@ final class IndexedFilterTest {
   }
 
   private static FilterPlan plan(TestRows rows, String filter) {
-    return FilterPlan.of(FilterJson.filter(filter.replace('\'', '"')), rows);
+    return FilterPlan.of(FilterJson.filter(filter.replace('\'', '"')), rows, TestRows.NO_TIMEOUT);
   }
 
   private static String match(String match) {

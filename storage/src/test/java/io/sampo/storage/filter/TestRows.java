@@ -6,11 +6,13 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.shard.Deadline;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +21,8 @@ import java.util.TreeSet;
 
 /** A segment in lists; all rows have the vectors {@code ""} and {@code "v"}. */
 final class TestRows implements SegmentRows {
+  static final Deadline NO_TIMEOUT = Deadline.in("test", Duration.ofDays(1));
+
   private final List<PointId> ids = new ArrayList<>();
   private final List<Payload> payloads = new ArrayList<>();
   private FieldIndexes indexes = FieldIndexes.empty();
@@ -76,7 +80,7 @@ final class TestRows implements SegmentRows {
 
   /** Ids of matching rows, by the plan with all its shortcuts; the plan is checked on the way. */
   Set<PointId> matching(String filter) {
-    var plan = FilterPlan.of(FilterJson.filter(filter), this);
+    var plan = FilterPlan.of(FilterJson.filter(filter), this, NO_TIMEOUT);
     var test = plan.newTest(this::payload);
     var candidates = plan.candidates();
     var found = new TreeSet<PointId>();

@@ -171,7 +171,7 @@ class GraphSearchTest {
         number++;
       }
       var segment = view.segments().get(number);
-      var plan = FilterPlan.of(Filter.ALL, segment);
+      var plan = FilterPlan.of(Filter.ALL, segment, EngineRig.LATE);
       var slot = (DenseSlot) segment.segment().vectors(0);
       var way =
           new GraphSearch.Way(Breadth.of(100, 10, 0.001), 10, new Steering.Vectors(), false, null);

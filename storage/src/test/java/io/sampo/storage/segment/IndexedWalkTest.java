@@ -340,7 +340,7 @@ class IndexedWalkTest {
       var hits = new TopHits(view.segments(), LIMIT, true, Float.NEGATIVE_INFINITY);
       for (int i = 0; i < view.segments().size(); i++) {
         var segment = view.segments().get(i);
-        var plan = FilterPlan.of(search.filter(), segment);
+        var plan = FilterPlan.of(search.filter(), segment, EngineRig.LATE);
         var slot = (DenseSlot) segment.segment().vectors(0);
         var scan = new RowScan(query, segment, i, 0, slot.rows(), plan);
         var graph = slot.graph();

@@ -119,7 +119,7 @@ class OutlineScanTest {
             new VectorSearch(
                 "", new VectorValue.Dense(vector()), filters.get(i % 4), EXACT, null, 1 + i % 25);
         var query = NearestQuery.of(snapshot.schema().require(""), search, EngineRig.LATE);
-        var plan = FilterPlan.of(search.filter(), view);
+        var plan = FilterPlan.of(search.filter(), view, EngineRig.LATE);
         var all = new RowScan(query, view, 0, 0, dense.rows(), plan);
         var planned = SearchPlan.of(List.of(view), query).getFirst();
         var outlines = requireNonNull(dense.graph()).outlines();

@@ -263,7 +263,7 @@ final class PlanBench {
   }
 
   private static FilterPlan plan(NearestQuery query, SegmentView view) {
-    return FilterPlan.of(query.search().filter(), view);
+    return FilterPlan.of(query.search().filter(), view, query.deadline());
   }
 
   private static NearestQuery query(Snapshot snapshot, float[] vector, Filter filter) {

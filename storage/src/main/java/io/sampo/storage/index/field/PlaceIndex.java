@@ -59,7 +59,8 @@ final class PlaceIndex implements ValueIndex {
       test = Places.radius(condition.geoRadius());
     } else if (condition.geoBoundingBox() != null) {
       test = Places.box(condition.geoBoundingBox());
-    } else if (condition.geoPolygon() != null) {
+    } else if (condition.geoPolygon() != null && !Places.isLarge(condition.geoPolygon())) {
+      // This loop holds the index lock and cannot time out, so large polygons are tested per row.
       test = Places.polygon(condition.geoPolygon());
     } else {
       return null;

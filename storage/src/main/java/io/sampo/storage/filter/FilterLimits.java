@@ -1,0 +1,61 @@
+package io.sampo.storage.filter;
+
+import io.sampo.storage.shard.Deadline;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Holds the compilation of a filter to the timeout and the memory reservation of its request. Each
+ * condition may produce a bitmap over all rows, and a filter may have a million conditions. Not
+ * thread-safe.
+ */
+final class FilterLimits {
+  /** Ordinary filters stay below this size, and so never touch the node's budget. */
+  private static final long UNTRACKED_BYTES = 1 << 20;
+
+  private static final long STEP_BYTES = 1 << 20;
+
+  /** A compiled condition without its bitmap. */
+  private static final long CONDITION_BYTES = 256;
+
+  private final Deadline deadline;
+  private long usedBytes;
+  private long reservedBytes;
+
+  FilterLimits(Deadline deadline) {
+    this.deadline = deadline;
+  }
+
+  Deadline deadline() {
+    return deadline;
+  }
+
+  /** Accounts for one more compiled condition, and checks the timeout. */
+  void addCondition() {
+    deadline.check();
+    add(CONDITION_BYTES);
+  }
+
+  /** Accounts for a bitmap that is kept until the filter is compiled. */
+  void addBitmap(RoaringBitmap bitmap) {
+    add(bitmap.getLongSizeInBytes());
+  }
+
+  /** Releases the reservation, when the compiled filter has been reduced to a single bitmap. */
+  void release() {
+    if (reservedBytes > 0) {
+      deadline.memory().shrink(reservedBytes);
+    }
+    reservedBytes = 0;
+    usedBytes = 0;
+  }
+
+  private void add(long bytes) {
+    usedBytes += bytes;
+    long missing = usedBytes - UNTRACKED_BYTES - reservedBytes;
+    if (missing > 0) {
+      long step = Math.max(missing, STEP_BYTES);
+      deadline.memory().grow(step);
+      reservedBytes += step;
+    }
+  }
+}
