@@ -14,6 +14,9 @@ public final class Violations {
   /** Longest name of a collection, in characters. */
   public static final int MAX_COLLECTION_NAME = 255;
 
+  /** A batch can break a rule once per point; the error lists only the first violations. */
+  private static final int MAX_ITEMS = 100;
+
   private static final String FORBIDDEN_IN_NEW = "<>:\"/\\|?*\0\u001F";
   private static final String FORBIDDEN_IN_OLD = "/\0";
 
@@ -31,7 +34,9 @@ public final class Violations {
 
   /** A rule with its own text. */
   public void add(String path, String text) {
-    items.add(path + ": " + text);
+    if (items.size() < MAX_ITEMS) {
+      items.add(path + ": " + text);
+    }
   }
 
   /** A rule that the reference states by a bare message. */

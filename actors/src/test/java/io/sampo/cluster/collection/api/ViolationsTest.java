@@ -39,6 +39,14 @@ class ViolationsTest {
   }
 
   @Test
+  void listsOnlyTheFirstViolations() {
+    for (int i = 0; i < 1_000; i++) {
+      violations.add("points[" + i + "]", "invalid");
+    }
+    assertThat(violations.toString()).endsWith("; points[99]: invalid]");
+  }
+
+  @Test
   void allowsMoreInNamesOfOldCollections() {
     violations.collectionName("collection_name", "a/b");
     violations.newCollectionName("collection_name", "a:b");
