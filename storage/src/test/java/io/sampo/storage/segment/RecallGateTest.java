@@ -52,7 +52,6 @@ class RecallGateTest {
   private final List<String> failures = new ArrayList<>();
 
   private void require(String way, double recall, double least) {
-
     if (recall < least) {
       failures.add("%s: %.3f, below %.2f".formatted(way, recall, least));
     }
@@ -110,9 +109,9 @@ class RecallGateTest {
   @CsvSource({"SHIFTED, EUCLID", "SHIFTED, DOT", "DUPLICATES, COSINE"})
   void aGraphThatInheritsLinksFindsAsMuch(Distribution data, Distance metric) {
     try (var rig = new RecallRig(folder, data, VectorParams.of(64, metric), POINTS)) {
-      rig.fill(0, POINTS - 100);
+      rig.fill(0, POINTS * 5 / 8);
       rig.index(null);
-      rig.fill(POINTS - 100, POINTS);
+      rig.fill(POINTS * 5 / 8, POINTS);
       rig.index(null);
       require("graph", rig.graphRecall(EF, 1), MIN_RECALL);
     }

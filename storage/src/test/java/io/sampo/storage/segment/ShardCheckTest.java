@@ -121,8 +121,8 @@ class ShardCheckTest {
         arguments("rows", with(bytes -> bytes.putLong(8, POINTS)), "out of order"),
         arguments("payloads", with(ShardCheckTest::announceMoreMembers), "payload is malformed"),
         arguments("postings-1", with(bytes -> bytes.putInt(0, POINTS)), "does not match the rows"),
-        arguments("graph-0", with(bytes -> bytes.putInt(128, POINTS)), "a graph links to rows"),
-        arguments("graph-0", shortenedBy(20_000), "segment-"));
+        arguments("graph-0-v2", with(bytes -> bytes.putInt(128, POINTS)), "a graph links to rows"),
+        arguments("graph-0-v2", shortenedBy(20_000), "segment-"));
   }
 
   private static UnaryOperator<byte[]> shortenedBy(int bytes) {

@@ -319,7 +319,7 @@ class GraphIndexTest {
       var settings = new GraphSettings(16, 100, true);
       var graph = build(rows, settings, ALONE).graph();
       var endless = effort(graph, Reach.of(settings.width(100)));
-      var ended = effort(graph, Reach.of(settings, 70, LIMIT, Distance.COSINE));
+      var ended = effort(graph, Reach.of(settings, 60, LIMIT, Distance.COSINE));
       assertThat(ended.found()).isGreaterThanOrEqualTo(endless.found());
       assertThat(ended.compared()).isLessThan(endless.compared());
     }
