@@ -43,8 +43,12 @@ class RestAccessTest {
   /** What is asked with POST and changes nothing; all else that is not GET does. */
   private static final Pattern QUESTIONS =
       Pattern.compile(
-          "POST /collections/\\{collection_name}/(facet|.*/partial/create|points"
+          "POST /collections/\\{collection_name}/(facet|points"
               + "|points/(scroll|count|query|search|recommend|discover).*)");
+
+  /** Creates a snapshot, and so needs write access although it is a GET. */
+  private static final String STREAM_SHARD =
+      "GET /collections/{collection_name}/shards/{shard_id}/snapshot";
 
   private static final ResponseRecorder RESPONSES = new ResponseRecorder(InstantSource.system());
   private static final FakeCluster CLUSTER = new FakeCluster();
@@ -92,7 +96,10 @@ class RestAccessTest {
       var name = route.name();
       names.add(name);
       boolean open = OPEN.contains(name);
-      boolean reads = open || name.startsWith("GET ") || QUESTIONS.matcher(name).matches();
+      boolean reads =
+          open
+              || (name.startsWith("GET ") && !name.equals(STREAM_SHARD))
+              || QUESTIONS.matcher(name).matches();
       var without = ask(name, null);
       var wrong = ask(name, "guess");
       var reader = ask(name, "reader");

@@ -76,7 +76,11 @@ class TokenAccessTest {
       assertThat(ask(reader, "GET", "/collections/yours", ""))
           .startsWith("403")
           .contains("Access to collection yours is required");
-      assertThat(ask(reader, "GET", "/telemetry", ""))
+      assertThat(ask(reader, "GET", "/telemetry?details_level=4", ""))
+          .startsWith("200")
+          .contains("\"mine\"")
+          .doesNotContain("yours");
+      assertThat(ask(reader, "GET", "/cluster", ""))
           .startsWith("403")
           .contains("Global access is required");
       assertThat(ask(reader, "POST", "/collections/mine/points/delete", "{\"points\": [1]}"))
