@@ -4,6 +4,7 @@ import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.snapshot.ReplicaHolds.Held;
 import io.sampo.cluster.snapshot.SnapshotStore.Kept;
+import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FreeSpace;
 import io.sampo.storage.io.LocalDisk;
@@ -19,6 +20,7 @@ import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Lock;
@@ -56,6 +59,11 @@ final class Backups implements BackupsApi {
 
   /** Of the disk, left for the data themselves. */
   private static final int RESERVED_SHARE = 20;
+
+  /** With the backoff doubling after each attempt, a backup waits about six seconds in all. */
+  private static final int MAX_HOLD_ATTEMPTS = 7;
+
+  private static final Duration HOLD_BACKOFF = Duration.ofMillis(50);
 
   private static final String RECORDS = "backups";
   private static final String SUFFIX = ".json";
@@ -91,7 +99,7 @@ final class Backups implements BackupsApi {
 
   @Override
   public CompletionStage<Backup> create(List<String> collections) {
-    return inTurn(() -> createNow(entries(collections)));
+    return inTurn(() -> createNow(hold(collections)));
   }
 
   @Override
@@ -148,9 +156,40 @@ final class Backups implements BackupsApi {
 
   // ---- Making one.
 
-  private Backup createNow(Collection<CollectionEntry> entries) {
-    entries.forEach(SnapshotPlaces::settled);
-    var held = dependencies.holds().hold(entries);
+  private record HeldCollections(Collection<CollectionEntry> entries, List<Held> shards) {}
+
+  /**
+   * Holds the shards of the named collections, or of all. A collection that is being created or
+   * deleted has shards that are not open, so a failed attempt is retried with the current catalog.
+   */
+  private HeldCollections hold(List<String> named) {
+    var entries = entries(named);
+    for (int attempt = 1; ; attempt++) {
+      entries.forEach(SnapshotPlaces::settled);
+      try {
+        return new HeldCollections(entries, dependencies.holds().hold(entries));
+      } catch (CompletionException e) {
+        if (attempt == MAX_HOLD_ATTEMPTS || !(e.getCause() instanceof RefusedException)) {
+          throw e;
+        }
+      }
+      SystemScheduler.INSTANCE
+          .pause(HOLD_BACKOFF.multipliedBy(1L << attempt))
+          .toCompletableFuture()
+          .join();
+      entries = named.isEmpty() ? current(entries) : entries(named);
+    }
+  }
+
+  /** The current state of those collections that still exist. */
+  private Collection<CollectionEntry> current(Collection<CollectionEntry> entries) {
+    var state = dependencies.catalog().state();
+    return entries.stream().flatMap(entry -> state.collection(entry.uuid()).stream()).toList();
+  }
+
+  private Backup createNow(HeldCollections collections) {
+    var entries = collections.entries();
+    var held = collections.shards();
     try {
       var manifests = new LinkedHashMap<CollectionEntry, Map<Integer, String>>();
       entries.forEach(entry -> manifests.put(entry, new TreeMap<>()));

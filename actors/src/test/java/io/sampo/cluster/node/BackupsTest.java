@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -89,6 +90,25 @@ class BackupsTest {
             .hasMessageContaining("cannot be used: its file ");
         assertThat(points(other, "c")).isEqualTo(changed);
       }
+    }
+  }
+
+  @Test
+  void aBackupOfEverythingToleratesCollectionsThatComeAndGo() {
+    try (var node = TestNode.start(folder, 1, FreePorts.next(), Optional.empty(), 0)) {
+      create(node, "stays");
+      var changes =
+          CompletableFuture.runAsync(
+              () -> {
+                for (int i = 0; i < 10; i++) {
+                  create(node, "brief");
+                  TestNode.get(node.node().collections().delete("brief", null));
+                }
+              });
+      do {
+        assertThat(backup(node).collections()).contains("stays");
+      } while (!changes.isDone());
+      changes.join();
     }
   }
 
