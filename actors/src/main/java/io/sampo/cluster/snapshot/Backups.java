@@ -45,6 +45,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -169,7 +170,7 @@ final class Backups implements BackupsApi {
       try {
         return new HeldCollections(entries, dependencies.holds().hold(entries));
       } catch (CompletionException e) {
-        if (attempt == MAX_HOLD_ATTEMPTS || !(e.getCause() instanceof RefusedException)) {
+        if (attempt == MAX_HOLD_ATTEMPTS || !isTransient(e.getCause())) {
           throw e;
         }
       }
@@ -179,6 +180,10 @@ final class Backups implements BackupsApi {
           .join();
       entries = named.isEmpty() ? current(entries) : entries(named);
     }
+  }
+
+  private static boolean isTransient(@Nullable Throwable failure) {
+    return failure instanceof RefusedException e && !(e.refusal() instanceof Refusal.Internal);
   }
 
   /** The current state of those collections that still exist. */
