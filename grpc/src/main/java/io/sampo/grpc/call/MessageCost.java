@@ -1,10 +1,9 @@
 package io.sampo.grpc.call;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -52,27 +51,23 @@ final class MessageCost {
   }
 
   /** The estimate in bytes; for a malformed message, that of the part which the parser reads. */
-  static long of(Descriptor type, CodedInputStream in) {
+  static long of(MessageLayout layout, CodedInputStream in) {
     var cost = new MessageCost(in);
     try {
-      cost.message(type, 0);
+      cost.message(layout, 0);
     } catch (IOException _) {
       // The parser stops at the same place, and reports the error.
     }
     return cost.bytes + TOKENIZED_BYTE * cost.longestTextBytes;
   }
 
-  private void message(Descriptor type, int depth) throws IOException {
+  private void message(MessageLayout layout, int depth) throws IOException {
     bytes += MESSAGE;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-      var field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
-      int wireType = WireFormat.getTagWireType(tag);
-      boolean delimited = wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED;
-      if (field == null
-          || (wireType != field.getLiteType().getWireType()
-              && !(delimited && field.isPackable()))) {
+      var field = layout.field(tag);
+      if (field == null) {
         unknown(tag);
-      } else if (delimited) {
+      } else if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
         int outer = in.pushLimit(in.readRawVarint32());
         delimited(field, depth);
         in.skipRawBytes(in.getBytesUntilLimit());
@@ -95,17 +90,17 @@ final class MessageCost {
     }
   }
 
-  private void delimited(FieldDescriptor field, int depth) throws IOException {
+  private void delimited(MessageLayout.Field field, int depth) throws IOException {
     long length = in.getBytesUntilLimit();
-    switch (field.getJavaType()) {
+    switch (field.type()) {
       case MESSAGE -> {
         if (depth <= MAX_DEPTH) {
-          message(field.getMessageType(), depth + 1);
+          message(Objects.requireNonNull(field.message()), depth + 1);
         }
       }
       case STRING, BYTE_STRING -> {
         bytes += STRING + STRING_BYTE * length;
-        if (length > longestTextBytes && TOKENIZED_FIELDS.contains(field.getFullName())) {
+        if (length > longestTextBytes && TOKENIZED_FIELDS.contains(field.fullName())) {
           longestTextBytes = length;
         }
       }
@@ -120,8 +115,8 @@ final class MessageCost {
     }
   }
 
-  private static int number(FieldDescriptor field) {
-    return switch (field.getJavaType()) {
+  private static int number(MessageLayout.Field field) {
+    return switch (field.type()) {
       case INT, FLOAT -> NARROW_NUMBER;
       default -> WIDE_NUMBER;
     };

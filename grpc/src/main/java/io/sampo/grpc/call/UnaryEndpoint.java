@@ -169,7 +169,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     }
     long parsed =
         method.prototype() instanceof Message known
-            ? MessageCost.of(known.getDescriptorForType(), Frames.reader(message))
+            ? MessageCost.of(MessageLayout.of(known.getDescriptorForType()), Frames.reader(message))
             : 0;
     long missing = frame.length + meter.chargedBytes() + parsed - memory.bytes();
     return missing > 0

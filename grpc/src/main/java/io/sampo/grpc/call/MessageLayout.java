@@ -1,0 +1,69 @@
+package io.sampo.grpc.call;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.WireFormat;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields of a message type in an array indexed by wire tag. {@link MessageCost} looks up every
+ * field of every request, and descriptors are too slow for that. Immutable once published.
+ */
+final class MessageLayout {
+  private static final int WIRE_TYPE_BITS = 3;
+
+  /** One entry per request type. */
+  private static final Map<Descriptor, MessageLayout> LAYOUTS = new ConcurrentHashMap<>();
+
+  /**
+   * What {@link MessageCost} needs of a field.
+   *
+   * @param message {@code null} unless the field is a message
+   */
+  record Field(
+      FieldDescriptor.JavaType type,
+      boolean isRepeated,
+      String fullName,
+      @Nullable MessageLayout message) {}
+
+  private final @Nullable Field[] byTag;
+
+  private MessageLayout(Descriptor type, Map<Descriptor, MessageLayout> built) {
+    int last = type.getFields().stream().mapToInt(FieldDescriptor::getNumber).max().orElse(0);
+    byTag = new Field[tag(last + 1, 0)];
+    built.put(type, this); // before the fields, because types such as Filter contain themselves
+    for (var descriptor : type.getFields()) {
+      var javaType = descriptor.getJavaType();
+      var message =
+          javaType == FieldDescriptor.JavaType.MESSAGE
+              ? build(descriptor.getMessageType(), built)
+              : null;
+      var field = new Field(javaType, descriptor.isRepeated(), descriptor.getFullName(), message);
+      byTag[tag(descriptor.getNumber(), descriptor.getLiteType().getWireType())] = field;
+      if (descriptor.isPackable()) {
+        byTag[tag(descriptor.getNumber(), WireFormat.WIRETYPE_LENGTH_DELIMITED)] = field;
+      }
+    }
+  }
+
+  static MessageLayout of(Descriptor type) {
+    return LAYOUTS.computeIfAbsent(type, _ -> build(type, new HashMap<>()));
+  }
+
+  /** Returns {@code null} for an unknown number, or a wire type that the field cannot have. */
+  @Nullable Field field(int tag) {
+    return tag >= 0 && tag < byTag.length ? byTag[tag] : null;
+  }
+
+  private static MessageLayout build(Descriptor type, Map<Descriptor, MessageLayout> built) {
+    var known = built.get(type);
+    return known == null ? new MessageLayout(type, built) : known;
+  }
+
+  private static int tag(int number, int wireType) {
+    return number << WIRE_TYPE_BITS | wireType;
+  }
+}
