@@ -4,6 +4,11 @@
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.1.0</version></parent>
   <artifactId>sampo-actors</artifactId>
   <description>What many peers agree on: catalog, coordinator, routing.</description>
+  <properties>
+    <!-- The simulations keep one processor busy. -->
+    <forkCount>2</forkCount>
+    <test.jvm.tuning>-XX:+UseSerialGC</test.jvm.tuning>
+  </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-transfer-fsm</artifactId></dependency>

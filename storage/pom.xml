@@ -5,8 +5,9 @@
   <artifactId>sampo-storage</artifactId>
   <description>One node's data: model, vectors, payloads, segments, journal.</description>
   <properties>
-    <!-- Each of these tests keeps one processor busy. Those of other modules fill two by themselves. -->
+    <!-- Each of these tests keeps one processor busy. -->
     <forkCount>2</forkCount>
+    <test.jvm.tuning>-XX:+UseSerialGC</test.jvm.tuning>
   </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>

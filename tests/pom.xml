@@ -14,7 +14,7 @@
   </dependencies>
 
   <properties>
-    <!-- Tests that take minutes; -Dexcluded.tags= runs them too. -->
+    <!-- Slow cluster tests; -Dexcluded.tags= runs them too. -->
     <excluded.tags>long</excluded.tags>
   </properties>
 
@@ -22,7 +22,11 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-        <configuration><excludedGroups>${excluded.tags}</excludedGroups></configuration>
+        <configuration>
+          <excludedGroups>${excluded.tags}</excludedGroups>
+          <!-- Peers live for seconds and share the processors; optimising their code would only slow them down. -->
+          <systemPropertyVariables><sampo.peer.options>-XX:TieredStopAtLevel=1</sampo.peer.options></systemPropertyVariables>
+        </configuration>
       </plugin>
       <plugin>
         <!-- What ./dev runs programs of this module with. -->

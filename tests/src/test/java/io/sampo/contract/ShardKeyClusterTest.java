@@ -58,6 +58,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -214,6 +215,7 @@ class ShardKeyClusterTest {
   }
 
   @Test
+  @Tag("long")
   void keysThatAreMadeAtOnceAtAllPeersAreAllThere() {
     var asked = new ArrayList<ListenableFuture<CreateShardKeyResponse>>();
     for (long number = 0; number < 12; number++) {
@@ -239,6 +241,7 @@ class ShardKeyClusterTest {
   }
 
   @Test
+  @Tag("long")
   void noSearchFailsWhileKeysAreMade() {
     create(
         clients.getFirst(),

@@ -9,6 +9,7 @@ import io.sampo.peers.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -50,6 +51,7 @@ class CopiedAnewClusterTest {
 
   /** The reference loses it for a moment when a proxy is put around it and taken away again. */
   @Test
+  @Tag("long")
   void theOnlyCompleteReplicaFailsNoReadWhileItIsCopied() {
     var cluster = withoutHistory();
     var collection = ReplicatedCollection.create(cluster, 1, 2, 1);

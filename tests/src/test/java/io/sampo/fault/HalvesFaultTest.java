@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -39,6 +40,7 @@ class HalvesFaultTest {
   }
 
   @Test
+  @Tag("long")
   void whatASinglePeerTookAloneIsReadAtTheOthersAfterTheyHearIt() {
     var cluster = clusters.cuttable(3);
     cluster.start();

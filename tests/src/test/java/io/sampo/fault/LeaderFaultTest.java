@@ -46,6 +46,7 @@ class LeaderFaultTest {
   }
 
   @Test
+  @Tag("long")
   void aLeaderThatIsPausedForTenSecondsFollowsTheNextOne() throws InterruptedException {
     pauseOfTheLeader(Duration.ofSeconds(10));
   }

@@ -69,6 +69,7 @@ class MembershipClusterTest {
   }
 
   @Test
+  @Tag("long")
   void peersThatAllHaveNewAddressesBecomeOneClusterAgain() {
     var cluster = clusters.direct(2);
     cluster.start();

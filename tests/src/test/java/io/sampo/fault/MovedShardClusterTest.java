@@ -7,6 +7,7 @@ import io.sampo.peers.Clusters;
 import io.sampo.peers.Peer;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,6 +43,7 @@ class MovedShardClusterTest {
   }
 
   @Test
+  @Tag("long")
   void aReplicaIsCopiedAndAnotherDropped() {
     var cluster = clusters.direct(3);
     cluster.start();

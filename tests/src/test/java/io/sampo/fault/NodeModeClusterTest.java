@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,6 +28,7 @@ class NodeModeClusterTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
+  @Tag("long")
   void aPeerListensIsInRecoveryModeAndLosesItsData() throws IOException {
     var cluster = clusters.direct(3);
     cluster.start();

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -76,6 +77,7 @@ class SnapshotClusterTest {
 
   /** All that is left of the shard has missed writes, and has some that the snapshot lacks. */
   @Test
+  @Tag("long")
   void deadReplicasOfALostShardAreRebuiltFromItsSnapshot() throws IOException {
     var cluster = clusters.direct(3);
     cluster.start();
