@@ -170,7 +170,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
         .thenCompose(
             answer ->
                 memory
-                    .growAsync(ResponseSizes.toDecode(answer.length, limits.maxItems()))
+                    .growAsync(MessageSizes.toDecode(answer.length, limits.maxItems()))
                     .thenApply(_ -> answer))
         .thenApply(
             answer -> {

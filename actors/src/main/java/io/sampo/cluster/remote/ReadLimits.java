@@ -17,7 +17,7 @@ record ReadLimits(long maxContentBytes, int maxItems, Reservation memory) {
 
   static ReadLimits of(ShardRead<?> read, Deadline deadline) {
     return new ReadLimits(
-        deadline.maxContentBytes(), ResponseSizes.maxItems(read), deadline.memory());
+        deadline.maxContentBytes(), MessageSizes.maxItems(read), deadline.memory());
   }
 
   /** As {@link ShardQuestion#maxContentBytes}. */

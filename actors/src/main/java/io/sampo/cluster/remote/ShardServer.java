@@ -136,7 +136,7 @@ public final class ShardServer {
   }
 
   private static byte[] encode(ShardAnswer response, Reservation memory) {
-    memory.grow(ResponseSizes.toEncode(response));
+    memory.grow(MessageSizes.toEncode(response));
     var bytes = ShardCodec.write(response, ShardAnswer.class);
     if (bytes.length > PeerNetwork.LARGEST_BYTES) {
       throw new RefusedException(
@@ -155,7 +155,12 @@ public final class ShardServer {
   }
 
   private CompletionStage<ShardAnswer> begin(byte[] body, Reservation memory) {
-    return answer(ShardCodec.read(body, ShardQuestion.class), memory);
+    var request = ShardCodec.read(body, ShardQuestion.class);
+    // Smaller requests may be on a network thread, which must not wait for memory.
+    if (body.length > MOST_SEARCH_BYTES_HERE && request.ask().readsForClients()) {
+      memory.grow(MessageSizes.ofRequest(body.length));
+    }
+    return answer(request, memory);
   }
 
   private static ShardAnswer refused(Throwable failure) {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.collection.api.PointsApi;
 import io.sampo.cluster.collection.api.ResultPage;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.GroupRequest;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy;
@@ -38,6 +40,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -179,6 +182,20 @@ class PagedReadsTest {
                                     new MemoryBudget(20 << 20, Duration.ZERO)
                                         .open(MemoryBudget.Use.REQUEST)))))
         .hasMessageContaining("Too large");
+  }
+
+  @Test
+  void aPeerReservesMemoryForALargeFilterOfAnother() {
+    var ids = LongStream.range(0, 20_000).mapToObj(PointId::num).collect(Collectors.toSet());
+    var count = new ReadRequest.Count(Filter.must(new Condition.HasId(ids)), true, null);
+    assertThat(get(points().count("c", count, options()))).isEqualTo(POINTS);
+
+    var other = PEERS.getLast().memory();
+    try (var indexes = other.open(MemoryBudget.Use.INDEX)) {
+      indexes.force(other.limitBytes());
+      assertThatThrownBy(() -> get(points().count("c", count, options())))
+          .hasMessageContaining("Too large");
+    }
   }
 
   @Test

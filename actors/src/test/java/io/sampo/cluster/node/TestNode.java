@@ -43,7 +43,8 @@ record TestNode(
     String uri,
     LocalNode node,
     ActorSystem<Void> system,
-    AtomicReference<ActorSystem<Void>> control)
+    AtomicReference<ActorSystem<Void>> control,
+    MemoryBudget memory)
     implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(40);
 
@@ -115,6 +116,7 @@ record TestNode(
             bytesPerSecond,
             BalanceSettings.DEFAULTS,
             () -> control.updateAndGet(_ -> SolePeerTest.controlSystem()));
+    var memory = MemoryBudget.unlimited();
     var node =
         get(
             LocalNode.start(
@@ -135,8 +137,8 @@ record TestNode(
                     System::nanoTime,
                     NodeMode.NORMAL,
                     new NodeMetrics(new TestInstruments()),
-                    MemoryBudget.unlimited(),
+                    memory,
                     Optional.of(setup))));
-    return new TestNode(new PeerId(id), port, uri, node, system, control);
+    return new TestNode(new PeerId(id), port, uri, node, system, control, memory);
   }
 }

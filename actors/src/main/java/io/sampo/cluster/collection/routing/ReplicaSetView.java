@@ -2,9 +2,11 @@ package io.sampo.cluster.collection.routing;
 
 import io.sampo.shard.replication.ReadSpread;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.Failures;
 import io.sampo.storage.shard.ShardRead;
 import io.sampo.storage.shard.ShardView;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -28,7 +30,16 @@ record ReplicaSetView(List<ShardView> replicas, ReadNeed need, ReadSpread spread
                 .toList(),
             need.answers(),
             spread)
+        .exceptionallyCompose(failure -> failed(failure, deadline))
         .thenApply(answers -> Agreement.of(request, answers, need));
+  }
+
+  /** Peers that were still working at the deadline have not failed: the read has timed out. */
+  private static <T> CompletionStage<T> failed(Throwable failure, Deadline deadline) {
+    if (!NotServedException.isOne(Failures.cause(failure))) {
+      deadline.check();
+    }
+    return CompletableFuture.failedStage(failure);
   }
 
   @Override

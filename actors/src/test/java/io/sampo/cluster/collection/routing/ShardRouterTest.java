@@ -240,6 +240,18 @@ class ShardRouterTest {
   }
 
   @Test
+  void aReadThatNoPeerFinishesBeforeItsDeadlineTimesOut() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+    there = UNREACHABLE;
+    var expired = Deadline.in("Count", Duration.ofSeconds(-1));
+
+    assertThat(router.view().read(new ShardRead.Count(Filter.ALL, true), expired))
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("Timeout");
+  }
+
+  @Test
   void aReadThatWaitsInVainTellsWhatEachReplicaSaid() {
     own.caughtUp = false;
     there = UNREACHABLE;

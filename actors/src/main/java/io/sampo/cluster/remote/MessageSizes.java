@@ -3,8 +3,8 @@ package io.sampo.cluster.remote;
 import io.sampo.storage.shard.HeapSizes;
 import io.sampo.storage.shard.ShardRead;
 
-/** The heap that responses to reads take on their way between peers. */
-final class ResponseSizes {
+/** The heap that reads and their responses take on their way between peers. */
+final class MessageSizes {
   /** A hit or a facet value in a message, without its content. */
   private static final long ENCODED_ITEM_BYTES = 48;
 
@@ -14,7 +14,14 @@ final class ResponseSizes {
   /** A buffer that doubles, and the copy that is sent. */
   private static final int ENCODING_COPIES = 3;
 
-  private ResponseSizes() {}
+  private static final int REQUEST_BYTES_PER_ENCODED_BYTE = 8;
+
+  private MessageSizes() {}
+
+  /** To hold a decoded read request, whose filter or ids may be large, until it is served. */
+  static long ofRequest(int encodedBytes) {
+    return (long) REQUEST_BYTES_PER_ENCODED_BYTE * encodedBytes;
+  }
 
   /** To encode a response. */
   static long toEncode(ShardAnswer response) {
