@@ -22,11 +22,7 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <excludedGroups>${excluded.tags}</excludedGroups>
-          <!-- Peers live for seconds and share the processors; optimising their code would only slow them down. -->
-          <systemPropertyVariables><sampo.peer.options>-XX:TieredStopAtLevel=1</sampo.peer.options></systemPropertyVariables>
-        </configuration>
+        <configuration><excludedGroups>${excluded.tags}</excludedGroups></configuration>
       </plugin>
       <plugin>
         <!-- What ./dev runs programs of this module with. -->

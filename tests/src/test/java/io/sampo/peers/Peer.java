@@ -24,10 +24,7 @@ public final class Peer implements AutoCloseable {
   /** Beyond the time that the server is given for a change: it must answer by itself. */
   private static final Duration ANSWER_SLACK = Duration.ofSeconds(5);
 
-  private static final int DEFAULT_HEAP_MB = 256;
-
-  /** Set by the build for tests. Benchmarks run without it. */
-  private static final String JVM_OPTIONS = System.getProperty("sampo.peer.options", "");
+  private static final String MEMORY = "-Xmx256m";
 
   private final int number;
   private final String host;
@@ -87,11 +84,7 @@ public final class Peer implements AutoCloseable {
 
   /** The heap of the next starts. */
   public void heap(int megabytes) {
-    settings.put("SAMPO_JAVA_OPTS", jvmOptions(megabytes));
-  }
-
-  private static String jvmOptions(int heapMegabytes) {
-    return "-Xmx" + heapMegabytes + "m " + JVM_OPTIONS;
+    settings.put("SAMPO_JAVA_OPTS", "-Xmx" + megabytes + "m");
   }
 
   /** Starts it without waiting. */
@@ -125,7 +118,7 @@ public final class Peer implements AutoCloseable {
     process.arguments(arguments);
     var environment = new TreeMap<>(settings);
     environment.put("SAMPO_BUILD", "never");
-    environment.putIfAbsent("SAMPO_JAVA_OPTS", jvmOptions(DEFAULT_HEAP_MB));
+    environment.putIfAbsent("SAMPO_JAVA_OPTS", MEMORY);
     environment.put("QDRANT__CLUSTER__ENABLED", "true");
     environment.put("QDRANT__CLUSTER__P2P__PORT", Integer.toString(p2pPort));
     environment.put("QDRANT__CLUSTER__P2P__CONTROL_PORT", Integer.toString(controlPort));
