@@ -52,8 +52,6 @@
     <!-- Flags that every Sampo JVM needs: the server, the tests and the tools. -->
     <jvm.flags>--add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <test.jvm.flags/>
-    <!-- Most test JVMs end before the optimising compiler pays off. Modules that compute a lot override this. -->
-    <test.jvm.tuning>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.tuning>
 
     <format.mode>check</format.mode>
     <format.skip>false</format.skip>
@@ -215,7 +213,7 @@
           <!-- With several forks, 3.5 loads the test classes in Maven's own JVM, which may be too old for them. -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.jvm.tuning} ${test.jvm.flags} -ea</argLine>
+            <argLine>${jvm.flags} ${test.jvm.flags} -ea</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

@@ -7,7 +7,7 @@
   <properties>
     <!-- The simulations keep one processor busy. -->
     <forkCount>2</forkCount>
-    <test.jvm.tuning>-XX:+UseSerialGC</test.jvm.tuning>
+    <test.jvm.flags>-XX:+UseSerialGC</test.jvm.flags>
   </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

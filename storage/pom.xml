@@ -7,7 +7,7 @@
   <properties>
     <!-- Each of these tests keeps one processor busy. -->
     <forkCount>2</forkCount>
-    <test.jvm.tuning>-XX:+UseSerialGC</test.jvm.tuning>
+    <test.jvm.flags>-XX:+UseSerialGC</test.jvm.flags>
   </properties>
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
