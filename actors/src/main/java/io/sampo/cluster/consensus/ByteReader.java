@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what a {@link ByteWriter} wrote. Whatever else the bytes are, it throws {@link
- * IllegalArgumentException} or {@link java.nio.BufferUnderflowException}, and takes no more memory
- * than they do.
+ * Decodes the output of a {@link ByteWriter}. Malformed input throws {@link
+ * IllegalArgumentException} or {@link java.nio.BufferUnderflowException}, and allocations are
+ * bounded by the input size.
  */
 final class ByteReader {
   private final ByteBuffer bytes;
@@ -34,12 +34,12 @@ final class ByteReader {
     return bytes.getInt();
   }
 
-  /** A term: not negative. */
+  /** Reads a Raft term and rejects negative values. */
   int term() {
     return (int) checked(bytes.getInt());
   }
 
-  /** A number that is not negative. */
+  /** Reads a non-negative long. */
   long count() {
     return checked(bytes.getLong());
   }
@@ -55,7 +55,7 @@ final class ByteReader {
     return value;
   }
 
-  /** How many things follow, each of at least so many bytes. */
+  /** Reads an element count and checks that the remaining bytes can hold that many elements. */
   int size(int leastBytesOfEach) {
     var size = bytes.getInt();
     if (size < 0 || (long) size * leastBytesOfEach > bytes.remaining()) {

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes that grow; numbers are big-endian. Not thread-safe. */
+/** A growable byte buffer that writes big-endian numbers. Not thread-safe. */
 final class ByteWriter {
   private static final int FIRST_BYTES = 128;
 
@@ -39,7 +39,7 @@ final class ByteWriter {
     return this;
   }
 
-  /** With their number before. */
+  /** Writes a length-prefixed byte array. */
   ByteWriter block(byte[] value) {
     int32(value.length);
     room(value.length).put(value);

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Questions whether this member leads. Those that come while one is on its way wait for the next
- * one: an answer that was given before a question says nothing about it. On the group's thread.
+ * Batches leadership checks (Raft ReadIndex). A request that arrives during a round waits for the
+ * next round, because acknowledgements sent before the request do not prove current leadership.
+ * Confined to the Raft thread.
  */
 final class Confirmations<T> {
   private final Consumer<List<T>> ask;
@@ -14,13 +15,15 @@ final class Confirmations<T> {
   private boolean asking;
 
   /**
-   * @param ask asks for all of these at once, and calls {@link #answered} when there is an answer
+   * Creates an empty batcher.
+   *
+   * @param ask starts one round for a batch of requests and calls {@link #answered} when it ends
    */
   Confirmations(Consumer<List<T>> ask) {
     this.ask = ask;
   }
 
-  /** Whether it has to wait. */
+  /** Queues a request and returns true if it must wait for the round in flight. */
   boolean add(T question) {
     var waits = asking;
     waiting.add(question);

@@ -1,20 +1,20 @@
 package io.sampo.cluster.consensus;
 
-/** Why the group did not do something. */
+/** The failure of a Raft operation. Its kind tells the caller whether a retry is safe. */
 public final class ConsensusException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final Kind kind;
 
-  /** What follows for the caller. */
+  /** The outcome of the failed operation. */
   public enum Kind {
-    /** Not done and never will be: this member does not lead. Ask the leader. */
+    /** Not applied, because this member is not the leader. Retry on the leader. */
     NOT_LEADER,
-    /** Not done and never will be; may be tried again. */
+    /** Not applied, because of a temporary condition. Safe to retry. */
     NOT_NOW,
-    /** It may or may not be done, now or later. */
+    /** Indeterminate: the operation may have been applied, or may still be. */
     UNKNOWN,
-    /** Not done, and never will be as it stands. */
+    /** Not applied, because the operation is invalid. A retry fails too. */
     REFUSED
   }
 

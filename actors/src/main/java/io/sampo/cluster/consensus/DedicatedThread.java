@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A thread of the operating system. */
+/** A {@code RaftThread} backed by its own platform thread. */
 final class DedicatedThread implements RaftThread {
   private static final Logger LOG = LoggerFactory.getLogger(DedicatedThread.class);
 
@@ -32,7 +32,7 @@ final class DedicatedThread implements RaftThread {
     }
   }
 
-  /** The executor would keep the failure to itself. */
+  /** Runs the task and logs its failure, which the executor would otherwise swallow. */
   private static void run(Runnable task) {
     try {
       task.run();

@@ -9,7 +9,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Where the library stands for no election, or leads on without its voters. On the group's thread.
+ * Works around two MicroRaft election bugs: a follower that never starts an election, and a leader
+ * that does not step down after losing its quorum. Confined to the Raft thread.
  */
 final class ElectionRepairs {
   private final RaftNodeImpl node;
@@ -33,7 +34,7 @@ final class ElectionRepairs {
     this.state = node.state();
   }
 
-  /** Called once in a heartbeat. */
+  /** Checks for both conditions. Called once per heartbeat interval. */
   void beat() {
     if (guards.contains(Guard.LOST_CANDIDACY)
         && state.role() == RaftRole.FOLLOWER
@@ -47,8 +48,8 @@ final class ElectionRepairs {
   }
 
   /**
-   * Whether it leads, and not even with its own voice heard of a majority lately; where the library
-   * would not see it.
+   * Returns true if this member is the leader and has not heard from a majority within the leader
+   * timeout. Covers only the cases that MicroRaft misses: learners or an even number of voters.
    */
   private boolean isLeftByVoters() {
     var leader = state.leaderState();
@@ -70,7 +71,10 @@ final class ElectionRepairs {
     return heard.isEmpty() || followers.isSilentSince(heard.get());
   }
 
-  /** What the library's heartbeat does, unless it believes that pre-votes are under way. */
+  /**
+   * Starts a pre-vote if the leader has timed out. MicroRaft skips this step while it believes that
+   * an earlier pre-vote is still running.
+   */
   private void standAgain() {
     var leader = state.leader();
     if (leader != null

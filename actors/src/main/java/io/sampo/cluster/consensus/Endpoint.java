@@ -2,7 +2,10 @@ package io.sampo.cluster.consensus;
 
 import io.microraft.RaftEndpoint;
 
-/** A member as the library knows it. Addresses are the transport's, so a member may move. */
+/**
+ * Adapts a member id to MicroRaft's endpoint type. It holds no address, so a member's address can
+ * change.
+ */
 record Endpoint(MemberId member) implements RaftEndpoint {
   @Override
   public Object getId() {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
-/** What a leader knows of its followers. On the group's thread. */
+/** Exposes the leader's replication progress for each follower. Confined to the Raft thread. */
 final class Followers {
   private final RaftNodeImpl node;
   private final ScaledClock clock;
@@ -20,12 +20,12 @@ final class Followers {
     this.state = node.state();
   }
 
-  /** The last entry that each is known to hold; empty where this member does not lead. */
+  /** Returns each follower's match index, or an empty map if this member is not the leader. */
   Map<MemberId, Long> matched() {
     return ofFollowers(FollowerState::matchIndex);
   }
 
-  /** When those that hold a part of the log have answered last. */
+  /** Returns the last response time of each follower that has replicated at least one entry. */
   Map<MemberId, Long> answers() {
     var answers = ofFollowers(FollowerState::responseTimestamp);
     var matched = matched();
@@ -33,7 +33,7 @@ final class Followers {
     return answers;
   }
 
-  /** Empty where this member does not lead. */
+  /** Returns one value per follower, or an empty map if this member is not the leader. */
   private Map<MemberId, Long> ofFollowers(ToLongFunction<FollowerState> what) {
     var values = new TreeMap<MemberId, Long>();
     var leader = state.leaderState();
@@ -45,7 +45,7 @@ final class Followers {
     return values;
   }
 
-  /** Whether a silence limit has passed since that moment of the library's clock. */
+  /** Returns true if the leader timeout has elapsed since the given time on MicroRaft's clock. */
   boolean isSilentSince(long libraryMillis) {
     return clock.millis() - libraryMillis
         >= TimeUnit.SECONDS.toMillis(node.getConfig().getLeaderHeartbeatTimeoutSecs());

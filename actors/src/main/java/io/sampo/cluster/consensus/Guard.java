@@ -4,107 +4,113 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * What MicroRaft 0.7 gets wrong, or leaves to whoever uses it, and where it is mended. Tests switch
- * single guards off to see that they are needed.
+ * The workarounds for bugs and gaps in MicroRaft 0.7. Each constant describes the problem and links
+ * to its fix. Tests disable one workaround at a time to prove that it is needed.
  */
 enum Guard {
   /**
-   * An append whose previous entry lies beneath the follower's snapshot is refused for ever where
-   * the follower has entries behind the snapshot (MicroRaft PR 54): {@link RaftIngress}.
+   * A follower with entries after its snapshot permanently rejects an AppendEntries request whose
+   * previous entry is inside the snapshot (MicroRaft PR 54). Fixed in {@link RaftIngress}.
    */
   STUCK_FOLLOWER,
 
   /**
-   * Answers of an older term are counted as if they were of this one, although what they say of the
-   * follower's log may be undone since: an entry that one member holds gets committed. {@link
+   * The leader counts responses from an older term, although the follower's log may have been
+   * truncated since. This can commit an entry that only one member stores. Fixed in {@link
    * RaftIngress}.
    */
   STALE_ANSWER,
 
-  /** A short append that comes late sets the commit index back: {@link RaftIngress}. */
+  /**
+   * A short, delayed AppendEntries request lowers the commit index. Fixed in {@link RaftIngress}.
+   */
   COMMIT_GOES_BACK,
 
   /**
-   * Entries that contradict a snapshot stay behind it (Raft §7 discards them), and a change of
-   * members among them comes back at the next start: {@link RaftIngress}.
+   * Entries that conflict with an installed snapshot stay in the log (Raft §7 discards them), and a
+   * membership change among them takes effect again after a restart. Fixed in {@link RaftIngress}.
    */
   CONTRADICTED_SUFFIX,
 
   /**
-   * Parts of a snapshot from two leaders are put together as one, although each leader cuts its
-   * own: {@link RaftIngress}.
+   * Snapshot chunks from two leaders are combined, although each leader chunks its snapshot
+   * differently. Fixed in {@link RaftIngress}.
    */
   MIXED_SNAPSHOT,
 
   /**
-   * Of two changes of members that arrive before the first is known to be committed, the follower
-   * goes by the first: {@link RaftIngress}.
+   * If a second membership change arrives before the follower knows that the first is committed,
+   * the follower uses the first. Fixed in {@link RaftIngress}.
    */
   LATEST_MEMBERS,
 
   /**
-   * A follower that asked for pre-votes and then found a leader of the same term never stands for
-   * election again in that term: {@link ElectionRepairs}.
+   * A follower that starts a pre-vote and then finds a leader of the same term never starts another
+   * election in that term. Fixed in {@link ElectionRepairs}.
    */
   LOST_CANDIDACY,
 
   /**
-   * Who is behind in term is refused pre-votes for it and does not learn the term, while who is
-   * ahead in term is refused for being behind in the log: nobody is elected any more. {@link
+   * Elections deadlock: a member with an old term loses pre-votes without learning the new term,
+   * while the member with the new term loses them because its log is shorter. Fixed in {@link
    * RaftIngress}.
    */
   UNHEARD_TERM,
 
   /**
-   * Half of an even number of voters commits, and confirms who leads; with a change of the voters
-   * that another leader left behind, what was committed is lost: {@link MajorityGate}.
+   * With an even number of voters, half of them can commit entries and confirm leadership. Combined
+   * with an earlier leader's uncommitted membership change, this loses committed entries. Fixed in
+   * {@link MajorityGate}.
    */
   MAJORITY,
 
   /**
-   * A leader that half of the voters answer, or learners, goes on, and its proposals wait for ever:
-   * {@link ElectionRepairs}.
+   * A leader that hears from only half of the voters, or from learners, does not step down, so its
+   * proposals hang. Fixed in {@link ElectionRepairs}.
    */
   LEFT_BY_VOTERS,
 
   /**
-   * The leader looks for the end of a follower's log one entry at a time, with a round trip for
-   * each: {@link RaftIngress}.
+   * The leader searches for a follower's last matching entry with one round trip per entry. Fixed
+   * in {@link RaftIngress}.
    */
   SLOW_BACKTRACKING,
 
   /**
-   * A failure of the store or of the replicated state is logged and forgotten; the entry counts as
-   * stored, or as applied: {@link RaftRun}.
+   * A failure of the log store or the state machine is only logged, and the entry counts as stored
+   * or applied. Fixed in {@link RaftRun}.
    */
   FAIL_STOP,
 
-  /** A member may be made a voter however far behind it is: {@link MembershipChanges}. */
+  /**
+   * A learner can be promoted to voter however far its log lags. Fixed in {@link
+   * MembershipChanges}.
+   */
   CAUGHT_UP_VOTER,
 
   /**
-   * A snapshot that is made less than a tenth of the interval after the one before takes entries
-   * for kept that are gone; to a leader this is a failure with every append: {@link
-   * SnapshotInterval}.
+   * A snapshot taken less than a tenth of the snapshot interval after the previous one assumes that
+   * compacted entries are still in the log. On a leader, every later append then fails. Fixed in
+   * {@link SnapshotInterval}.
    */
   CLOSE_SNAPSHOTS,
 
   /**
-   * A leader that removes itself counts its own voice where it has none, and when a snapshot is due
-   * at its removal, and it was elected again behind that, its thread never comes back: {@link
-   * MembershipChanges} makes it hand over first.
+   * A leader that removes itself still counts its own vote. Its thread also hangs if a snapshot is
+   * due at the removal entry and it was re-elected after that entry. {@link MembershipChanges}
+   * transfers leadership first.
    */
   LEAVING_LEADER,
 
   /**
-   * A leader that is asked again whether it leads takes the answers to the question before, which
-   * may be older: {@link Confirmations}.
+   * A leadership check reuses the acknowledgements of the previous check, which may be stale. Fixed
+   * in {@link Confirmations}.
    */
   OWN_CONFIRMATION,
 
   /**
-   * After a crash between the installation of a snapshot that makes this member a voter and the
-   * note of it, the node cannot be built: {@link MicroRaftStore}.
+   * The node cannot restart if it crashed after installing a snapshot that makes it a voter but
+   * before persisting its voting flag. Fixed in {@link MicroRaftStore}.
    */
   VOTER_BY_SNAPSHOT;
 

@@ -12,15 +12,16 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * Lets the leader know of its followers' logs only as far as a majority of the voters has them, and
- * of their answers to its questions only when a majority gave them. Of an even number of voters the
- * library takes half, the leader included, for enough (FPaxos). That is right while the voters stay
- * the same. But two of four do not meet three of five: a leader that has in its log a change of the
- * voters that is not committed could be elected without anybody who holds what was committed since
- * (Raft thesis §4.1 rests on majorities).
+ * Enforces strict majority quorums: the leader sees a follower's match index and leadership
+ * acknowledgements only up to what a majority of the voters has reached.
  *
- * <p>What is held back is let through with the answer that makes the majority. Belongs to the
- * group's thread.
+ * <p>With an even number of voters, MicroRaft accepts half of them, including the leader, as a
+ * quorum (Flexible Paxos). That is safe only while membership is fixed. Two of four voters need not
+ * overlap three of five, so a candidate with an uncommitted membership change could win without any
+ * voter that stores the latest committed entries (Raft thesis §4.1 assumes majorities).
+ *
+ * <p>Withheld progress is released by the response that completes the majority. Confined to the
+ * Raft thread.
  */
 final class MajorityGate {
   private final RaftNodeImpl node;
@@ -28,7 +29,7 @@ final class MajorityGate {
   private final TreeMap<MemberId, Answer> answers = new TreeMap<>();
   private int term;
 
-  /** What a voter said in this term, and what of it the leader knows. */
+  /** A voter's progress in this term, and how much of it has been forwarded to the leader. */
   private static final class Answer {
     long last;
     long query;
@@ -42,7 +43,10 @@ final class MajorityGate {
     this.state = node.state();
   }
 
-  /** Hands the answer on, and what it sets free; returns whether something of it was held back. */
+  /**
+   * Forwards the response and any progress that it releases. Returns true if part of the response
+   * was withheld.
+   */
   boolean pass(AppendEntriesSuccessResponse response) {
     if (state.leaderState() == null || !state.isVotingMember(response.getSender())) {
       node.handle(response);
@@ -69,7 +73,7 @@ final class MajorityGate {
     return answer.toldLast < answer.last || answer.toldQuery < answer.query;
   }
 
-  /** The highest that a majority of the voters, the leader included, reaches. */
+  /** Returns the highest value reached by a majority of the voters, counting the leader. */
   private long ofMajority(ToLongFunction<Answer> what) {
     var others = state.leaderElectionQuorumSize() - 1;
     return state.remoteVotingMembers().stream()

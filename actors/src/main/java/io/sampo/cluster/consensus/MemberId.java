@@ -3,16 +3,16 @@ package io.sampo.cluster.consensus;
 import io.sampo.storage.model.PeerId;
 
 /**
- * A life of a peer as a member of the group. A peer that lost or dropped its log comes back as
- * another member, because a member that forgot its votes could vote twice.
+ * Identifies one incarnation of a peer in the Raft group. A peer that lost its log rejoins as a new
+ * incarnation, because a member that forgot its votes could vote twice in a term.
  *
- * @param value the peer's id in the lower 53 bits, the number of the life above
+ * @param value the peer id in the low 53 bits and the incarnation number in the high bits
  */
 public record MemberId(long value) implements Comparable<MemberId> {
   private static final int PEER_BITS = 53;
   private static final long PEER_MASK = (1L << PEER_BITS) - 1;
 
-  /** The largest number of a life. */
+  /** The highest incarnation number. */
   public static final int LAST_LIFE = (1 << (Long.SIZE - 1 - PEER_BITS)) - 1;
 
   public MemberId {
@@ -21,7 +21,7 @@ public record MemberId(long value) implements Comparable<MemberId> {
     }
   }
 
-  /** That life of that peer, 0..{@link #LAST_LIFE}. */
+  /** Returns the id for a peer and an incarnation number from 0 to {@link #LAST_LIFE}. */
   public static MemberId of(PeerId peer, int life) {
     if (peer.value() <= 0 || peer.value() > PEER_MASK || life < 0 || life > LAST_LIFE) {
       throw new IllegalArgumentException("peer " + peer + " cannot have a life " + life);

@@ -1,15 +1,15 @@
 package io.sampo.cluster.consensus;
 
-/** A change of who belongs to the group. */
+/** A change to the membership of the Raft group. */
 public sealed interface MembershipChange {
   MemberId member();
 
-  /** Gets the log and does not vote. At most two members are learners at a time. */
+  /** Adds a non-voting member that replicates the log. At most two learners exist at a time. */
   record AddLearner(MemberId member) implements MembershipChange {}
 
-  /** Votes from now on; refused while it has not caught up with what is committed. */
+  /** Makes a learner a voter. Rejected until the learner has caught up with the commit index. */
   record Promote(MemberId member) implements MembershipChange {}
 
-  /** Belongs to the group no more. */
+  /** Removes a member from the group. */
   record Remove(MemberId member) implements MembershipChange {}
 }

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of the members and of who leads, as far as they are safe. On the group's thread. */
+/** Validates and runs membership changes and leadership transfers. Confined to the Raft thread. */
 final class MembershipChanges {
   private static final int MAX_LEARNERS = 2;
 
@@ -38,7 +38,10 @@ final class MembershipChanges {
     this.state = node.state();
   }
 
-  /** Makes one, or fails with a {@link ConsensusException} that says why not. */
+  /**
+   * Starts a membership change. The future fails with a {@link ConsensusException} if the change is
+   * not allowed.
+   */
   CompletableFuture<?> make(MembershipChange change) {
     if (state.role() == RaftRole.LEADER) {
       if (change.equals(new MembershipChange.Remove(self.member()))
@@ -68,7 +71,10 @@ final class MembershipChanges {
     return future;
   }
 
-  /** To the voter that has most of the log; it is then for the caller to ask the new leader. */
+  /**
+   * Transfers leadership to the voter with the longest log, then fails so that the caller retries
+   * on the new leader.
+   */
   private CompletableFuture<?> handOver() {
     var heir =
         followers.matched().entrySet().stream()

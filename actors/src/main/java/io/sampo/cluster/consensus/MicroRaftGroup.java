@@ -22,22 +22,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group by MicroRaft. When the store or the replicated state fails, the node is left as in a
- * crash, and built anew from the reopened store after 1, 2, 4, then every 5 s; this object and its
- * listeners stay. Meanwhile the view says why, and whoever asks is told to come again.
+ * The MicroRaft implementation of {@code RaftGroup}. If the log store or the state machine fails,
+ * the node is discarded as in a crash and rebuilt from the reopened store, with a backoff of 1, 2,
+ * 4 and then 5 seconds. This object and its listeners survive the restart. Until then the view
+ * reports the cause and requests fail with a retryable error.
  *
- * <p>Operations wait in one queue for the group's thread, at most {@value #MAX_WAITING}; so do
- * messages. What does not fit is dropped, or refused for now.
+ * <p>At most {@value #MAX_WAITING} requests and as many messages queue for the Raft thread. Beyond
+ * that, messages are dropped and requests fail with a retryable error.
  */
 public final class MicroRaftGroup implements RaftGroup {
   private static final Logger LOG = LoggerFactory.getLogger(MicroRaftGroup.class);
 
-  /** More only wait when the thread stands still, and are late then anyway. */
+  /**
+   * Queue limit. Only a stalled Raft thread reaches it, and further items would be stale anyway.
+   */
   private static final int MAX_WAITING = 1024;
 
   private static final long LONGEST_PAUSE_SECONDS = 5;
 
-  /** After so long without a failure the next one is a first. */
+  /** The restart backoff resets after this long without a failure. */
   private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(300);
 
   private final RaftSettings settings;
@@ -53,7 +56,7 @@ public final class MicroRaftGroup implements RaftGroup {
   private volatile boolean stopped;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  // The rest belongs to the group's thread.
+  // The remaining fields are confined to the Raft thread.
   private RaftStart start;
   private @Nullable RaftRun run;
   private final TreeMap<Long, List<Question<?>>> awaiting = new TreeMap<>();
@@ -97,7 +100,7 @@ public final class MicroRaftGroup implements RaftGroup {
         nowNanos);
   }
 
-  /** Starts the group; returns before the store is open. */
+  /** Starts the group asynchronously; the store may not be open yet on return. */
   public static MicroRaftGroup start(
       RaftStart start, RaftSettings settings, RaftEnvironment environment) {
     return start(start, settings, environment, Guard.ALL);
@@ -111,7 +114,7 @@ public final class MicroRaftGroup implements RaftGroup {
     return group;
   }
 
-  // --- start, failure, end: on the group's thread
+  // --- start, failure and shutdown, on the Raft thread
 
   private void begin() {
     if (stopped) {
@@ -126,7 +129,7 @@ public final class MicroRaftGroup implements RaftGroup {
       failed(e);
       return;
     }
-    // A member that has once been in the store may never begin with an empty one.
+    // Once the store holds the member, a restart must never accept an empty store.
     start = new RaftStart.Restored(start.self(), start.cluster());
     begunNanos = thread.nanoTime();
     turn(RaftRun::start);
@@ -156,7 +159,9 @@ public final class MicroRaftGroup implements RaftGroup {
     }
   }
 
-  /** Answers come when the view shows what they speak of. */
+  /**
+   * Publishes the view after a task and then completes futures, so callers see their own effects.
+   */
   private void afterTurn(RaftRun of) {
     var failure = of.failure();
     if (failure != null) {
@@ -180,7 +185,7 @@ public final class MicroRaftGroup implements RaftGroup {
     }
   }
 
-  /** Forgets the node as a crash would; what was begun may or may not be done. */
+  /** Discards the node as a crash would. Requests in flight fail with an unknown outcome. */
   private void leave() {
     var left = run;
     run = null;
@@ -203,7 +208,7 @@ public final class MicroRaftGroup implements RaftGroup {
     thread.schedule(this::begin, TimeUnit.SECONDS.toNanos(pauseSeconds));
   }
 
-  /** What is known of a member that does nothing. */
+  /** Returns the view of a member that is failed or stopped. */
   private RaftView idle(RaftView.Condition condition) {
     var last = published.view();
     return new RaftView(
@@ -256,14 +261,14 @@ public final class MicroRaftGroup implements RaftGroup {
     published.listen(listener);
   }
 
-  /** What was counted since the start. */
+  /** Returns the counters accumulated since the group started. */
   public RaftStats stats() {
     return counters.stats();
   }
 
-  // --- questions
+  // --- requests
 
-  /** Registers a question and brings it to the thread, where it is put to the node in a turn. */
+  /** Registers a request and queues it for the Raft thread. */
   private <T> CompletionStage<T> ask(RunQuestion<T> task) {
     var question = questions.<T>ask();
     if (waitingQuestions.incrementAndGet() > MAX_WAITING) {
@@ -292,13 +297,15 @@ public final class MicroRaftGroup implements RaftGroup {
     }
   }
 
-  /** Answers when the future is done, at the end of the turn in which it is. */
+  /**
+   * Completes the request with the future's result, after the Raft task that produced it has ended.
+   */
   private <T, R> void settle(
       RaftRun in,
       CompletableFuture<T> future,
       Question<R> question,
       Function<T, @Nullable R> answer) {
-    // What fails at once was not begun: the library has appended nothing yet.
+    // An immediate failure is definite: MicroRaft has not appended anything yet.
     var atOnce = future.isDone();
     question.begun().set(!atOnce);
     future.whenComplete(
@@ -357,7 +364,7 @@ public final class MicroRaftGroup implements RaftGroup {
                     if (e == null) {
                       questions.complete(question, index);
                     } else {
-                      // Nothing was to be done: a refusal, whenever it comes.
+                      // A leadership check has no side effects, so any failure is definite.
                       questions.fail(question, Questions.failure(e, true));
                     }
                   }
@@ -417,7 +424,7 @@ public final class MicroRaftGroup implements RaftGroup {
     return this.<Void>ask((run, question) -> settle(run, run.snapshot(), question, _ -> null));
   }
 
-  // --- messages, end
+  // --- messages and shutdown
 
   @Override
   public void receive(byte[] message) {

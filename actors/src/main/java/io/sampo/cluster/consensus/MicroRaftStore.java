@@ -24,12 +24,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log on disk. Changes are collected in the order of the calls and written as one by {@link
- * #flush}, which returns when they are durable; term, vote and members are written at once, with
- * what was collected before. After a failure every call fails. Called on the group's thread.
+ * The persistent Raft log. Changes are buffered in call order and written atomically by {@link
+ * #flush}, which returns once they are durable. Term, vote and membership are flushed immediately,
+ * together with the buffer. After one failure, every call fails. Confined to the Raft thread.
  *
- * <p>There is always one complete snapshot once there was one: it is deleted when a later one is
- * durable, and never on the library's word alone.
+ * <p>The latest complete snapshot is deleted only after a newer one is durable, even if MicroRaft
+ * asks earlier.
  */
 final class MicroRaftStore implements RaftStore {
   private final KeyValueStore store;
@@ -42,18 +42,21 @@ final class MicroRaftStore implements RaftStore {
   private Changes collected = new Changes();
   private @Nullable RuntimeException failure;
 
-  /** Entries on disk or collected; none where the last is the one before the first. */
+  /**
+   * First and last index of the stored or buffered entries. The log is empty if {@code last ==
+   * first - 1}.
+   */
   private long first = 1;
 
   private long last;
   private final NavigableMap<Long, Parts> snapshots = new TreeMap<>();
   private byte[] voting = {};
 
-  /** Parts of a snapshot, on disk or collected. */
+  /** The stored or buffered chunks of one snapshot. */
   private static final class Parts {
     final TreeMap<Integer, SnapshotChunk> chunks = new TreeMap<>();
 
-    /** All are there, and of the same whole. */
+    /** Returns true if all chunks are present and belong to the same snapshot. */
     boolean complete() {
       var any = chunks.firstEntry().getValue();
       return chunks.size() == any.getSnapshotChunkCount()
@@ -93,9 +96,9 @@ final class MicroRaftStore implements RaftStore {
   }
 
   /**
-   * Reads what the store holds; called once, before all else.
+   * Loads the persisted state. Must be called once, before any other method.
    *
-   * @throws IllegalStateException when the log has a hole
+   * @throws IllegalStateException if the log has a gap
    */
   RestoredRaftState load() {
     var start = RaftBoot.held(store).orElseThrow();
@@ -123,8 +126,8 @@ final class MicroRaftStore implements RaftStore {
   }
 
   /**
-   * Whether it votes. What is noted came after the entry that made it so; but a snapshot comes
-   * first, and the library cannot make up for a note that is missing when it restores one.
+   * Returns true if this member is a voter. A snapshot is persisted before the voting flag, so
+   * after a crash between the two the snapshot decides. MicroRaft cannot repair the flag itself.
    */
   private boolean votes(
       Endpoint self, RaftGroupMembersView firstMembers, @Nullable SnapshotEntry snapshot) {
@@ -148,7 +151,10 @@ final class MicroRaftStore implements RaftStore {
         .put(chunk.getSnapshotChunkIndex(), chunk);
   }
 
-  /** Left-overs of a transfer would be taken for parts of the next one of that index. */
+  /**
+   * Deletes all but the newest complete snapshot. Chunks of an aborted transfer could otherwise mix
+   * with the next transfer for the same index.
+   */
   private void dropAllButNewestSnapshot() {
     var newest = newestComplete();
     var left = new Changes();
@@ -192,7 +198,7 @@ final class MicroRaftStore implements RaftStore {
               .formatted(first, snapshotIndex));
     }
     if (last < snapshotIndex) {
-      // What is beneath the snapshot is not needed; the next entry would leave a hole.
+      // The snapshot covers all these entries, and keeping them would leave a gap before the next.
       truncate(first, last);
       first = snapshotIndex + 1;
       last = snapshotIndex;
@@ -212,7 +218,7 @@ final class MicroRaftStore implements RaftStore {
     }
   }
 
-  /** They are there from the beginning: see {@link RaftBoot#prepare}. */
+  /** Does nothing, because {@link RaftBoot#prepare} has already stored the initial members. */
   @Override
   public void persistAndFlushInitialGroupMembers(RaftGroupMembersView members) throws IOException {
     check();

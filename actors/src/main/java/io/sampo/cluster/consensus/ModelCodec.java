@@ -8,16 +8,16 @@ import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
 
 /**
- * Parts that messages and stored values have in common, as bytes:
+ * Binary encoding of the structures shared by Raft messages and the log store.
  *
  * <pre>
  * members    count int32, then int64 each
- * operation  1 block          an operation of the replicated state
- *            2 members, voters, member int64, what int8 (1 learner, 2 voter, 3 removed)
- *            3                a new term
+ * operation  1 block          a state machine command
+ *            2 members, voters, member int64, mode int8 (1 learner, 2 voter, 3 removed)
+ *            3                the no-op of a new term
  * entry      index int64, term int32, operation
  * view       index int64, members, voters
- * chunk      index int64, term int32, number int32, of int32, view, block
+ * chunk      index int64, term int32, number int32, count int32, view, block
  * </pre>
  */
 final class ModelCodec {

@@ -1,6 +1,6 @@
 package io.sampo.cluster.consensus;
 
-/** What a leader appends first: changes nothing, and commits what older terms left behind. */
+/** The no-op entry that a new leader appends to commit the entries of earlier terms. */
 enum NewTerm {
   ENTRY
 }

@@ -6,7 +6,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What others see of a member, and who is told of news. Shown by the group's thread. */
+/**
+ * Holds the member's latest Raft status and notifies listeners of changes. Updated only by the Raft
+ * thread.
+ */
 final class PublishedView {
   private static final Logger LOG = LoggerFactory.getLogger(PublishedView.class);
 
@@ -15,7 +18,7 @@ final class PublishedView {
   private final List<Consumer<RaftView>> listeners = new CopyOnWriteArrayList<>();
   private volatile RaftView view;
 
-  /** The last term whose leader this member came to know. */
+  /** The latest term for which this member has seen a leader. */
   private int ledTerm;
 
   PublishedView(RaftView first, RaftCounters counters, RaftListener events) {
@@ -32,7 +35,10 @@ final class PublishedView {
     listeners.add(listener);
   }
 
-  /** To be called with each later view; whoever listens is told when it has news. */
+  /**
+   * Publishes a view, and notifies listeners if the role, term, leader, membership or health
+   * changed.
+   */
   void show(RaftView next) {
     var before = view;
     view = next;

@@ -12,16 +12,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What callers of a group wait for, until it is answered or cannot be any more. Any thread. */
+/** Tracks the group's pending requests so that a restart or shutdown can fail them. Thread-safe. */
 final class Questions {
   private final Set<Question<?>> open = new ConcurrentSkipListSet<>();
   private final AtomicLong asked = new AtomicLong();
   private volatile boolean closed;
 
   /**
-   * What somebody waits for.
+   * A pending request and its future.
    *
-   * @param number in the order of asking
+   * @param number sequence number in submission order
    */
   record Question<T>(long number, CompletableFuture<T> answer, AtomicBoolean begun)
       implements Comparable<Question<?>> {
@@ -55,7 +55,7 @@ final class Questions {
     question.answer.completeExceptionally(failure);
   }
 
-  /** Nobody knows what became of that which was begun. */
+  /** Fails all requests in flight with an unknown outcome. */
   void failBegun() {
     for (var question : open) {
       if (question.begun.get()) {
@@ -64,7 +64,7 @@ final class Questions {
     }
   }
 
-  /** All that are open fail, and every later one. */
+  /** Fails all pending requests and all later ones. */
   void close() {
     closed = true;
     for (var question : open) {
@@ -73,9 +73,9 @@ final class Questions {
   }
 
   /**
-   * Why something was not done.
+   * Translates a MicroRaft failure.
    *
-   * @param atOnce whether it failed before anything was begun
+   * @param atOnce true if the operation failed before it had any effect
    */
   static ConsensusException failure(Throwable e, boolean atOnce) {
     var cause = Failures.cause(e);
@@ -92,7 +92,8 @@ final class Questions {
       case CannotReplicateException _ -> Kind.NOT_NOW;
       case MismatchingRaftGroupMembersCommitIndexException _ -> Kind.NOT_NOW;
       case IllegalArgumentException _ -> Kind.REFUSED;
-      case IllegalStateException _ -> Kind.NOT_NOW; // no room, or a change is under way
+      // log full, or a membership change is in progress
+      case IllegalStateException _ -> Kind.NOT_NOW;
       default -> Kind.UNKNOWN;
     };
   }

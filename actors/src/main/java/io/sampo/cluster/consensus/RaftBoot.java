@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What is done to a member's store while no group runs on it. All keys of the group begin with
- * {@link #KEY_PREFIX}; the replicated state keeps its own under others.
+ * Offline operations on a member's store: initialize, inspect, reset and force a new cluster. All
+ * Raft keys start with {@link #KEY_PREFIX}; the state machine uses other prefixes.
  */
 public final class RaftBoot {
-  /** First byte of all keys of the group. */
+  /** The first byte of every Raft key. */
   public static final byte KEY_PREFIX = RaftKeys.PREFIX;
 
   private RaftBoot() {}
 
-  /** The member that the store holds; empty if none. */
+  /** Returns the identity of the member persisted in the store, if any. */
   public static Optional<RaftStart.Restored> held(KeyValueStore store) {
     return Optional.ofNullable(store.get(RaftKeys.identity()))
         .map(StoredValues::reader)
@@ -27,7 +27,7 @@ public final class RaftBoot {
                 new RaftStart.Restored(new MemberId(in.int64()), new UUID(in.int64(), in.int64())));
   }
 
-  /** Forgets the group: its log, its votes, who this member was. Durable on return. */
+  /** Durably deletes all Raft state: log, votes and member identity. */
   public static void forget(KeyValueStore store) {
     store.write(removal(store), true);
   }
@@ -39,13 +39,13 @@ public final class RaftBoot {
   }
 
   /**
-   * Begins a group anew from what this peer knows: {@code self} is its only voter, its log begins
-   * with a snapshot of the state, its term is higher than any this peer took part in. What the old
-   * group committed elsewhere and not here is lost; so it is for an operator to decide, when the
-   * majority is gone for good. Durable on return; all or nothing.
+   * Forces a new single-voter cluster from this peer's state. The new log starts with a snapshot of
+   * that state, at a higher term than the peer has seen. Entries that were committed but not
+   * applied here are lost, so only an operator should trigger this, after permanent loss of quorum.
+   * Atomic, and durable on return.
    *
-   * @param self another life than before
-   * @param cluster another than before, so that left-overs of the old group are not listened to
+   * @param self a new incarnation of this peer
+   * @param cluster a new cluster id, so that messages from old members are ignored
    */
   public static void reinit(
       KeyValueStore store, MemberId self, UUID cluster, ReplicatedState state) {
@@ -72,7 +72,7 @@ public final class RaftBoot {
     store.write(changes, true);
   }
 
-  /** Makes sure that the store holds the member; an empty store gets it. */
+  /** Writes the member's identity to an empty store, or verifies the identity already stored. */
   static void prepare(KeyValueStore store, RaftStart start) {
     var held = held(store);
     if (held.isPresent()) {

@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Messages between members as bytes: version int8, cluster 2 × int64, receiver int64, kind int8,
- * sender int64, term int32, then what the kind has. A message of another cluster, or to another
- * life of this peer, is recognised before the rest is read. Immutable.
+ * Wire format of Raft messages: version int8, cluster id 2 × int64, receiver int64, kind int8,
+ * sender int64, term int32, then the body. Messages for another cluster or another incarnation of
+ * this peer are detected before the body is read. Immutable.
  */
 final class RaftCodec {
-  /** In every message and log of this process. */
+  /** The MicroRaft group id. Each process runs exactly one group. */
   static final String GROUP = "catalog";
 
   private static final int VERSION = 1;
@@ -41,7 +41,7 @@ final class RaftCodec {
   private static final int VOTE = 9;
   private static final int VOTED = 10;
 
-  /** Index, term and kind of operation. */
+  /** Minimum size of an encoded entry: index, term and operation type. */
   private static final int LEAST_ENTRY_BYTES = 13;
 
   private final UUID cluster;
@@ -52,11 +52,11 @@ final class RaftCodec {
     this.self = self;
   }
 
-  /** What arrived. */
+  /** The result of decoding a message. */
   sealed interface Incoming {
     record Message(RaftMessage message) implements Incoming {}
 
-    /** Of another cluster, or to another member. */
+    /** A message from another cluster or addressed to another member. */
     record Foreign() implements Incoming {}
 
     record Damaged(String why) implements Incoming {}
@@ -127,7 +127,7 @@ final class RaftCodec {
     out.int64(m.getQuerySequenceNumber()).int64(m.getFlowControlSequenceNumber());
   }
 
-  /** Never throws. */
+  /** Decodes a message. Malformed input yields {@code Damaged} instead of an exception. */
   Incoming decode(byte[] bytes) {
     try {
       var in = new ByteReader(bytes);

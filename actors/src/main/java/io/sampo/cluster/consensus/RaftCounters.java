@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 
-/** What a group counts, over all its starts. Any thread adds. */
+/** Raft counters that persist across node restarts within the process. Thread-safe. */
 final class RaftCounters {
   final LongAdder sent = new LongAdder();
   final LongAdder received = new LongAdder();

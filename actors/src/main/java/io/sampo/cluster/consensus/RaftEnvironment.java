@@ -6,14 +6,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What a group lives on.
+ * The dependencies of a Raft group.
  *
- * @param disk opens the store; called on the group's thread, at the start and again after each
- *     failure, when the store before is closed
- * @param state makes the replicated state of an opened store; called after each opening
- * @param thread ended with the group
- * @param random for timeouts that differ from member to member
- * @param listener told on the group's thread
+ * @param disk opens the store; called on the Raft thread at startup and after each failure, once
+ *     the previous store is closed
+ * @param state creates the state machine each time the store is opened
+ * @param thread the Raft thread; stopped with the group
+ * @param random the source of election timeout jitter
+ * @param listener receives events on the Raft thread
  */
 public record RaftEnvironment(
     Supplier<KeyValueStore> disk,

@@ -5,68 +5,67 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * This peer's part in the group. Every method may be called from any thread and none blocks. Stages
- * fail with a {@link ConsensusException}, whose kind says whether the operation can still happen;
- * they complete on the group's own thread, so whoever goes on with more than a few instructions
- * goes on elsewhere.
+ * This peer's member of the Raft group. All methods are thread-safe and non-blocking. Stages fail
+ * with a {@link ConsensusException}, whose kind says whether the operation can still take effect.
+ * They complete on the Raft thread, so callers must move non-trivial work to another executor.
  */
 public interface RaftGroup {
-  /** The newest view; cheap. */
+  /** Returns the member's latest Raft status without blocking. */
   RaftView view();
 
   /**
-   * Is told of every view that differs from the one before in more than its indexes and its tick,
-   * on the group's thread.
+   * Registers a listener for changes of role, term, leader, membership or health. It runs on the
+   * Raft thread.
    */
   void listen(Consumer<RaftView> listener);
 
   /**
-   * Appends an operation; this member must be the leader. Completes with what the replicated state
-   * answered, once a majority holds the entry on disk and it is applied here.
+   * Appends an operation to the log; leader only. Completes with the state machine's result once
+   * the entry is committed and applied locally.
    *
-   * @param operation at most {@link #MAX_OPERATION_BYTES}; a larger one is refused
+   * @param operation rejected if larger than {@link #MAX_OPERATION_BYTES}
    */
   CompletionStage<Applied> propose(byte[] operation);
 
   /**
-   * Confirms with a majority that this member leads at this moment, without an entry. Completes
-   * with an index that was committed then.
+   * Confirms with a quorum that this member is still the leader, without writing to the log
+   * (ReadIndex). Completes with the commit index at that time.
    */
   CompletionStage<Long> confirmLeadership(Duration limit);
 
-  /** Completes once the entry at that index is applied here. */
+  /** Completes once this member has applied the entry at {@code index}. */
   CompletionStage<Void> awaitApplied(long index, Duration limit);
 
   /**
-   * Changes the members; this member must be the leader. One change at a time. A leader that is to
-   * remove itself hands the leadership over and answers {@code NOT_LEADER}: its successor can do
-   * it.
+   * Changes the membership; leader only, one change at a time. A leader asked to remove itself
+   * transfers leadership and fails with {@code NOT_LEADER}, so that the caller retries on the new
+   * leader.
    */
   CompletionStage<Void> change(MembershipChange change);
 
-  /** Hands the leadership over; this member must be the leader. */
+  /** Transfers leadership to another voter; leader only. */
   CompletionStage<Void> transferLeadership(MemberId to);
 
   /**
-   * Makes a snapshot of the replicated state and drops the entries before it; does nothing where
-   * one was made, or is due, a few entries away.
+   * Snapshots the state machine and compacts the log. Does nothing within a few entries of the
+   * previous or next automatic snapshot.
    */
   CompletionStage<Void> snapshot();
 
-  /** Takes a message that another member's transport sent. Foreign or damaged ones are dropped. */
+  /** Accepts a message from another member. Misaddressed and malformed messages are dropped. */
   void receive(byte[] message);
 
-  /** Ends this member's part; its disk state is closed when the stage completes. */
+  /** Stops this member. The stage completes once its store is closed. */
   CompletionStage<Void> stop();
 
-  /** So that a batch of entries fits a frame of the transport. */
+  /** Maximum operation size, chosen so that a batch of entries fits in one transport frame. */
   int MAX_OPERATION_BYTES = 128 << 10;
 
   /**
-   * An entry that took effect.
+   * The result of a committed and applied entry.
    *
-   * @param index its place in the log
-   * @param answer what {@link ReplicatedState#apply} returned
+   * @param index the entry's log index
+   * @param answer the value returned by {@link ReplicatedState#apply}
    */
   record Applied(long index, Object answer) {}
 }

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a message is made into before the library gets it: see {@link Guard}. Runs on the group's
- * thread, in a turn.
+ * Filters and rewrites incoming Raft messages to work around the MicroRaft bugs listed in {@link
+ * Guard}. Confined to the Raft thread.
  */
 final class RaftIngress {
   private final RaftNodeImpl node;
@@ -35,7 +35,7 @@ final class RaftIngress {
   private final RaftCounters counters;
   private final MajorityGate gate;
 
-  /** Term of the leader whose snapshot is being collected. */
+  /** Term of the leader whose snapshot chunks are being received. */
   private int snapshotLeaderTerm;
 
   RaftIngress(RaftNodeImpl node, MicroRaftStore store, Set<Guard> guards, RaftCounters counters) {
@@ -58,7 +58,7 @@ final class RaftIngress {
       case AppendEntriesFailureResponse answer -> refused(answer);
       case InstallSnapshotResponse answer -> answer(withoutQuery(answer));
       case PreVoteResponse answer -> preVoted(answer);
-      default -> node.handle(message); // of votes the library compares the terms itself
+      default -> node.handle(message); // MicroRaft checks the terms of votes itself
     }
   }
 
@@ -84,7 +84,10 @@ final class RaftIngress {
     }
   }
 
-  /** A refusal's answer to a question would pass the gate by; the next append asks again. */
+  /**
+   * Handles a rejected append. Its leadership acknowledgement is dropped, because it would bypass
+   * the majority gate; the next append requests it again.
+   */
   private void refused(AppendEntriesFailureResponse answer) {
     long refusedIndex = stepBack(answer);
     answer(
@@ -101,10 +104,10 @@ final class RaftIngress {
   }
 
   /**
-   * Doubles the distance from the end of the log at which the leader looks for a match. It stops at
-   * the snapshot, so that a follower that can do without one gets none.
+   * Backtracks exponentially from the end of the log to find the follower's last matching entry.
+   * Stops at the snapshot index, to avoid sending a snapshot unnecessarily.
    *
-   * @return the index that counts as refused; the library goes on with the one before it
+   * @return the index to report as rejected; MicroRaft retries with the one before it
    */
   private long stepBack(AppendEntriesFailureResponse answer) {
     long refused = answer.getExpectedNextIndex();
@@ -138,8 +141,8 @@ final class RaftIngress {
   }
 
   /**
-   * Who refuses because of the term names its own, which is above the next one that was asked for;
-   * other refusals name that one.
+   * Adopts the higher term from a pre-vote that was rejected for a stale term. Such a response
+   * carries a term above the proposed one; other rejections echo the proposed term.
    */
   private void preVoted(PreVoteResponse answer) {
     if (needed(
@@ -169,7 +172,7 @@ final class RaftIngress {
     }
   }
 
-  /** Of an append that ends before what is committed here, its commit index says nothing new. */
+  /** Prevents an append that ends before the local commit index from lowering that index. */
   private AppendEntriesRequest withoutGoingBack(AppendEntriesRequest request) {
     var end = request.getPreviousLogIndex() + request.getLogEntries().size();
     return needed(
@@ -180,8 +183,8 @@ final class RaftIngress {
   }
 
   /**
-   * A leader appends a change of members only when the one before is committed. So that one is,
-   * wherever the later one follows it.
+   * Raises the request's commit index to the previous membership change. A leader appends a
+   * membership change only after the previous one is committed.
    */
   private AppendEntriesRequest withMembersCommitted(AppendEntriesRequest request) {
     var changes =
@@ -193,7 +196,7 @@ final class RaftIngress {
       return request;
     }
     var prepared = state.effectiveGroupMembers().getLogIndex();
-    // If the append fits behind the previous entry, so does the prepared change before that.
+    // If the previous entry matches, an earlier pending membership change matches too.
     var committed =
         changes.size() > 1
             ? changes.get(changes.size() - 2)
@@ -234,7 +237,10 @@ final class RaftIngress {
         .build();
   }
 
-  /** The previous entry is in the snapshot, and the library cannot compare it. */
+  /**
+   * Returns true if the request's previous entry is compacted into the snapshot, where MicroRaft
+   * cannot compare it.
+   */
   private boolean isBeneathSnapshot(AppendEntriesRequest request) {
     var log = state.log();
     var previous = request.getPreviousLogIndex();
@@ -247,8 +253,8 @@ final class RaftIngress {
   }
 
   /**
-   * The leader has all that is committed, hence what our snapshot holds: the append is taken to
-   * begin behind it, and behind the entries that we have already.
+   * Rewrites the append to start after the local snapshot and after any entries already stored.
+   * This is safe because the leader has every committed entry, including those in the snapshot.
    */
   private void appendAboveSnapshot(AppendEntriesRequest request) {
     var log = state.log();
@@ -264,7 +270,7 @@ final class RaftIngress {
     if (next == entries.size() && matched.getIndex() == log.snapshotIndex()) {
       acceptLeader(request);
       if (log.lastLogOrSnapshotIndex() > matched.getIndex()) {
-        // To the library the snapshot's last entry is none to compare with.
+        // MicroRaft cannot match against the snapshot's last entry, so respond directly.
         answerAppended(request, matched.getIndex());
         return;
       }
@@ -305,7 +311,7 @@ final class RaftIngress {
             .build());
   }
 
-  /** As the library does with every message of a leader whose term is not older than ours. */
+  /** Accepts the sender as leader, as MicroRaft does for any leader message with a current term. */
   private void acceptLeader(RaftMessage message) {
     if (message.getTerm() > state.term()
         || (state.role() != RaftRole.FOLLOWER && state.role() != RaftRole.LEARNER)) {
@@ -317,7 +323,7 @@ final class RaftIngress {
     node.leaderHeartbeatReceived();
   }
 
-  /** Drops entries that the leader's contradict (Raft §5.3), durably. */
+  /** Durably truncates the entries that conflict with the leader's log (Raft §5.3). */
   private void truncate(long from) {
     if (from <= state.commitIndex()) {
       throw new IllegalStateException(
@@ -337,7 +343,7 @@ final class RaftIngress {
 
   private void snapshot(InstallSnapshotRequest request) throws IOException {
     if (needed(Guard.MIXED_SNAPSHOT, !request.isSenderLeader())) {
-      return; // from one who led when he was asked
+      return; // the sender is no longer the leader
     }
     if (request.getTerm() < state.term()
         || !request.isSenderLeader()
@@ -358,7 +364,10 @@ final class RaftIngress {
     node.handle(request);
   }
 
-  /** Then we hold all before as well (log matching, Raft §5.3), and know it to be committed. */
+  /**
+   * Returns true if the log contains the snapshot's last entry. All earlier entries then match too
+   * (Raft §5.3) and are committed.
+   */
   private boolean holdsLastEntry(InstallSnapshotRequest request) {
     var own = state.log().getLogEntry(request.getSnapshotIndex());
     return own != null && own.getTerm() == request.getSnapshotTerm();
@@ -380,8 +389,8 @@ final class RaftIngress {
   }
 
   /**
-   * The first entry of ours that cannot be in the leader's log: at the snapshot's end with another
-   * term, or a change of members that the snapshot would know of.
+   * Returns the index of the first local entry that cannot be in the leader's log: the snapshot's
+   * last index with a different term, or a membership change that the snapshot lacks.
    */
   private long firstContradicted(long snapshotIndex, RaftGroupMembersView members) {
     var from =

@@ -3,9 +3,9 @@ package io.sampo.cluster.consensus;
 import java.nio.ByteBuffer;
 
 /**
- * Keys of the log in its store: 'r', then 'c' the identity, 'e' whether this member votes, 'm' the
- * first members, 't' the term and vote, 'l' + index an entry, 's' + index + number a snapshot's
- * part. Values begin with a version.
+ * Key layout of the Raft store. Each key is 'r' followed by: 'c' (identity), 'e' (voting flag), 'm'
+ * (initial members), 't' (term and vote), 'l' + index (log entry) or 's' + index + number (snapshot
+ * chunk). Values start with a version.
  */
 final class RaftKeys {
   static final byte PREFIX = 'r';

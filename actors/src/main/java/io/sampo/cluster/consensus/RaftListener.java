@@ -1,22 +1,22 @@
 package io.sampo.cluster.consensus;
 
-/** Is told what this peer's part of a group does; has to return at once and must not throw. */
+/** Receives Raft events for metrics. Callbacks must not block or throw. */
 public interface RaftListener {
-  /** Tells nobody. */
+  /** A listener that ignores all events. */
   RaftListener NONE = new RaftListener() {};
 
-  /** A write of the group's store that is durable now took this long. */
+  /** Reports the latency of a durable write to the Raft store. */
   default void appended(long nanos) {}
 
   /**
-   * An operation that this peer had proposed, here or at the leader, is known to be committed and
-   * what it was answered; with all attempts that took this long.
+   * Reports the time from proposing an operation on this peer to receiving its committed result,
+   * including forwarding and retries.
    */
   default void committed(long nanos) {}
 
-  /** This peer stands for election, or leads at once as nobody else votes. */
+  /** Called when this peer starts an election, or becomes leader as the only voter. */
   default void stood() {}
 
-  /** This peer learns who leads a term; there is one leader in a term, and one call. */
+  /** Called once per term, when this peer learns the leader. */
   default void led() {}
 }

@@ -4,14 +4,14 @@ import kamon.metric.Counter;
 import kamon.metric.MetricBuilding;
 import kamon.metric.Timer;
 
-/** The instruments of consensus. Recording takes no lock and makes no objects. */
+/** Records Raft events as Kamon metrics, without locks or allocation. */
 public final class RaftMetrics implements RaftListener {
   private final Timer append;
   private final Timer commit;
   private final Counter elections;
   private final Counter leaderChanges;
 
-  /** Enters them in the registry behind {@code kamon}, or finds those that are there. */
+  /** Registers the instruments with {@code kamon}, or reuses existing ones. */
   public RaftMetrics(MetricBuilding kamon) {
     append =
         kamon
