@@ -6,5 +6,6 @@
   <description>Moving a shard, changing the shard count.</description>
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-shard-actors</artifactId></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_2.13</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

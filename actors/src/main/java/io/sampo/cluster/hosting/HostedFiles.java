@@ -2,12 +2,12 @@ package io.sampo.cluster.hosting;
 
 import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.catalog.CollectionEntry;
-import io.sampo.cluster.transfer.LocalFiles;
 import io.sampo.shard.actor.ReplicaHost;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.DiskSpace;
 import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.files.LocalFiles;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

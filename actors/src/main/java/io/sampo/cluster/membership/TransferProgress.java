@@ -1,7 +1,7 @@
 package io.sampo.cluster.membership;
 
-import io.sampo.cluster.transfer.FileProgress;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.transfer.files.FileProgress;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,13 +1,13 @@
 package io.sampo.cluster.remote;
 
-import io.sampo.cluster.transfer.FileClient;
-import io.sampo.cluster.transfer.FileProgress;
 import io.sampo.cluster.transfer.FrozenReplicas;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.Service;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.segment.IncomingShard.Piece;
+import io.sampo.transfer.files.FileClient;
+import io.sampo.transfer.files.FileProgress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.sampo.cluster.snapshot;
 
-import io.sampo.cluster.transfer.RemoteFiles;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.segment.ShardFile;
 import io.sampo.storage.shard.FrozenFiles;
+import io.sampo.transfer.files.RemoteFiles;
 import java.nio.file.Path;
 
 /** A replica of whatever peer, whose files stay as they are until this is closed. Blocks. */

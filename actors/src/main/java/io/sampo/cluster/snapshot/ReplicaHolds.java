@@ -2,7 +2,6 @@ package io.sampo.cluster.snapshot;
 
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.transfer.FrozenReplicas;
-import io.sampo.cluster.transfer.RemoteFiles;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
@@ -10,6 +9,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.files.RemoteFiles;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

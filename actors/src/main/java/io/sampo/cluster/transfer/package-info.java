@@ -1,4 +1,7 @@
-/** What the source and the target of a transfer do: points, or whole files. */
+/**
+ * The parts of a transfer that depend on the catalog: frozen source files, and point migration
+ * during resharding.
+ */
 @NullMarked
 package io.sampo.cluster.transfer;
 

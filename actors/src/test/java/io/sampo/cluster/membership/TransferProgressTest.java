@@ -3,8 +3,8 @@ package io.sampo.cluster.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.membership.TransferProgress.Records;
-import io.sampo.cluster.transfer.FileProgress;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.transfer.files.FileProgress;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.Optional;

@@ -19,7 +19,6 @@ import io.sampo.cluster.hosting.ShardFolders;
 import io.sampo.cluster.remote.SimulatedEnd;
 import io.sampo.cluster.remote.SimulatedLine;
 import io.sampo.cluster.resharding.ReshardingPort;
-import io.sampo.cluster.transfer.PointFeed;
 import io.sampo.cluster.transfer.PointMover;
 import io.sampo.shard.actor.ModelledDisk;
 import io.sampo.shard.actor.ReplicaHandle;
@@ -41,6 +40,7 @@ import io.sampo.shard.replication.SetCopying;
 import io.sampo.shard.replication.SetDeletions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.transfer.points.PointFeed;
 import io.sampo.transfer.port.TransferPort;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -314,7 +314,7 @@ final class SimulatedLife {
     return lacks(Guard.FILLED) || files.isFilled(replica);
   }
 
-  /** As {@link io.sampo.cluster.transfer.FileCopy} does. */
+  /** As {@link io.sampo.transfer.files.FileCopy} does. */
   private CompletionStage<Void> takeFiles(PeerId source, ReplicaId replica) {
     if (!isFilled(replica)) {
       return CompletableFuture.failedFuture(new IllegalStateException("it is not filled"));

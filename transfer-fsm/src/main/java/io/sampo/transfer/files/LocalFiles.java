@@ -1,4 +1,4 @@
-package io.sampo.cluster.transfer;
+package io.sampo.transfer.files;
 
 import io.sampo.shard.model.ReplicaId;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.sampo.cluster.transfer;
+package io.sampo.transfer.files;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.io.LocalDisk;
@@ -20,7 +20,7 @@ public record RemoteFiles(FileClient line, Throttle throttle) {
   /**
    * Has a replica's files stay as they are until {@link #release}.
    *
-   * @param hold a number of its own, from {@link FrozenReplicas#FIRST_HOLD} on
+   * @param hold a number of its own, from {@code FrozenReplicas.FIRST_HOLD} on
    * @return their manifest
    */
   public CompletionStage<byte[]> freeze(PeerId peer, ReplicaId replica, long hold) {

@@ -1,4 +1,4 @@
-package io.sampo.cluster.transfer;
+package io.sampo.transfer.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,8 @@
-package io.sampo.cluster.transfer;
+package io.sampo.transfer.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.catalog.ThreeReplicas;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.io.LocalDisk;
@@ -40,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -86,6 +86,8 @@ class FileCopyTest {
           () -> false);
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
+  private static final ReplicaId SHARD = new ReplicaId(new UUID(0, 1), new ShardId(0));
+  private static final PeerId SOURCE_PEER = new PeerId(2);
 
   @TempDir Path folder;
 
@@ -124,10 +126,7 @@ class FileCopyTest {
   }
 
   private boolean take(long transfer) {
-    return takeOver
-        .from(ThreeReplicas.OTHER, ThreeReplicas.SHARD, transfer)
-        .toCompletableFuture()
-        .join();
+    return takeOver.from(SOURCE_PEER, SHARD, transfer).toCompletableFuture().join();
   }
 
   private static Digest sum(ShardEngine shard) {
@@ -151,11 +150,11 @@ class FileCopyTest {
   void onlyWhatWasUnderWayIsSentAgainWhenTheLinkBreaks() {
     link.breakAfter = 10;
     assertThatThrownBy(() -> take(5)).hasMessageContaining("broken");
-    var come = takeOver.progress(ThreeReplicas.SHARD).orElseThrow();
+    var come = takeOver.progress(SHARD).orElseThrow();
     assertThat(come.bytes()).isBetween(1L, come.ofBytes() - 1);
     assertThat(come.lastFailure()).contains("the link is broken");
     assertThat(take(5)).isTrue();
-    assertThat(takeOver.progress(ThreeReplicas.SHARD))
+    assertThat(takeOver.progress(SHARD))
         .contains(new FileProgress(come.ofBytes(), come.ofBytes(), 1, come.lastFailure()));
     assertThat(link.sentAgain()).isLessThan(10); // which had come before the break
     assertSame();
@@ -197,10 +196,10 @@ class FileCopyTest {
   void roomThatAnotherReplicaWaitsForIsNotGivenTwice() {
     link.breakAfter = 0;
     assertThatThrownBy(() -> take(5)).hasMessageContaining("broken");
-    replicas.free = takeOver.progress(ThreeReplicas.SHARD).orElseThrow().ofBytes() + 1000;
-    var second = new ReplicaId(ThreeReplicas.SHARD.collection(), new ShardId(9));
+    replicas.free = takeOver.progress(SHARD).orElseThrow().ofBytes() + 1000;
+    var second = new ReplicaId(SHARD.collection(), new ShardId(9));
 
-    assertThatThrownBy(takeOver.from(ThreeReplicas.OTHER, second, 6).toCompletableFuture()::join)
+    assertThatThrownBy(takeOver.from(SOURCE_PEER, second, 6).toCompletableFuture()::join)
         .hasMessageContaining("bytes more, and 1000 are free");
     assertThat(take(5)).isTrue();
     assertSame();
@@ -209,8 +208,8 @@ class FileCopyTest {
   @Test
   void aCopyThatWasGivenUpLeavesItsRoomToOthers() {
     link.breakAfter = 0;
-    var given = new ReplicaId(ThreeReplicas.SHARD.collection(), new ShardId(9));
-    assertThatThrownBy(takeOver.from(ThreeReplicas.OTHER, given, 4).toCompletableFuture()::join)
+    var given = new ReplicaId(SHARD.collection(), new ShardId(9));
+    assertThatThrownBy(takeOver.from(SOURCE_PEER, given, 4).toCompletableFuture()::join)
         .hasMessageContaining("broken");
     replicas.free = takeOver.progress(given).orElseThrow().ofBytes() + 1000;
     replicas.dead = Set.of(given);
@@ -311,7 +310,7 @@ class FileCopyTest {
 
     @Override
     public Optional<Path> folder(ReplicaId replica) {
-      return Optional.of(replica.equals(ThreeReplicas.SHARD) ? place() : folder.resolve("other"));
+      return Optional.of(replica.equals(SHARD) ? place() : folder.resolve("other"));
     }
 
     @Override

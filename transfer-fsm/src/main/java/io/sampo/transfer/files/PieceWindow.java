@@ -1,4 +1,4 @@
-package io.sampo.cluster.transfer;
+package io.sampo.transfer.files;
 
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.segment.IncomingShard.Piece;

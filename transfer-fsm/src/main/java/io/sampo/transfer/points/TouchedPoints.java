@@ -1,4 +1,4 @@
-package io.sampo.cluster.transfer;
+package io.sampo.transfer.points;
 
 import io.sampo.storage.model.PayloadKeys;
 import io.sampo.storage.model.Point;

@@ -1,4 +1,4 @@
-package io.sampo.cluster.transfer;
+package io.sampo.transfer.points;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
@@ -125,7 +125,7 @@ public final class PointFeed {
   }
 
   /** Completes when reads see all that the replica has logged. */
-  CompletionStage<Void> settled(ReplicaId source) {
+  public CompletionStage<Void> settled(ReplicaId source) {
     return open(source).settled();
   }
 

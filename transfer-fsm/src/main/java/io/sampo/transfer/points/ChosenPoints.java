@@ -1,4 +1,4 @@
-package io.sampo.cluster.transfer;
+package io.sampo.transfer.points;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Condition;
