@@ -7,12 +7,12 @@ import io.sampo.storage.segment.UsageMeter.Tally;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Finds the points with the best score by several examples on the graph of a segment, on one
- * thread: around each positive one as many as it takes, until none that was not seen can be better.
- * Where negative ones win too often for that, every row is compared.
+ * Runs a {@code best_score} recommendation on the graph of one segment, on one thread. Fetches more
+ * and more neighbors of each positive example until no unseen row can score higher. Falls back to a
+ * full scan if negative examples dominate too often.
  */
 final class BestScoreSearch implements Searcher {
-  /** Times as many rows in the next round. */
+  /** Factor by which the number of fetched neighbors grows per round. */
   private static final int GROWTH = 4;
 
   private final ExampleHits query;
@@ -25,11 +25,11 @@ final class BestScoreSearch implements Searcher {
   private final Searcher otherwise;
 
   /**
-   * Of one segment.
+   * Creates the search for one segment.
    *
-   * @param segment number of the view, for the hits
-   * @param ef how widely is searched around each example
-   * @param otherwise what compares every row
+   * @param segment index of the view, recorded in hits
+   * @param ef graph search width for each example
+   * @param otherwise the full scan to fall back to
    */
   BestScoreSearch(
       ExampleHits query,
@@ -80,16 +80,16 @@ final class BestScoreSearch implements Searcher {
     otherwise.search(0, otherwise.size(), hits, tally);
   }
 
-  /** The nearest rows around each positive example, so many each. */
+  /** One round: fetches a fixed number of nearest rows for each positive example. */
   private final class Round {
     private final RoaringBitmap seen = new RoaringBitmap();
     private final ExampleScorer scorer = new ExampleScorer(query, view, slot);
     private final TopHits best;
 
-    /** No row that was not seen has a larger similarity to any positive example. */
+    /** Upper bound on the similarity of any unseen row to a positive example. */
     private float bound = Float.NEGATIVE_INFINITY;
 
-    /** Whether there were as many around each as were asked for. */
+    /** True if every example returned as many neighbors as requested. */
     private boolean isFull = true;
 
     Round(int most, Tally tally) {
@@ -118,7 +118,7 @@ final class BestScoreSearch implements Searcher {
       tally.vectorsCompared((long) Math.max(ef, most) * positives.size() * scorer.bytes());
     }
 
-    /** Whether the best of all are among those that were seen. */
+    /** Returns true if no unseen row can enter the top hits. */
     boolean isComplete(int wanted) {
       return isFull && best.size() >= wanted && best.floor() >= ExampleScore.share(bound);
     }

@@ -1,13 +1,13 @@
 package io.sampo.storage.segment;
 
 /**
- * How widely a graph is searched. Where a search has several, each may be searched less widely than
- * one of all points: together they find more than that one. By the cube root of its share each
- * finds so much that all find about what hnswlib does with the whole width in every graph.
+ * The search width (HNSW {@code ef}) for one segment. A search over several segments scales ef by
+ * the cube root of each segment's share of the points. That gives about the recall of hnswlib with
+ * the full ef in every graph.
  *
- * @param ef so many of the best rows have their links followed
- * @param whole the same if no other segment had any
- * @param share of all points that may match, those of this segment
+ * @param ef size of the candidate list in this segment
+ * @param whole the unscaled ef, as if this were the only segment
+ * @param share this segment's fraction of all points that may match
  */
 record Breadth(int ef, int whole, double share) {
   /**
@@ -16,12 +16,14 @@ record Breadth(int ef, int whole, double share) {
    */
   static final int MAX_EF = 1 << 15;
 
-  /** Standard deviations by which chance hardly ever has more hits in a segment. */
+  /** Standard deviations above the expected hit count from which a segment counts as skewed. */
   private static final int DEVIATIONS = 3;
 
   /**
-   * @param given of the client, or of the graph
-   * @param wanted most rows to be found, which may all be here
+   * Scales ef to a segment's share of the points.
+   *
+   * @param given ef of the request, or the graph's default
+   * @param wanted the result limit; a lower bound for ef, as all hits may be in this segment
    */
   static Breadth of(long given, int wanted, double share) {
     long part = (long) Math.ceil(given * Math.cbrt(share));
@@ -32,7 +34,7 @@ record Breadth(int ef, int whole, double share) {
     return (int) Math.min(width, Integer.MAX_VALUE);
   }
 
-  /** That of a graph of which only some rows are accepted. */
+  /** Widens ef for a filter that accepts only the fraction {@code accepted} of the rows. */
   Breadth among(double accepted, int linked) {
     return new Breadth(
         (int) Math.min(ef / accepted, linked), (int) Math.min(whole / accepted, linked), share);
@@ -42,7 +44,10 @@ record Breadth(int ef, int whole, double share) {
     return new Breadth(whole, whole, share);
   }
 
-  /** Whether more of the best hits are here than points in any order would have. */
+  /**
+   * Returns true if ef was scaled down but the segment holds significantly more top hits than its
+   * share predicts, so it should be searched again with the full ef.
+   */
   boolean isTooNarrow(int here, int all) {
     double expected = all * share;
     return ef < whole && here > expected + DEVIATIONS * Math.sqrt(expected * (1 - share));

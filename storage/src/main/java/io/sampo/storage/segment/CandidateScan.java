@@ -7,11 +7,11 @@ import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Scores the few rows that a filter leaves, a block at a time. It is meant for the codes that a
- * graph keeps of each row, which take a quarter of the bytes of the vectors.
+ * Scores the candidate rows of a selective filter, one block at a time. Designed for the quantized
+ * vectors of a graph, which are a quarter of the original size.
  */
 final class CandidateScan implements Searcher {
-  /** Rows whose codes are fetched together, while the processor waits for memory once. */
+  /** Rows per block. Their codes are fetched together so that cache misses overlap. */
   private static final int BLOCK = 16;
 
   private static final int PART = 4_096;
@@ -25,16 +25,18 @@ final class CandidateScan implements Searcher {
   private final long bytesPerRow;
   private final Supplier<BlockScorer> newScorer;
 
-  /** Scores rows. One thread. */
+  /** Scores blocks of rows. Not thread-safe. */
   interface BlockScorer {
-    /** Of {@code rows[0..count)}, into {@code scores}. */
+    /** Writes the scores of {@code rows[0..count)} into {@code scores}. */
     void scores(int[] rows, int count, float[] scores);
   }
 
   /**
-   * @param segment number of the view, for the hits
-   * @param candidates of the plan
-   * @param newScorer for one thread
+   * Creates the scan for one segment.
+   *
+   * @param segment index of the view, recorded in hits
+   * @param candidates the filter plan's candidate rows
+   * @param newScorer creates a scorer for each thread
    */
   CandidateScan(
       NearestQuery query,
@@ -100,7 +102,7 @@ final class CandidateScan implements Searcher {
     return rows;
   }
 
-  /** Takes the next rows that the view has. */
+  /** Fills {@code rows} with the next candidates within the view and returns their count. */
   private int take(PeekableIntIterator left, int most, int[] rows) {
     int count = 0;
     for (int i = 0; i < most; i++) {

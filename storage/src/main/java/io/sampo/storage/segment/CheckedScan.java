@@ -4,12 +4,12 @@ import io.sampo.storage.quantization.CompactQuery;
 import io.sampo.storage.segment.UsageMeter.Tally;
 
 /**
- * Scans compact codes, and scans the vectors instead where the codes turn out to be too coarse: see
- * {@link CompactQuery#canRank}.
+ * Scans quantized vectors, and falls back to the original vectors if the quantization is too coarse
+ * to rank the hits (see {@link CompactQuery#canRank}).
  *
- * @param exact divides its work as {@code estimating} does
- * @param wanted most rows to be found
- * @param segment number of the view, for the hits
+ * @param exact the fallback; must partition its work like {@code estimating}
+ * @param wanted the result limit
+ * @param segment index of the view, recorded in hits
  */
 record CheckedScan(Searcher estimating, Searcher exact, QueryCodes codes, int wanted, int segment)
     implements Searcher {

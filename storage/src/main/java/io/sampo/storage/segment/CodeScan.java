@@ -11,20 +11,22 @@ import io.sampo.storage.vector.Kernels;
 import java.util.Arrays;
 
 /**
- * Estimates the similarity of all rows from their codes, and compares those as they are that may be
- * among the best. Estimates scatter like a normal distribution, so that it is known how seldom a
- * row that is better than it looks is passed over.
+ * Estimates each row's similarity from its 1-bit code, then exactly scores the rows that could be
+ * top hits. The estimation error is normally distributed, so the probability of missing a true hit
+ * is known.
  */
 final class CodeScan implements Searcher {
-  /** Blocks of 32 rows in a part. */
+  /** Rows per parallel task, a multiple of the 32-row code block. */
   private static final int PART = 2048 * SignCodes.BLOCK;
 
-  /** Rows that are compared first; with fewer more of the others would have to be. */
+  /** Rows to score exactly first, which raises the pruning threshold for the rest. */
   private static final int MOST_PROMISING = 32;
 
   private static final int CHECK_EVERY = 1024 * SignCodes.BLOCK;
 
-  /** Kept from one search to the next: they would be most of all garbage. */
+  /**
+   * Per-thread buffer of score bounds, reused because it would be a search's largest allocation.
+   */
   private static final ThreadLocal<float[]> BOUNDS = ThreadLocal.withInitial(() -> new float[0]);
 
   private final NearestQuery query;
@@ -41,9 +43,11 @@ final class CodeScan implements Searcher {
   private final SignKernels codes = SignKernels.forScan();
 
   /**
-   * @param blocks of 32 rows that may match
-   * @param errors how many standard errors an estimate is trusted to be off at most: at 5 one row
-   *     in three million is passed over wrongly, at 2.5 one in 160
+   * Creates the scan for one segment.
+   *
+   * @param blocks number of 32-row blocks that may match
+   * @param errors error margin in standard errors: 5 misses one row in three million, 2.5 one in
+   *     160
    */
   CodeScan(
       NearestQuery query,
@@ -94,7 +98,7 @@ final class CodeScan implements Searcher {
     var bounds = bounds(highest.length * SignCodes.BLOCK);
     Arrays.fill(highest, Float.NEGATIVE_INFINITY);
     estimate(from, to, matching, signs, bounds, highest, promising);
-    // The best ones first: the rest then has to be better than these to be looked at.
+    // Score the best estimates first, so that the threshold prunes most other rows.
     for (int i = 0; i < promising.size(); i++) {
       int place = promising.row(i) - first;
       if (bounds[place] > hits.floor()) {
@@ -115,7 +119,7 @@ final class CodeScan implements Searcher {
   }
 
   /**
-   * Room for those of so many rows. Blocks that are not estimated keep what earlier searches left.
+   * Returns a buffer for the bounds of {@code rows} rows. It may hold values of earlier searches.
    */
   private static float[] bounds(int rows) {
     if (rows > PART + SignCodes.BLOCK) {

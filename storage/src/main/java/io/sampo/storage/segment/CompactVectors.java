@@ -7,16 +7,18 @@ import io.sampo.storage.schema.QuantizationConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the settings for quantization come to: all kinds are kept as {@link CompactRows}, in as many
- * bits as the kind is known to take.
+ * Interprets quantization settings. Every quantization type is stored as {@link CompactRows}, with
+ * the number of bits per dimension that the type implies.
  */
 final class CompactVectors {
-  /** With so few bits the order of the best is rough. */
+  /**
+   * At this many bits per dimension or fewer, ranking is coarse and hits are rescored by default.
+   */
   private static final int FEW_BITS = 2;
 
   private CompactVectors() {}
 
-  /** Bits of a dimension, 0 if vectors are to be kept only as they are. */
+  /** Returns the bits per dimension, or 0 if the vectors are not quantized. */
   static int bits(VectorField field, @Nullable QuantizationConfig config) {
     if (config == null || !field.isPlain() || !CompactRows.supports(field.distance())) {
       return 0;
@@ -48,18 +50,18 @@ final class CompactVectors {
     return CompactRows.strideBytes(size, bits) < field.encoding().bytes(field.size()) ? bits : 0;
   }
 
-  /** Whether a search is to compare vectors as they are all the same. */
+  /** Returns true if the search asks to bypass quantization. */
   static boolean areIgnored(SearchParams params) {
     return params.quantization() != null && params.quantization().ignore();
   }
 
-  /** Whether what is found is to be compared as it is. */
+  /** Returns true if hits should be rescored with the original vectors. */
   static boolean areRescored(int bits, SearchParams params) {
     var wanted = params.quantization() == null ? null : params.quantization().rescore();
     return wanted == null ? bits <= FEW_BITS : wanted;
   }
 
-  /** How many rows are to be found for so many hits. */
+  /** Returns the number of candidates to fetch: the limit times the oversampling factor. */
   static int oversampled(int limit, SearchParams params) {
     var factor = params.quantization() == null ? null : params.quantization().oversampling();
     return factor == null ? limit : Math.max(limit, (int) (factor * limit));

@@ -1,14 +1,14 @@
 package io.sampo.storage.segment;
 
 /**
- * The bytes that deleted and overwritten rows take in a segment's files. Follows the log of ended
- * rows, so each row is measured once. Thread-safe.
+ * Counts the bytes that deleted and overwritten rows occupy in a segment's files. Reads the
+ * deletion log incrementally, so each row is measured once. Thread-safe.
  */
 final class DeadBytes {
   private int followed;
   private long bytes;
 
-  /** Bytes of the rows that have ended so far, with their payloads and vectors. */
+  /** Returns the size of all rows deleted so far, including payloads and vectors. */
   synchronized long of(Segment segment) {
     var log = segment.deleted();
     for (int written = log.written(); followed < written; followed++) {
@@ -23,7 +23,7 @@ final class DeadBytes {
     long bytes = RowFile.strideBytes(slots) + PayloadFile.storedBytes(rows.payloadLength(row));
     for (int slot = 0; slot < slots; slot++) {
       var vectors = segment.vectors(slot);
-      // A dense vector has its place in the file even where a row lacks it.
+      // A dense vector occupies its slot in the file even if the row has no value.
       if (vectors.field().isPlain() || rows.hasVector(row, slot)) {
         bytes += vectors.memory(row).byteSize();
       }

@@ -11,21 +11,20 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Keeps rows from clients that each search would have to compare with, because their segment has
- * grown beyond the size from which on it should have a graph ({@code prevent_unoptimized}). Until
- * that segment is rewritten, clients see such a point as it was before its first deferred row, or
- * not at all. Used by one thread at a time.
+ * Implements {@code prevent_unoptimized}: hides (defers) rows written to a segment that has
+ * exceeded the indexing threshold but has no graph yet. Until the segment is merged, clients see
+ * the point's last non-deferred version, if any. Not thread-safe.
  */
 final class Deferral {
-  /** For points whose latest row is deferred the latest one that is not, if there is one. */
+  /** The last non-deferred row of each point whose latest row is deferred. */
   private final Map<PointId, Location> former = new HashMap<>();
 
-  /** Living rows that are deferred. */
+  /** Number of live deferred rows. */
   private long count;
 
   /**
-   * How many bytes of vectors clients may see without a graph, by slot; {@link Long#MAX_VALUE}
-   * where no graph is wanted.
+   * Returns, per vector slot, the unindexed bytes above which new rows are deferred, or {@link
+   * Long#MAX_VALUE} if the slot needs no graph.
    */
   static long[] limits(VectorIndexing indexing, Layout layout) {
     var isOn =
@@ -45,9 +44,9 @@ final class Deferral {
   }
 
   /**
-   * A row was added.
+   * Records an added row.
    *
-   * @param old the living one that it replaces, {@code null} if there is none
+   * @param old the live row that it replaces, or {@code null}
    */
   void added(Location row, @Nullable Location old) {
     if (!row.isDeferred() && count == 0) {
@@ -66,7 +65,7 @@ final class Deferral {
     }
   }
 
-  /** The latest row of a point has ended, and none comes in its place. */
+  /** Records that a point's latest row was deleted without replacement. */
   void ended(Location row) {
     if (row.isDeferred()) {
       count(row, -1);
@@ -94,8 +93,8 @@ final class Deferral {
   }
 
   /**
-   * Rows that clients see although they have ended, by segment, as far as the rows that took their
-   * place are in none of these segments: a rewrite has to keep them.
+   * Returns, per segment, the superseded rows that clients still see and whose deferred
+   * replacements are outside {@code segments}. A merge of these segments must retain them.
    */
   Map<Segment, RoaringBitmap> replacedFromOutside(List<Segment> segments, SegmentGroup group) {
     var rows = new HashMap<Segment, RoaringBitmap>();
@@ -112,8 +111,8 @@ final class Deferral {
   }
 
   /**
-   * A rewritten segment has come in the place of others. What was deferred in those can be seen
-   * now, and is what clients see of points that have changed since.
+   * Records that a merged segment replaced its sources. Their deferred rows become visible, and
+   * serve as the visible version of points that have been updated since.
    */
   void replaced(List<Segment> old, Segment rewritten, SegmentGroup group) {
     for (var segment : old) {
@@ -144,7 +143,7 @@ final class Deferral {
     }
   }
 
-  /** Goes back from a row to the first that is not deferred, as far as there is a trace. */
+  /** Returns the point's newest non-deferred row, or {@code null} if none remains. */
   private static @Nullable Location latestSeen(Location latest, SegmentGroup group) {
     var row = latest;
     while (row != null && row.isDeferred()) {
@@ -153,7 +152,7 @@ final class Deferral {
     return row;
   }
 
-  /** Lets clients see everything. */
+  /** Makes all deferred rows visible. */
   void release(List<Segment> segments) {
     segments.forEach(segment -> segment.seen().release());
     List.copyOf(former.keySet()).forEach(this::hide);

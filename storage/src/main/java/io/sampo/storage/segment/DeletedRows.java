@@ -9,11 +9,11 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 
 /**
- * Which operation ended each row of a segment: in memory for readers, and as a log of (row,
- * operation) pairs of 16 bytes for the next start. A log, and not a mapped array, so that it grows
- * and is checked like every other file and ends where the flushed operation ended.
+ * Tracks which operation deleted or overwrote each row of a segment: in memory for readers, and on
+ * disk as a log of 16-byte (row, operation) records. Unlike a mapped array, a log is checksummed
+ * like every other file and can be truncated to the last flush.
  *
- * <p>One thread deletes, any thread asks.
+ * <p>One writer thread, any number of readers.
  */
 final class DeletedRows {
   private static final long CHUNK = 1L << 20;
@@ -26,7 +26,7 @@ final class DeletedRows {
   private final WriteBuffer batch = new WriteBuffer(RECORD * 64);
   private int count;
 
-  /** Rows in the log, for other threads. */
+  /** Number of records in the log, published to other threads. */
   private volatile int written;
 
   private DeletedRows(AppendFile log) {
@@ -52,23 +52,23 @@ final class DeletedRows {
     return log;
   }
 
-  /** Makes rows below {@code rows} known, alive. */
+  /** Extends the table to {@code rows} rows; new rows are live. */
   void grow(int rows) {
     endedBy.grow(rows);
   }
 
-  /** The operation that ended the row, 0 for none. */
+  /** Returns the operation that deleted the row, or 0 if the row is live. */
   long endedBy(int row) {
     return endedBy.get(row);
   }
 
-  /** Whether a view of {@code operation} still sees the row, if it sees the row's beginning. */
+  /** Returns true if the row was not yet deleted as of {@code operation}. */
   boolean isAlive(int row, long operation) {
     var end = endedBy.get(row);
     return end == 0 || end > operation;
   }
 
-  /** Ends a row that is alive; readers see it with a view of that operation. */
+  /** Deletes a live row, effective for views at or after {@code operation}. */
   void end(int row, long operation) {
     endedBy.set(row, operation);
     batch.putLong(row);
@@ -76,7 +76,7 @@ final class DeletedRows {
     count++;
   }
 
-  /** Writes what was ended since the last call. */
+  /** Appends the buffered deletions to the log. */
   void write() {
     if (!batch.isEmpty()) {
       log.append(batch.content());
@@ -85,24 +85,24 @@ final class DeletedRows {
     }
   }
 
-  /** How many ended rows the log has; any thread. */
+  /** Returns the number of deletions in the log. Thread-safe. */
   int written() {
     return written;
   }
 
-  /** The row that ended as number {@code index}. */
+  /** Returns the row of the log record at {@code index}. */
   int endedRow(int index) {
     var at = (long) index * RECORD;
     return (int) log.chunk((int) (at / CHUNK)).get(LONG, at % CHUNK);
   }
 
-  /** The operation that ended it. */
+  /** Returns the deleting operation of the log record at {@code index}. */
   long endedRowBy(int index) {
     var at = (long) index * RECORD;
     return log.chunk((int) (at / CHUNK)).get(LONG, at % CHUNK + Long.BYTES);
   }
 
-  /** How many rows are ended; for the writing thread. */
+  /** Returns the number of deleted rows, including buffered ones. Writer thread only. */
   int count() {
     return count;
   }

@@ -12,7 +12,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Map;
 
-/** Dense vectors, one after the other, and the graph or the codes that find near ones. */
+/** Stores one named dense vector of a segment contiguously, with its graph or quantized codes. */
 final class DenseSlot extends GraphSlot {
   private final DenseVectors rows;
   private final RowCodes codes;
@@ -52,7 +52,7 @@ final class DenseSlot extends GraphSlot {
     return rows;
   }
 
-  /** Codes of the vectors, for where there is no graph. */
+  /** Returns the 1-bit codes that speed up scans while the segment has no graph. */
   RowCodes codes() {
     return codes;
   }
@@ -94,7 +94,7 @@ final class DenseSlot extends GraphSlot {
     return row -> kernels.score(distance, values, rows.chunkOf(row), rows.offsetInChunk(row));
   }
 
-  /** Compares several rows of a sealed segment at a time. */
+  /** Returns a scorer that scores several rows at a time. The segment must be sealed. */
   CandidateScan.BlockScorer blockScorer(float[] query) {
     var vectors = sealed();
     return (chosen, count, scores) -> vectors.scores(query, chosen, count, scores);

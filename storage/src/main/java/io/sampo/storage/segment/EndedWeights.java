@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How many weights of ended rows an inverted index still has at each index: by so many its counts
- * are too high. Looks at each ended row once, when it is first asked after it. Any thread.
+ * Counts, per sparse dimension, the postings of deleted rows that remain in the inverted index, in
+ * order to correct document frequencies. Reads each deleted row once, lazily. Thread-safe.
  */
 final class EndedWeights {
   private final SparseRows rows;
@@ -20,10 +20,10 @@ final class EndedWeights {
   }
 
   /**
-   * Takes them off.
+   * Subtracts deleted rows from the document frequencies in {@code counts}.
    *
-   * @param counts of rows with a weight at each of {@code indices}
-   * @return how many ended rows have a weight at all
+   * @param counts the number of postings for each of {@code indices}
+   * @return the number of deleted rows with a non-empty vector
    */
   synchronized int subtract(Segment segment, int slot, int[] indices, int[] counts) {
     for (int written = segment.deleted().written(); followed < written; followed++) {

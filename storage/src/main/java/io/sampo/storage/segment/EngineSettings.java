@@ -8,21 +8,20 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a shard engine is given by the node that hosts it.
+ * The resources and limits that a node gives to each shard engine.
  *
- * @param disk where the files are
- * @param search runs parts of searches; several shards share it
- * @param searchParallelism parts into which one search is cut at most
- * @param flush forces files to the disk
- * @param background merges, vacuums and builds graphs; its number of threads is the CPU budget of
- *     all shards
- * @param helpers runs the further threads of a graph's build
- * @param buildThreads how many one graph is built with at most
- * @param vectorChunkBytes how much of a vector file one mapping shows
- * @param sealBytes bytes of vectors, payloads and rows at which the appendable segment is closed
- *     and a new one begun
- * @param clock the time of day, for figures alone
- * @param holdsRewrites whether rewrites are to leave the processors to others for now; asked often
+ * @param disk the file system
+ * @param search executor for parallel search tasks, shared by shards
+ * @param searchParallelism maximum number of tasks per search
+ * @param flush executor for flushes
+ * @param background executor for merges, vacuums and graph builds; its thread count is the CPU
+ *     budget of all shards
+ * @param helpers executor for the additional threads of a graph build
+ * @param buildThreads maximum number of threads per graph build
+ * @param vectorChunkBytes size of one memory mapping of a vector file
+ * @param sealBytes size of vectors, payloads and rows at which the appendable segment is sealed
+ * @param clock wall clock, used only for statistics
+ * @param holdsRewrites returns true while merges should pause to free the CPU; polled often
  * @param memory the node's budget, from which indexes and merges reserve their heap
  */
 public record EngineSettings(
@@ -39,10 +38,10 @@ public record EngineSettings(
     BooleanSupplier holdsRewrites,
     MemoryBudget memory) {
 
-  /** Few mappings for large shards, and no more than a few pages too many for small ones. */
+  /** Default mapping size: few mappings for large shards, little waste for small ones. */
   public static final long DEFAULT_VECTOR_CHUNK_BYTES = 32L << 20;
 
-  /** Some 40,000 points of 384 dimensions: merged from time to time, never held up for long. */
+  /** Default seal threshold, about 40,000 points of 384 dimensions, which keeps merges short. */
   public static final long DEFAULT_SEAL_BYTES = 64L << 20;
 
   public EngineSettings {
@@ -51,7 +50,7 @@ public record EngineSettings(
     }
   }
 
-  /** Without a memory limit. */
+  /** Creates settings without a memory limit. */
   public EngineSettings(
       Disk disk,
       Executor search,
@@ -79,7 +78,7 @@ public record EngineSettings(
         MemoryBudget.unlimited());
   }
 
-  /** The same settings with that budget. */
+  /** Returns a copy with the given memory budget. */
   public EngineSettings within(MemoryBudget budget) {
     return new EngineSettings(
         disk,
@@ -96,7 +95,7 @@ public record EngineSettings(
         budget);
   }
 
-  /** Default sizes on the local disk. */
+  /** Returns settings with default sizes on the local disk. */
   public static EngineSettings of(
       Executor search,
       int searchParallelism,

@@ -13,14 +13,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The best points by several vectors at once. Where similarities are summed up, and are dot
- * products themselves, one vector does for all; the best score is looked for around each positive
- * example; else, and without a graph, every point that may match is compared.
+ * A query by several example vectors (recommend, discover, context, feedback). A weighted sum of
+ * dot products reduces to one nearest-neighbor search, and {@code best_score} searches the graph
+ * around each positive example. All other cases scan every matching row.
  */
 record ExampleHits(VectorField field, ExampleSearch search, ExampleScore score, Deadline deadline)
     implements HitQuery {
 
-  /** Refuses vectors that cannot be compared. */
+  /** Validates the example vectors against the field and creates the query. */
   static ExampleHits of(VectorField field, ExampleSearch search, Deadline deadline) {
     var score = ExampleScore.of(search.examples());
     score.vectors().forEach(field::checkQueried);
@@ -60,7 +60,7 @@ record ExampleHits(VectorField field, ExampleSearch search, ExampleScore score, 
     return searchers;
   }
 
-  /** The vector whose dot product is the score, {@code null} if there is none. */
+  /** Returns an equivalent single-vector query, or {@code null} if the score is not linear. */
   private @Nullable NearestQuery inOne() {
     var pulls = score.pulls();
     if (pulls == null
@@ -103,12 +103,12 @@ record ExampleHits(VectorField field, ExampleSearch search, ExampleScore score, 
     return walk.costNanos() < scan.costNanos() ? walk : scan;
   }
 
-  /** For the hits of one segment, which is number 0 there. */
+  /** Creates a collector for the hits of a single segment, which has index 0 in it. */
   TopHits newHits(SegmentView view) {
     return new TopHits(List.of(view), limit(), largerIdFirst(), atLeast());
   }
 
-  /** With what the modifier of the field makes of the examples. */
+  /** Applies IDF weights to the examples if the field has the IDF modifier. */
   private ExampleHits weighed(List<SegmentView> views) {
     if (!field.hasInverseFrequency()) {
       return this;

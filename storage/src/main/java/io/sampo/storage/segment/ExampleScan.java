@@ -9,7 +9,7 @@ final class ExampleScan implements Searcher {
   private static final int CHECK_EVERY = 1 << 8;
   private static final long PART_NANOS = 250_000;
 
-  /** Above this share of candidates all rows are gone through. */
+  /** Candidate fraction above which a sequential scan of all rows is used. */
   private static final double SELECTIVE = 0.5;
 
   private final ExampleHits query;
@@ -20,9 +20,9 @@ final class ExampleScan implements Searcher {
   private final int @Nullable [] candidates;
 
   /**
-   * Of one segment.
+   * Creates the scan for one segment.
    *
-   * @param segment number of the view, for the hits
+   * @param segment index of the view, recorded in hits
    */
   ExampleScan(ExampleHits query, SegmentView view, int segment, int slot, FilterPlan plan) {
     this.query = query;

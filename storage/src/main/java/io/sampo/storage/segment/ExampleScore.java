@@ -12,16 +12,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a point's similarities to several vectors become one score.
+ * Combines a point's similarities to several example vectors into one score.
  *
- * @param vectors with which points are to be compared
- * @param positives how many of them, from the first on, limit how good a point can be; 0 = unknown
- * @param pulls by which the similarities are multiplied before they are summed up, {@code null} if
- *     they become a score in another way
+ * @param vectors the example vectors
+ * @param positives number of leading vectors whose similarities bound the score from above; 0 if
+ *     there is no such bound
+ * @param pulls the weights if the score is a weighted sum, otherwise {@code null}
  */
 record ExampleScore(
     List<VectorValue> vectors, Combination combination, int positives, float @Nullable [] pulls) {
-  /** A pair that is won by no more than that counts as lost by a hair (f32 epsilon). */
+  /** Margin (f32 epsilon) by which the positive example must win a context pair. */
   private static final float HAIR = 1.1920929e-7f;
 
   ExampleScore {
@@ -32,23 +32,23 @@ record ExampleScore(
     this(vectors, combination, 0, null);
   }
 
-  /** The weighed sum of similarities. */
+  /** Returns a score that is the weighted sum of the similarities. */
   private static ExampleScore sum(List<VectorValue> vectors, float[] pulls) {
     return new ExampleScore(vectors, similarities -> sum(similarities, pulls), 0, pulls);
   }
 
-  /** The same of other vectors, one for each. */
+  /** Returns a copy with the example vectors replaced one for one. */
   ExampleScore with(List<VectorValue> others) {
     return new ExampleScore(others, combination, positives, pulls);
   }
 
-  /** Makes one score of inner similarities. */
+  /** Reduces the similarities to all examples to one score. */
   @FunctionalInterface
   interface Combination {
     float of(float[] similarities);
   }
 
-  /** The score of a point with these similarities, in the order of the vectors. */
+  /** Returns the score for the given similarities, which are ordered like {@code vectors}. */
   float of(float[] similarities) {
     return combination.of(similarities);
   }
@@ -104,7 +104,7 @@ record ExampleScore(
     return sum;
   }
 
-  /** Of pairs, then the target. */
+  /** Computes the discovery score. The similarities list the context pairs, then the target. */
   private static float discovered(float[] similarities) {
     int won = 0;
     for (int i = 0; i + 1 < similarities.length; i += 2) {
@@ -122,17 +122,20 @@ record ExampleScore(
     return sum;
   }
 
-  /** Any number between -1 and 1, in the same order. */
+  /** Maps a value monotonically into (-1, 1). */
   private static float squashed(float value) {
     return value / (1 + Math.abs(value));
   }
 
-  /** Any number between 0 and 1, in the same order. */
+  /** Maps a value monotonically into (0, 1). */
   static float share(float value) {
     return 0.5f * (squashed(value) + 1);
   }
 
-  /** Every example that is rated higher than another one pulls, as much as it is. */
+  /**
+   * Builds the relevance feedback score: each pair of examples adds a weight that grows with their
+   * rating difference.
+   */
   private static ExampleScore feedback(Examples.Feedback feedback) {
     var rated = new ArrayList<>(feedback.rated());
     rated.sort(Comparator.comparingDouble((Rated item) -> -item.score()));

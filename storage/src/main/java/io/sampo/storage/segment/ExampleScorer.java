@@ -1,6 +1,6 @@
 package io.sampo.storage.segment;
 
-/** Compares single rows of one segment with all examples of a search. One thread. */
+/** Scores single rows of one segment against all examples of a search. Not thread-safe. */
 final class ExampleScorer {
   private final ExampleScore score;
   private final RowScorer[] scorers;
@@ -17,7 +17,7 @@ final class ExampleScorer {
     bytes = view.segment().vectors(slot).bytesOfOne();
   }
 
-  /** Of a row that has the vector. */
+  /** Scores a row, which must have the vector. */
   float score(int row) {
     for (int vector = 0; vector < scorers.length; vector++) {
       similarities[vector] = scorers[vector].score(row);
@@ -25,12 +25,12 @@ final class ExampleScorer {
     return score.of(similarities);
   }
 
-  /** What one vector of a row takes. */
+  /** Returns the size of one row's vector in bytes. */
   long bytes() {
     return bytes;
   }
 
-  /** With how many vectors a row is compared. */
+  /** Returns the number of example vectors. */
   int vectors() {
     return scorers.length;
   }

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Counts the points that have each value of an indexed field. One thread. */
+/** Computes a facet: the number of points per value of an indexed field. Not thread-safe. */
 final class FacetCount {
   private static final int CHECK_EVERY = 1 << 8;
 
@@ -30,7 +30,7 @@ final class FacetCount {
     this.filter = filter;
   }
 
-  /** The most frequent values. */
+  /** Returns the {@code limit} most frequent values. */
   List<FacetHit> of(List<SegmentView> views, int limit, Deadline deadline, Tally tally) {
     for (var view : views) {
       boolean isCounted =
@@ -59,7 +59,7 @@ final class FacetCount {
     }
   }
 
-  /** {@code null} = all rows that there are and will ever be. */
+  /** Returns the matching rows, or {@code null} if the segment is sealed and all its rows match. */
   private @Nullable RoaringBitmap matching(SegmentView view, Deadline deadline, Tally tally) {
     var plan = FilterPlan.of(filter, view, deadline);
     if (plan.matchesAll() && view.live() == view.bound() && view.segment().isSealed()) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the figures of a segment as a view sees it. Any thread. */
+/** Computes the statistics of a segment view. Thread-safe. */
 final class FiguresReader {
   private FiguresReader() {}
 
@@ -27,7 +27,7 @@ final class FiguresReader {
         fieldIndexes(view));
   }
 
-  /** Vectors of all names that an index finds. */
+  /** Returns the number of indexed vectors, summed over all vector names. */
   static long indexedVectors(List<SegmentView> views) {
     long indexed = 0;
     for (var view : views) {
@@ -43,7 +43,7 @@ final class FiguresReader {
     return indexed;
   }
 
-  /** Bytes of the vectors of points that are there, as if all rows had as many. */
+  /** Estimates the vector bytes of live points, assuming rows of equal size. */
   static long vectorBytes(SegmentView view) {
     long bytes = 0;
     for (int slot = 0; slot < view.segment().layout().slots().size(); slot++) {
@@ -52,7 +52,7 @@ final class FiguresReader {
     return ofLive(view, bytes);
   }
 
-  /** Bytes of the payloads of points that are there, as if all rows had as many. */
+  /** Estimates the payload bytes of live points, assuming rows of equal size. */
   static long payloadBytes(SegmentView view) {
     return ofLive(view, view.segment().payloads().file().lengthBytes());
   }
@@ -75,7 +75,7 @@ final class FiguresReader {
     if (graph == null) {
       return null;
     }
-    // Rows that have ended since the graph was built are in it, but count no more.
+    // Rows deleted after the build remain in the graph but are not counted.
     long indexed = Math.max(0, graph.linked() - (view.bound() - view.live()));
     return new GraphFigures(indexed, graph.settings().m(), graph.settings().ef());
   }
@@ -93,7 +93,7 @@ final class FiguresReader {
     return vectors;
   }
 
-  /** Rows are looked at only where some of them lack the vector. */
+  /** Counts a slot's live and deleted vectors. Scans the rows only if some lack the vector. */
   private static VectorFigures of(SegmentView view, int slot) {
     var vectors = view.segment().vectors(slot);
     if (vectors.allHave(view.bound())) {
@@ -113,7 +113,7 @@ final class FiguresReader {
     return of(vectors, stored, deleted);
   }
 
-  /** Where lengths differ, ended ones count as much as others. */
+  /** Estimates the live bytes from the average size of live and deleted vectors. */
   private static VectorFigures of(VectorSlot vectors, long stored, long deleted) {
     var field = vectors.field();
     long bytes = stored == 0 ? 0 : vectors.bytes() / (stored + deleted) * stored;
@@ -130,7 +130,7 @@ final class FiguresReader {
     return figures;
   }
 
-  /** Points with at least one value in the index of a field. */
+  /** Returns the number of live points with at least one value in the field's index. */
   static long points(SegmentView view, JsonPath field) {
     return view.indexes().pointsWithValue(field, row -> row < view.bound() && view.isAlive(row));
   }

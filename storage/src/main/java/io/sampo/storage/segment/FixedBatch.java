@@ -2,7 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.io.AppendFile;
 
-/** Vectors of one length; rows without one become zeros. */
+/** Write buffer for fixed-size vectors. A row without a vector is stored as zeros. */
 final class FixedBatch extends VectorBatch {
   private static final int MAX_INITIAL_BYTES = 1 << 10;
 
@@ -15,7 +15,7 @@ final class FixedBatch extends VectorBatch {
     this.strideBytes = strideBytes;
   }
 
-  /** The next vector comes behind zeros for all rows without one. */
+  /** Returns the batch's size, including the zero padding of rows without a vector. */
   @Override
   long bytes() {
     return rows() * strideBytes;
@@ -29,7 +29,7 @@ final class FixedBatch extends VectorBatch {
   @Override
   void afterRow() {}
 
-  /** Rows without a vector at the end take no space. */
+  /** Appends the batch. Trailing rows without a vector become a file hole. */
   @Override
   void append() {
     file.append(content().content());

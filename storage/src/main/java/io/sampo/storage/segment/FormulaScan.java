@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Computes a formula for single points. One thread. */
+/** Rescores candidate points with a score-boosting formula. Not thread-safe. */
 final class FormulaScan {
   private final ShardRead.Evaluate asked;
   private final Formula formula;
@@ -31,7 +31,7 @@ final class FormulaScan {
     formula = Formula.of(asked.formula(), asked.defaults());
   }
 
-  /** The best of those candidates that are there. */
+  /** Returns the top-scoring candidates, skipping those that the shard does not have. */
   List<ScoredPoint> of(List<SegmentView> views, Deadline deadline) {
     deadline.memory().grow(asked.candidates().size() * HeapSizes.RANKED_HIT_BYTES);
     var rows = new Row[views.size()];
@@ -60,7 +60,7 @@ final class FormulaScan {
     return points.size() <= asked.limit() ? points : List.copyOf(points.subList(0, asked.limit()));
   }
 
-  /** The row at hand of one segment; its payload is read once, and only when it is asked for. */
+  /** The current row of one segment. Its payload is read lazily, at most once. */
   private final class Row implements FormulaPoint {
     private final SegmentView view;
     private final RowTest[] conditions;

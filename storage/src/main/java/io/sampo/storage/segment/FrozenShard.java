@@ -6,11 +6,13 @@ import io.sampo.storage.shard.FrozenFiles;
 import java.nio.file.Path;
 import java.util.TreeMap;
 
-/** A shard as one manifest says it, under names that no flush and no rewrite removes. */
+/**
+ * Creates a point-in-time copy of a shard from hard links, unaffected by later flushes and merges.
+ */
 final class FrozenShard {
   private FrozenShard() {}
 
-  /** Links the files that the manifest names, and writes it beside them. */
+  /** Hard-links the manifest's files into {@code into} and writes the manifest there. */
   static FrozenFiles link(Path shard, Manifest manifest, Path into) {
     var lengths = new TreeMap<String, Long>();
     for (var segment : manifest.allSegments()) {

@@ -8,9 +8,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Follows the graph of a segment, on one thread. */
+/** Searches the graph index of one segment, on one thread. */
 final class GraphSearch implements Searcher {
-  /** Rows of a group at which a search may begin. */
+  /** Maximum number of entry points for a search within one payload group. */
   private static final int FIRST = 64;
 
   private final NearestQuery query;
@@ -22,9 +22,11 @@ final class GraphSearch implements Searcher {
   private final Searcher otherwise;
 
   /**
-   * @param wanted most rows to be found
-   * @param skips whether rows that do not match are only looked through
-   * @param group to which links and filter keep the search; {@code null} = none
+   * The parameters of one graph search.
+   *
+   * @param wanted the result limit
+   * @param skips true to traverse non-matching rows without scoring them (ACORN)
+   * @param group the payload group that the search is confined to, or {@code null}
    */
   record Way(
       Breadth breadth,
@@ -42,7 +44,9 @@ final class GraphSearch implements Searcher {
   }
 
   /**
-   * @param otherwise what finds the rest where the filter has left the graph too little
+   * Creates the search for one segment.
+   *
+   * @param otherwise the fallback scan, used if the filtered graph search finds too few rows
    */
   GraphSearch(
       NearestQuery query,
@@ -61,7 +65,7 @@ final class GraphSearch implements Searcher {
     this.otherwise = otherwise;
   }
 
-  /** Whether it passes over rows that do not match, as the client wants. */
+  /** Returns true if non-matching rows are traversed without scoring (ACORN). */
   boolean skips() {
     return way.skips();
   }
@@ -127,7 +131,7 @@ final class GraphSearch implements Searcher {
     return new Scope(accepted, group == null ? null : spread(group), way.skips() && !isWhole);
   }
 
-  /** Some rows of a group: there may be none of it among those at which other searches begin. */
+  /** Picks evenly spaced entry points in a group, as the graph's own may all be outside it. */
   private static int[] spread(RoaringBitmap group) {
     int count = Math.min(FIRST, group.getCardinality());
     var rows = new int[count];

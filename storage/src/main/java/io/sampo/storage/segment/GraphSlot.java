@@ -4,7 +4,7 @@ import io.sampo.storage.index.graph.GraphIndex;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Vectors that get graphs of near rows once their segment is sealed. */
+/** A vector slot that gets graph indexes once its segment is sealed. */
 abstract sealed class GraphSlot extends VectorSlot permits DenseSlot, MultiSlot {
   final SlotGraphs graphs;
 
@@ -18,7 +18,7 @@ abstract sealed class GraphSlot extends VectorSlot permits DenseSlot, MultiSlot 
     return graphs.main();
   }
 
-  /** Links within groups beside that graph, {@code null} if there are none. */
+  /** Returns the additional graph that links rows within payload groups, or {@code null}. */
   final @Nullable GraphIndex groups() {
     return graphs.groups();
   }

@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Rows that share a value of a payload field, a tenant's for instance. Where a vector is to have no
- * graph of all rows, links lead from rows to others of their group.
+ * Groups rows by the value of a payload field, such as a tenant id. Per-group graphs (Qdrant's
+ * {@code payload_m}) link each row only to rows of the same group.
  */
 final class Groups {
-  /** Rows below which a group is as soon compared as a whole, and gets no links. */
+  /** Minimum group size for a graph. Smaller groups are as fast to scan. */
   static final int FEW = 1_000;
 
   private Groups() {}
 
-  /** The field that tells tenants apart, or else the first that can be matched. */
+  /** Returns the tenant field, or else the first indexed field that supports exact match. */
   private static Map.@Nullable Entry<JsonPath, FieldSchema> field(
       Map<JsonPath, FieldSchema> schemas) {
     Map.Entry<JsonPath, FieldSchema> first = null;
@@ -46,7 +46,7 @@ final class Groups {
         };
   }
 
-  /** Tells groups by one field from those by another; 0 = there is no such field. */
+  /** Returns a hash that identifies the grouping field, or 0 if there is none. */
   static int key(Map<JsonPath, FieldSchema> schemas) {
     var field = field(schemas);
     return field == null ? 0 : key(field.getKey(), field.getValue());
@@ -57,9 +57,9 @@ final class Groups {
   }
 
   /**
-   * The groups that get links: none where a row is in several.
+   * Returns the groups large enough for a graph, or none if any row has several values.
    *
-   * @param rows that have the vector
+   * @param rows the rows that have the vector
    */
   static List<int[]> of(FieldIndexes indexes, int[] rows) {
     var field = field(indexes.schemas());
@@ -104,9 +104,10 @@ final class Groups {
   }
 
   /**
-   * The group to which a filter keeps a search; {@code null} where it is none, or has no links.
+   * Returns the group that a filter confines a search to, or {@code null} if there is no such group
+   * with a graph.
    *
-   * @param key of the groups that have links
+   * @param key hash of the field by which the graph was grouped
    */
   static @Nullable RoaringBitmap of(Filter filter, SegmentView view, int key) {
     for (var condition : filter.must() == null ? List.<Condition>of() : filter.must()) {

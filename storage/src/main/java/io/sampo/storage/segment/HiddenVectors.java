@@ -4,14 +4,14 @@ import io.sampo.storage.model.VectorValue;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// Vectors of points that are not there, as {@link RowCells} keep them. Little-endian.
+/// Encodes the vectors that {@link RowCells} retain for deleted points. Little-endian.
 ///
-/// | 4 bytes | and then |
+/// | 4-byte tag | followed by |
 /// |---|---|
-/// | -1: none, or the one of the row | nothing |
-/// | -2: sparse | 4 bytes of count, the indices, the weights |
-/// | -3: rows | 4 bytes of dimension, 4 bytes of count, the float32s of all rows |
-/// | else dense, the dimension | the float32s |
+/// | -1: no vector, or stored in the row's slot | nothing |
+/// | -2: sparse | 4-byte count, the indices, the weights |
+/// | -3: multivector | 4-byte dimension, 4-byte count, all float32 values |
+/// | otherwise dense; the tag is the dimension | the float32 values |
 final class HiddenVectors {
   private static final int NONE = -1;
   private static final int SPARSE = -2;
@@ -19,7 +19,7 @@ final class HiddenVectors {
 
   private HiddenVectors() {}
 
-  /** How many bytes {@link #put} writes. */
+  /** Returns the number of bytes that {@link #put} writes. */
   static int bytes(@Nullable VectorValue vector) {
     return Integer.BYTES
         + switch (vector) {

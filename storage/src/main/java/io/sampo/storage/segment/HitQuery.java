@@ -3,24 +3,24 @@ package io.sampo.storage.segment;
 import io.sampo.storage.shard.Deadline;
 import java.util.List;
 
-/** What {@link ShardSearch} looks for in all segments. */
+/** A top-k query that {@link ShardSearch} runs on all segments of a shard. */
 interface HitQuery {
   int limit();
 
   Deadline deadline();
 
-  /** Lower inner scores are of no interest. */
+  /** Returns the minimum internal score of a hit. */
   float atLeast();
 
-  /** Which of two points with equal scores is better. */
+  /** Returns true if the larger id wins a tie in score. */
   boolean largerIdFirst();
 
-  /** How the segments are searched; those that can have no hit are left out. */
+  /** Returns one searcher for each segment that may contain hits. */
   List<Searcher> searchers(List<SegmentView> views);
 
-  /** What clients see of an inner score. */
+  /** Converts an internal score to the score that clients see. */
   float displayed(float score);
 
-  /** Whether a displayed score is good enough. */
+  /** Returns true if a client-facing score passes the score threshold. */
   boolean accepts(float displayed);
 }

@@ -7,12 +7,12 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 
 /**
- * Finds the rows of an id in one segment: a hash table off heap, 8 bytes a place, at most two
- * thirds full, that holds 32 bits of hash and the newest row; ids themselves are compared in the
- * {@link RowFile}. Older rows of the same id hang on the newer ones. Nothing is ever removed.
+ * Maps point ids to rows in one segment. An off-heap, insert-only hash table, at most two thirds
+ * full. Each 8-byte slot holds a 32-bit hash and the id's newest row; the ids themselves are
+ * compared in the {@link RowFile}. Older rows of an id are chained from the newest.
  *
- * <p>One thread puts, any thread finds: it finds at least the rows that were put before a
- * publication it has seen, and perhaps newer ones.
+ * <p>One writer thread, any number of readers. A reader finds at least the rows that were added
+ * before its view was published.
  */
 final class IdTable {
   private static final VarHandle PLACE = ValueLayout.JAVA_LONG.arrayElementVarHandle();
@@ -40,7 +40,7 @@ final class IdTable {
     return (int) (places.byteSize() / Long.BYTES);
   }
 
-  /** The newest row with this id, or -1. */
+  /** Returns the newest row with this id, or -1. */
   int newest(PointId id) {
     return switch (id) {
       case PointId.Num(var value) -> newest(0, value, false);
@@ -63,12 +63,12 @@ final class IdTable {
     }
   }
 
-  /** The row with the same id that {@code row} took the place of, or -1. */
+  /** Returns the previous row with the same id as {@code row}, or -1. */
   int older(int row) {
     return older.get(row) - 1;
   }
 
-  /** Adds a row that is already in the row file; returns the row it takes the place of, or -1. */
+  /** Adds a row that is already in the row file. Returns the row that it supersedes, or -1. */
   int put(int row) {
     if (used >= size(places) / 3 * 2) {
       places = twice(places);
@@ -122,7 +122,7 @@ final class IdTable {
   }
 
   private static int hash(long high, long low, boolean uuid) {
-    // Finaliser of MurmurHash3 over both halves; sequential ids must not fill one run of places.
+    // MurmurHash3 finalizer over both halves, so that sequential ids do not cluster.
     var mixed = low ^ Long.rotateLeft(high, 32) * 0x9E3779B97F4A7C15L ^ (uuid ? 1L << 63 : 0);
     mixed = (mixed ^ mixed >>> 33) * 0xFF51AFD7ED558CCDL;
     mixed = (mixed ^ mixed >>> 33) * 0xC4CEB9FE1A85EC53L;

@@ -22,11 +22,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a frozen shard on their way here. Only those come that are not here yet: what an
- * earlier attempt has left is used, and segments that the shard has itself. One thread at a time.
+ * Receives the files of a shard snapshot from another peer. Resumable: reuses data from an earlier
+ * attempt and identical segments of the local shard. Not thread-safe.
  */
 public final class IncomingShard implements AutoCloseable {
-  /** The most that travels in one frame. */
+  /** Maximum chunk size, so that a chunk fits in one network frame. */
   private static final int PIECE_BYTES = 1 << 20;
 
   private static final Disk DISK = LocalDisk.INSTANCE;
@@ -35,7 +35,7 @@ public final class IncomingShard implements AutoCloseable {
   private final byte[] manifest;
   private final WriteBehind behind = new WriteBehind(DISK);
 
-  /** By path below the folder: those that lack something. */
+  /** The incomplete files, by relative path. */
   private final TreeMap<String, Lacking> lacking = new TreeMap<>();
 
   private long totalBytes;
@@ -44,12 +44,12 @@ public final class IncomingShard implements AutoCloseable {
   private record Lacking(ReceivedFile file, Extent extent) {}
 
   /**
-   * A part of a file, to be asked for.
+   * A byte range of a file, to be requested from the source.
    *
-   * @param file its path, with {@code /} between names
+   * @param file the relative path, separated by {@code /}
    */
   public record Piece(String file, long offsetBytes, int lengthBytes) {
-    /** Those of a file from one offset to another. */
+    /** Splits the range {@code [from, end)} of a file into chunks. */
     public static Stream<Piece> of(String file, long from, long end) {
       return LongStream.iterate(from, at -> at < end, at -> at + PIECE_BYTES)
           .mapToObj(at -> new Piece(file, at, (int) Math.min(PIECE_BYTES, end - at)));
@@ -62,11 +62,12 @@ public final class IncomingShard implements AutoCloseable {
   }
 
   /**
-   * Looks what lacks.
+   * Opens a transfer and determines which data is still missing.
    *
-   * @param folder for the files; may hold what an earlier attempt has left, also of another moment
-   * @param manifest of the frozen shard
-   * @param own folder of the shard that is to take them over; it stays as it is
+   * @param folder the download directory; may hold files of an earlier attempt, even of another
+   *     snapshot
+   * @param manifest the snapshot's manifest
+   * @param own directory of the local shard that will adopt the files; not modified
    */
   public static IncomingShard open(Path folder, byte[] manifest, Path own) {
     var incoming = new IncomingShard(folder, manifest);
@@ -98,7 +99,10 @@ public final class IncomingShard implements AutoCloseable {
     }
   }
 
-  /** Sealed segments by their rows, which tell every point with the time of its latest write. */
+  /**
+   * Returns the local sealed segments, keyed by the checksums of their row files. These identify a
+   * segment, as they cover every point id and write stamp.
+   */
   private static Map<Extent, OwnSegment> ownSegments(Path own) {
     var file = own.resolve(Manifest.NAME);
     var segments = new HashMap<Extent, OwnSegment>();
@@ -116,7 +120,10 @@ public final class IncomingShard implements AutoCloseable {
   }
 
   private record OwnSegment(Path folder, SegmentFiles files) {
-    /** Deletions are added to a file also after its segment was sealed. */
+    /**
+     * Returns true if the local file is reusable. The deletion log never is: it grows after
+     * sealing.
+     */
     boolean has(String name, Extent extent) {
       return !name.equals(SegmentFiles.DELETED) && extent.equals(files.extents().get(name));
     }
@@ -142,22 +149,22 @@ public final class IncomingShard implements AutoCloseable {
     hereBytes.addAndGet(extent.lengthBytes());
   }
 
-  /** Bytes of all files. */
+  /** Returns the total size of all files. */
   public long totalBytes() {
     return totalBytes;
   }
 
-  /** Bytes that are here; any thread. */
+  /** Returns the number of bytes received or reused. Thread-safe. */
   public long hereBytes() {
     return hereBytes.get();
   }
 
-  /** Bytes that are still to come; any thread. */
+  /** Returns the number of bytes still missing. Thread-safe. */
   public long lackingBytes() {
     return totalBytes - hereBytes();
   }
 
-  /** What lacks, in the order in which it is to be {@linkplain #add added}. */
+  /** Returns the missing chunks in the order in which they must be {@linkplain #add added}. */
   public Iterator<Piece> pieces() {
     return List.copyOf(lacking.entrySet()).stream()
         .flatMap(
@@ -170,10 +177,10 @@ public final class IncomingShard implements AutoCloseable {
   }
 
   /**
-   * Takes the content of a piece.
+   * Writes a received chunk.
    *
-   * @throws StorageException {@code Corrupt} where it is not what it should be: {@link #pieces()}
-   *     begins with the damaged block then. After any other this is worth nothing
+   * @throws StorageException {@code Corrupt} on a checksum mismatch, after which {@link #pieces()}
+   *     restarts at the damaged block. After any other failure this object is unusable
    */
   public void add(Piece piece, ByteBuffer content) {
     var of = lacking.get(piece.file());
@@ -191,7 +198,10 @@ public final class IncomingShard implements AutoCloseable {
     durably(() -> behind.wrote(of.file().place(), piece.lengthBytes()));
   }
 
-  /** What a disk has lost the system may still show, so that nothing of it can be used again. */
+  /**
+   * Runs a disk sync and deletes the download if it fails, because the page cache may still show
+   * data that the disk has lost.
+   */
   private void durably(Runnable work) {
     try {
       work.run();
@@ -203,10 +213,10 @@ public final class IncomingShard implements AutoCloseable {
   }
 
   /**
-   * Makes the folder that of a frozen shard, when nothing lacks; see {@link ShardAdoption}. Reads
-   * all files to validate them.
+   * Validates all files and writes the manifest, making the directory ready for {@link
+   * ShardAdoption}.
    *
-   * @throws IllegalStateException where something does
+   * @throws IllegalStateException if data is still missing
    * @throws StorageException {@code Corrupt} if the files do not form a valid shard
    */
   public void finish() {
@@ -219,7 +229,7 @@ public final class IncomingShard implements AutoCloseable {
     DISK.replace(file, manifest);
   }
 
-  /** What has come stays. */
+  /** Closes the files. Received data remains on disk for a later attempt. */
   @Override
   public void close() {
     lacking.values().forEach(one -> one.file().close());

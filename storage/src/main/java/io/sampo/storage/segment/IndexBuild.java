@@ -12,11 +12,11 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Makes the payload indexes of a segment from its payloads. */
+/** Builds the payload indexes of a segment from its payloads. */
 final class IndexBuild {
   private IndexBuild() {}
 
-  /** The index that a logged operation creates. */
+  /** Casts a logged operation to the index creation that it must be. */
   static UpdateOperation.CreateFieldIndex creation(LoggedOperation logged) {
     if (logged.operation() instanceof UpdateOperation.CreateFieldIndex create) {
       return create;
@@ -24,7 +24,7 @@ final class IndexBuild {
     throw new IllegalArgumentException(logged.operation() + " creates no index");
   }
 
-  /** What is indexed, by field. */
+  /** Returns the schema of each indexed field. */
   static Map<JsonPath, FieldSchema> schemas(Collection<LoggedOperation> creations) {
     var schemas = new LinkedHashMap<JsonPath, FieldSchema>();
     for (var logged : creations) {
@@ -35,14 +35,13 @@ final class IndexBuild {
   }
 
   /**
-   * Builds an index unless the segment has it. Rows that have ended are indexed as well: an older
-   * view may still see them.
+   * Builds an index unless the segment has it. Includes deleted rows, which older views still see.
    */
   static void create(Segment segment, JsonPath field, FieldSchema schema, Tally tally) {
     segment.indexes().create(field, schema, segment.rowCount(), row -> segment.payload(row, tally));
   }
 
-  /** The same at a start, when no view sees ended rows. */
+  /** Builds an index at startup. Skips deleted rows, as no view can see them. */
   static void restore(Segment segment, JsonPath field, FieldSchema schema, Tally tally) {
     segment
         .indexes()
@@ -54,7 +53,7 @@ final class IndexBuild {
                 segment.deleted().endedBy(row) == 0 ? segment.payload(row, tally) : Payload.EMPTY);
   }
 
-  /** Gives a segment exactly these indexes; what it has already stays, loaded or not. */
+  /** Creates and drops indexes to match {@code schemas}. Matching indexes stay, loaded or not. */
   static void adjust(Segment segment, Map<JsonPath, FieldSchema> schemas, Tally tally) {
     var present = segment.indexes().schemas();
     for (var field : present.keySet()) {
@@ -71,8 +70,8 @@ final class IndexBuild {
   }
 
   /**
-   * The indexes for a read that cannot do without that of {@code field}. If it is not loaded, the
-   * read builds its own from its memory reservation.
+   * Returns the indexes for a read that requires the index on {@code field}. If that index is not
+   * loaded, builds a temporary one from the read's memory reservation.
    */
   static FieldIndexes forRead(SegmentView view, JsonPath field, Deadline deadline, Tally tally) {
     var shared = view.indexes();

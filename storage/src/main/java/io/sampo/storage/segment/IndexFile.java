@@ -20,13 +20,13 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * The payload indexes of a segment as they were when it was written: spares the next start a look
- * at every payload. Rows of the segment that ended later are in it as well.
+ * A segment's serialized payload indexes, which save rebuilding them at startup. The file also
+ * covers rows that were deleted after it was written.
  */
 record IndexFile(AppendFile file) {
   private static final long CHUNK = 16L << 20;
 
-  /** Writes the indexes and ends the file. */
+  /** Writes the indexes and seals the file. */
   static IndexFile write(Disk disk, Path path, FieldIndexes indexes) {
     var file = AppendFile.create(disk, path, CHUNK);
     try (var out = new DataOutputStream(new AppendOutput(file))) {
@@ -42,7 +42,7 @@ record IndexFile(AppendFile file) {
     return new IndexFile(AppendFile.openSealed(disk, path, CHUNK, extent));
   }
 
-  /** Those of the wanted indexes that the file has. */
+  /** Loads those of the wanted indexes that the file contains. */
   FieldIndexes read(Map<JsonPath, FieldSchema> wanted, Reservation memory) {
     var bytes = new AppendInput(file, file.lengthBytes());
     try (var in = new DataInputStream(new BufferedInputStream(bytes, 1 << 16))) {

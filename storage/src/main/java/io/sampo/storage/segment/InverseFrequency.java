@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The modifier IDF: each weight of a query counts the more, the fewer points have one at its index.
- * Points are those of all segments of the shard, as they are now.
+ * Implements the IDF modifier: multiplies each query weight by the inverse document frequency of
+ * its dimension, counted over all current segments of the shard.
  */
 final class InverseFrequency {
   private final VectorField field;
   private final int[] indices;
 
-  /** Points with a weight at each index. */
+  /** The document frequency of each query dimension. */
   private final int[] frequencies;
 
-  /** Points with a weight at any index. */
+  /** Number of points with a non-empty sparse vector. */
   private long points;
 
   private InverseFrequency(VectorField field, int[] indices) {
@@ -32,9 +32,9 @@ final class InverseFrequency {
   }
 
   /**
-   * A query with its weights multiplied.
+   * Returns the query with IDF applied to its weights.
    *
-   * @param corpus which points are counted, {@code null} = all
+   * @param corpus the points to count, or {@code null} for all
    */
   static VectorValue.Sparse weigh(
       List<SegmentView> views,
@@ -109,10 +109,10 @@ final class InverseFrequency {
   }
 
   /**
-   * Of an index.
+   * Returns the IDF of one dimension.
    *
-   * @param frequency points with a weight there; no more than there are, even if some went
-   *     meanwhile
+   * @param frequency the document frequency; capped at {@code points}, as concurrent deletes can
+   *     make it larger
    */
   static float of(long points, long frequency) {
     double counted = Math.min(frequency, points);

@@ -6,8 +6,8 @@ import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 
 /**
- * A number for each row, off heap, zero until set. One thread sets; any thread reads, and sees at
- * least what was set before a publication that it has seen.
+ * An off-heap long per row, initially zero. One writer thread; readers see at least the values set
+ * before their view was published.
  */
 final class LongColumn {
   private static final int SHIFT = 12;

@@ -5,16 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a shard consists of after a flush; nothing that it does not name is data.
+ * The commit point of a shard: lists its files as of a flush. Unlisted files are garbage.
  *
- * @param operation every operation up to this one is contained, none later
- * @param shift by how much the numbers of operations are ahead of those in the replica's log: a
- *     shard that took over the files of another one goes on with that one's numbers
- * @param replicaState kept for the replica
+ * @param operation the last operation contained
+ * @param shift offset of the shard's operation numbers from the replica's WAL positions; a shard
+ *     that adopted another's files continues that shard's numbering
+ * @param replicaState opaque state stored for the replica
  * @param nextSegment number of the next new segment
- * @param indexes for each payload index the operation that created it
- * @param segments of points, oldest first; the last one is the appendable one
- * @param tombstones likewise, of deleted points; none where nothing was ever deleted
+ * @param indexes the operation that created each payload index
+ * @param segments the point segments, oldest first; the last is appendable
+ * @param tombstones the tombstone segments in the same order; empty if nothing was ever deleted
  */
 record Manifest(
     long operation,
@@ -33,18 +33,18 @@ record Manifest(
     tombstones = List.copyOf(tombstones);
   }
 
-  /** The number of {@link #operation} in the replica's log. */
+  /** Returns the position of {@link #operation} in the replica's WAL. */
   long logged() {
     return operation - shift;
   }
 
-  /** The same for files that leave the replica, and with it its log. */
+  /** Returns a copy without the WAL offset, for files that are exported from the replica. */
   Manifest frozen() {
     return new Manifest(
         operation, 0, replicaState, nextSegment, schema, indexes, segments, tombstones);
   }
 
-  /** All that it names. */
+  /** Returns the point segments followed by the tombstone segments. */
   List<SegmentEntry> allSegments() {
     var all = new ArrayList<>(segments);
     all.addAll(tombstones);
@@ -52,10 +52,10 @@ record Manifest(
   }
 
   /**
-   * One segment.
+   * The manifest entry of one segment.
    *
-   * @param sorted whether its rows ascend by id
-   * @param vectors by slot
+   * @param sorted true if the rows are sorted by id
+   * @param vectors the vector fields in slot order
    */
   record SegmentEntry(
       int number, boolean sealed, boolean sorted, List<VectorField> vectors, SegmentFiles files) {

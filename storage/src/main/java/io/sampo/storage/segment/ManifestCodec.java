@@ -27,15 +27,15 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Manifest} as JSON, with the checksum of its bytes around it. */
+/** Encodes a {@link Manifest} as JSON, wrapped in an object with its CRC32C. */
 final class ManifestCodec {
-  /** Raised when older programs can no longer read what is written. */
+  /** The current format version. Increment it when older releases cannot read the output. */
   private static final long FORMAT = 3;
 
-  /** Numbers of operations were those of the log; still written where they are. */
+  /** The format without a WAL offset, which is written whenever the offset is 0. */
   private static final long FORMAT_WITHOUT_SHIFT = 2;
 
-  /** The first one: without tombstones, and without cells behind payloads. */
+  /** The first format, which has neither tombstones nor per-field stamps. */
   private static final long OLDEST_FORMAT = 1;
 
   private static final String BEFORE_CHECKSUM = "{\"crc32c\":\"";
@@ -61,7 +61,7 @@ final class ManifestCodec {
     return file.toByteArray();
   }
 
-  /** What stands before a body. */
+  /** Returns the JSON prefix that precedes {@code body} and holds its checksum. */
   private static byte[] before(byte[] body) {
     return (BEFORE_CHECKSUM + checksum(body) + BEFORE_BODY).getBytes(StandardCharsets.US_ASCII);
   }
@@ -156,9 +156,9 @@ final class ManifestCodec {
   }
 
   /**
-   * Reads what {@link #encode} wrote.
+   * Decodes the output of {@link #encode}.
    *
-   * @param file for the failure
+   * @param file the path to name in errors
    */
   static Manifest decode(Path file, byte[] content) {
     var end = content.length - AFTER_BODY.length();

@@ -68,7 +68,7 @@ final class ManifestRules {
     }
   }
 
-  /** Whether both have the same file layout. The settings of a sparse vector can be changed. */
+  /** Returns true if both have the same file layout. Sparse vectors do, whatever their settings. */
   static boolean isStoredAlike(NewVector one, NewVector other) {
     return one instanceof NewVector.Sparse ? other instanceof NewVector.Sparse : one.equals(other);
   }

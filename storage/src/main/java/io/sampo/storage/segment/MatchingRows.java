@@ -9,16 +9,16 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 import org.roaringbitmap.RoaringBitmapWriter;
 
-/** The rows of a segment that a view sees and a filter accepts. For one thread. */
+/** The rows of a segment view that are live and match a filter. Not thread-safe. */
 final class MatchingRows {
-  /** Rows between two looks at the clock: some 10 ms where each payload is decoded. */
+  /** Rows between deadline checks: about 10 ms if every payload is decoded. */
   private static final int CHECK_EVERY = 1 << 12;
 
   private final SegmentView view;
   private final @Nullable RoaringBitmap candidates;
   private final @Nullable RowTest test;
 
-  /** Whether the view sees all rows, so that none need be looked up. */
+  /** True if the view has no deleted rows, so liveness checks can be skipped. */
   private final boolean allAlive;
 
   MatchingRows(SegmentView view, FilterPlan plan, Tally tally) {
@@ -31,17 +31,17 @@ final class MatchingRows {
             : plan.newTest(row -> view.segment().payload(row, tally));
   }
 
-  /** Rows outside of which none matches, or {@code null}. */
+  /** Returns a superset of the matching rows, or {@code null} if any row may match. */
   @Nullable RoaringBitmap candidates() {
     return candidates;
   }
 
-  /** Whether a row has to be looked at more closely than by its number. */
+  /** Returns true if the candidate bitmap is not enough and each row must be tested. */
   boolean isCostly() {
     return test != null;
   }
 
-  /** The first row from {@code row} on that may match, or {@link Integer#MAX_VALUE}. */
+  /** Returns the first candidate at or after {@code row}, or {@link Integer#MAX_VALUE}. */
   int nextCandidate(int row) {
     if (candidates == null) {
       return row;
@@ -54,12 +54,12 @@ final class MatchingRows {
     return (candidates == null || candidates.contains(row)) && candidateMatches(row);
   }
 
-  /** The same for a row that is among the candidates. */
+  /** Returns true if a row that is known to be a candidate is live and matches. */
   boolean candidateMatches(int row) {
     return (allAlive || view.isAlive(row)) && (test == null || test.test(row));
   }
 
-  /** All matching rows, in a bitmap of the caller's own. */
+  /** Returns all matching rows in a new bitmap. */
   RoaringBitmap toBitmap(Deadline deadline) {
     if (allAlive && test == null) {
       deadline.check();
@@ -74,7 +74,7 @@ final class MatchingRows {
     return rows.get();
   }
 
-  /** All matching rows, ascending. */
+  /** Visits all matching rows in ascending order. */
   void forEach(Deadline deadline, IntConsumer action) {
     deadline.check();
     if (candidates == null) {

@@ -10,22 +10,22 @@ import io.sampo.storage.segment.UsageMeter.Tally;
 import java.util.Arrays;
 
 /**
- * Reckons from the codes of all vectors how similar each multivector can be at most, and compares
- * those as they are that may be among the best.
+ * Bounds each multivector's MaxSim score from the 1-bit codes of its vectors, then exactly scores
+ * the rows that could be top hits.
  */
 final class MultiCodeScan implements Searcher {
-  /** Standard errors that an estimate may be off: one in 160 is by more, and passed over. */
+  /** Error margin in standard errors. One estimate in 160 exceeds it and may be missed. */
   private static final float MOST_LIKELY = 2.5f;
 
-  /** Points that are compared first; with fewer more of the others would have to be. */
+  /** Rows to score exactly first, which raises the pruning threshold for the rest. */
   private static final int MOST_PROMISING = 32;
 
-  /** To estimate 32 vectors, and to go through what comes out. */
+  /** Cost of estimating one block of 32 vectors and processing the results. */
   private static final long BLOCK_NANOS = 280;
 
   private static final long PART_NANOS = 250_000;
 
-  /** Rows between two looks at the clock. */
+  /** Rows between deadline checks. */
   private static final int CHECK_EVERY = 256;
 
   private final NearestQuery query;
@@ -36,10 +36,10 @@ final class MultiCodeScan implements Searcher {
   private final long nanosPerPoint;
 
   /**
-   * Of one segment.
+   * Creates the scan for one segment.
    *
-   * @param segment number of the view, for the hits
-   * @param nanosPerPoint what it takes to compare one as it is, roughly
+   * @param segment index of the view, recorded in hits
+   * @param nanosPerPoint estimated cost of scoring one point exactly
    */
   MultiCodeScan(
       NearestQuery query,
@@ -97,7 +97,7 @@ final class MultiCodeScan implements Searcher {
         }
       }
     }
-    // The best ones first: the rest then has to be better than these to be looked at.
+    // Score the best estimates first, so that the threshold prunes most other rows.
     var scorer = vectors.scorer(query.vector());
     long compared = 0;
     for (int i = 0; i < promising.size(); i++) {
@@ -124,7 +124,7 @@ final class MultiCodeScan implements Searcher {
     }
   }
 
-  /** How similar vectors can be to those of the query. One thread. */
+  /** Computes upper bounds on MaxSim scores from 1-bit codes. Not thread-safe. */
   private final class Bounds {
     private final SignKernels kernels = SignKernels.forScan();
     private final SignTable table;
@@ -132,10 +132,10 @@ final class MultiCodeScan implements Searcher {
     private final float[] middles;
     private final float[] slacks;
 
-    /** For each vector of the query those of the last block that was needed. */
+    /** The similarity bounds of the current block, per query vector. */
     private final float[][] bounds;
 
-    /** The same of the vectors of one point. */
+    /** The highest bound within the current point, per query vector. */
     private final float[] highest;
 
     private int block = -1;
@@ -148,7 +148,7 @@ final class MultiCodeScan implements Searcher {
       slacks = new float[parts.length];
       bounds = new float[parts.length][SignCodes.BLOCK];
       highest = new float[parts.length];
-      // Errors of several vectors seldom add up: their sum grows like the root of their number.
+      // Independent errors partly cancel: their sum grows with the square root of their count.
       float errors = MOST_LIKELY / (float) Math.sqrt(parts.length);
       for (int i = 0; i < parts.length; i++) {
         int at = i * multi.dimension();
@@ -159,7 +159,7 @@ final class MultiCodeScan implements Searcher {
       }
     }
 
-    /** Of a point that has the vectors from one to another. */
+    /** Returns the score bound of the point that consists of vectors {@code [first, end)}. */
     float of(int first, int end) {
       Arrays.fill(highest, Float.NEGATIVE_INFINITY);
       for (int vector = first; vector < end; ) {

@@ -20,11 +20,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Multivectors: for each point its vectors, one after the other. Their graph links points whose
- * {@linkplain MeanVector means} are near.
+ * Stores one named multivector of a segment, each point's vectors contiguously. The graph is built
+ * on the points' {@linkplain MeanVector mean vectors}.
  */
 final class MultiSlot extends GraphSlot {
-  /** Means that are written at a time. */
+  /** Mean vectors per write. */
   private static final int BATCH = 64;
 
   private final VariableRows store;
@@ -32,7 +32,7 @@ final class MultiSlot extends GraphSlot {
   private final long strideBytes;
   private final RowCodes codes;
 
-  /** There with the graph. */
+  /** The file of mean vectors; {@code null} until a graph is built. */
   private volatile @Nullable AppendFile means;
 
   private MultiSlot(VectorField field, VariableRows store) {
@@ -51,12 +51,12 @@ final class MultiSlot extends GraphSlot {
     return new MultiSlot(field, files.variableRows(place, field, growing));
   }
 
-  /** Which of all vectors is the first of a row, or would be. */
+  /** Returns the index of the row's first vector among all vectors of the slot. */
   int first(int row) {
     return (int) (store.begin(row) / strideBytes);
   }
 
-  /** Codes of the vectors of rows below {@code bound}, which have some. */
+  /** Returns the 1-bit codes of all rows below {@code bound}. At least one vector must exist. */
   SignTable codes(int bound) {
     return codes.upTo(first(bound));
   }
@@ -116,7 +116,7 @@ final class MultiSlot extends GraphSlot {
     return SegmentFiles.of(field(), store);
   }
 
-  /** What it takes to compare one row with a query, roughly. */
+  /** Estimates the cost of scoring one row against the query, in nanoseconds. */
   long nanosOfOne(VectorValue query) {
     long effortBytes = bytesOfOne() / strideBytes * encoding.effortBytes(field().size());
     return SearchCost.rows(VectorField.multi(query).rows(), effortBytes, true);

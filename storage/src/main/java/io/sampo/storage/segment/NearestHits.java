@@ -4,7 +4,7 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.vector.Scores;
 import java.util.List;
 
-/** The nearest points to one vector. */
+/** A nearest-neighbor query for a single vector. */
 record NearestHits(NearestQuery query) implements HitQuery {
   @Override
   public int limit() {

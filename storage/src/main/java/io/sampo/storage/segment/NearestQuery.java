@@ -10,14 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A search made ready: checked, and with its vector as rows are compared with it.
+ * A validated nearest-neighbor search, with its vector preprocessed for scoring.
  *
- * @param atLeast inner similarities below are of no interest
+ * @param atLeast the minimum internal score of a hit
  */
 record NearestQuery(
     VectorField field, VectorSearch search, VectorValue vector, float atLeast, Deadline deadline) {
 
-  /** Refuses a vector that cannot be compared. */
+  /** Validates the search against the field and preprocesses its vector. */
   static NearestQuery of(VectorField field, VectorSearch search, Deadline deadline) {
     field.checkQueried(search.query());
     if (search.params().idfCorpus() != null && !field.hasInverseFrequency()) {
@@ -36,7 +36,7 @@ record NearestQuery(
         deadline);
   }
 
-  /** The threshold as an inner similarity; a little less where the displayed score is rounded. */
+  /** Converts the score threshold to an internal score, with slack for rounding in Euclid. */
   private static float atLeast(Distance distance, @Nullable Float threshold) {
     if (threshold == null) {
       return Float.NEGATIVE_INFINITY;
@@ -48,9 +48,7 @@ record NearestQuery(
     };
   }
 
-  /**
-   * With what the modifier of the field makes of it, which depends on the points that are there.
-   */
+  /** Applies IDF weights, computed from the given segments, if the field has the IDF modifier. */
   NearestQuery weighed(List<SegmentView> views) {
     if (!field.hasInverseFrequency()) {
       return this;
@@ -68,7 +66,7 @@ record NearestQuery(
         : new NearestQuery(field, search.withLimit(rows), vector, atLeast, deadline);
   }
 
-  /** The vector of a dense field. */
+  /** Returns the query vector. The field must be dense. */
   float[] dense() {
     return VectorField.dense(vector);
   }

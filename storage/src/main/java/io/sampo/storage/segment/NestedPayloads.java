@@ -22,37 +22,37 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes changes inside payload values independent of what is there: one replica looks, and all of
- * them log whole keys. Changes of whole keys need no look.
+ * Resolves nested payload edits into writes of whole top-level keys. One replica reads the current
+ * payloads, so the logged operation has the same effect on every replica.
  */
 public final class NestedPayloads {
-  /** The objects of one point's result, and its id in a set and two lists. */
+  /** Heap overhead per point: its result objects and its id in one set and two lists. */
   private static final int BYTES_PER_POINT = 192;
 
-  /** For one payload, on a disk that hardly answers. */
+  /** Timeout for reading one payload, generous enough for a very slow disk. */
   private static final Duration LONGEST = Duration.ofSeconds(60);
 
   private NestedPayloads() {}
 
-  /** Whether these paths lead into values. */
+  /** Returns true if any path goes below a top-level key. */
   public static boolean isNested(List<JsonPath> keys) {
     return !keys.stream().allMatch(JsonPath::isSingleKey);
   }
 
-  /** What merging into the object at {@code key} comes to for these points. */
+  /** Resolves a merge of {@code payload} into the object at {@code key} for the given points. */
   public static UpdateOperation set(
       LocalView view, List<PointId> ids, Payload payload, JsonPath key, Reservation memory) {
-    PayloadEdit.checkDepth(payload, key); // a peer of an earlier build forwards without checking
+    PayloadEdit.checkDepth(payload, key); // a peer of an older release forwards without this check
     return resolved(view, ids, memory, old -> NestedEdit.set(old, payload, key));
   }
 
-  /** What removing the values at these paths comes to for these points. */
+  /** Resolves the removal of the given paths for the given points. */
   public static UpdateOperation delete(
       LocalView view, List<PointId> ids, List<JsonPath> keys, Reservation memory) {
     return resolved(view, ids, memory, old -> NestedEdit.delete(old, keys));
   }
 
-  /** Ids that are not there stay, without keys, so that applying the operation names them. */
+  /** Builds the operation. Unknown ids get an empty edit, so that applying it reports them. */
   private static UpdateOperation resolved(
       LocalView view, List<PointId> ids, Reservation memory, Function<Payload, NestedEdit> edit) {
     memory.grow((long) BYTES_PER_POINT * ids.size());
@@ -71,7 +71,7 @@ public final class NestedPayloads {
     return new UpdateOperation.PutPayloadKeys(points);
   }
 
-  /** One at a time, since each may take megabytes. */
+  /** Reads a single payload. Payloads are not batched because each may take megabytes. */
   private static @Nullable Payload payload(LocalView view, PointId id) {
     var request = new ShardRead.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.NONE);
     var found = view.readHere(request, Deadline.in("Reading payloads", LONGEST));

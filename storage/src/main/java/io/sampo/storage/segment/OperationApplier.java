@@ -27,8 +27,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Turns operations into writes of registers. An operation is checked as a whole before anything
- * changes; only ids of points that are not there are found on the way. One thread at a time.
+ * Applies update operations to a shard as last-writer-wins register writes. An operation is
+ * validated before anything changes; only unknown point ids are detected while applying. Not
+ * thread-safe.
  */
 final class OperationApplier {
   private final ShardWriter shard;
@@ -39,7 +40,7 @@ final class OperationApplier {
     points = new PointWriter(shard);
   }
 
-  /** Applies one operation; it becomes visible with a snapshot taken afterwards. */
+  /** Applies one operation and returns its error, if any. Later views see the result. */
   Optional<Refusal> apply(LoggedOperation logged) {
     shard.saw(logged.stamp().hlt());
     try {
@@ -119,7 +120,7 @@ final class OperationApplier {
     }
   }
 
-  /** The points without those that a later one of the same operation replaces. */
+  /** Deduplicates points by id, retaining the last occurrence. */
   private static Collection<Point> lastOfEach(List<Point> points) {
     if (isAscending(points)) {
       return points;
@@ -129,7 +130,7 @@ final class OperationApplier {
     return byId.values();
   }
 
-  /** The usual case, and cheaper to see than to count ids. */
+  /** Returns true if ids strictly ascend: the common case, which rules out duplicates cheaply. */
   private static boolean isAscending(List<Point> points) {
     for (int i = 1; i < points.size(); i++) {
       if (points.get(i - 1).id().compareTo(points.get(i).id()) >= 0) {
@@ -139,7 +140,9 @@ final class OperationApplier {
     return true;
   }
 
-  /** The ids that a filter resolves to ascend, and a set of them would triple their memory. */
+  /**
+   * Deduplicates ids. Ascending ids, as a filter yields, skip the set, which would triple memory.
+   */
   private static Collection<PointId> distinct(List<PointId> ids) {
     for (int i = 1; i < ids.size(); i++) {
       if (ids.get(i - 1).compareTo(ids.get(i)) >= 0) {
@@ -172,7 +175,7 @@ final class OperationApplier {
     return unknown.refusal;
   }
 
-  /** Writes the same cells of all these points. */
+  /** Applies the same payload and stamps to each of the points. */
   private Optional<Refusal> change(
       List<PointId> ids, PointStamps stamps, Payload payload, LoggedOperation logged) {
     var unknown = new FirstUnknown();
@@ -183,7 +186,7 @@ final class OperationApplier {
     return unknown.refusal;
   }
 
-  /** Writes what becomes of the payload that is there; where there is no point, nothing. */
+  /** Applies a nested edit to each point's current payload. Unknown points are not written. */
   private Optional<Refusal> edit(
       List<PointId> ids, LoggedOperation logged, Function<Payload, NestedEdit> edit) {
     var unknown = new FirstUnknown();
@@ -224,7 +227,7 @@ final class OperationApplier {
     }
   }
 
-  /** Has the rows so far written before an id comes a second time. */
+  /** Writes out the pending rows if {@code id} is already among them. */
   private void apart(PointId id, Set<PointId> seen, long operation) {
     if (!seen.add(id)) {
       shard.write(operation);
@@ -233,7 +236,7 @@ final class OperationApplier {
     }
   }
 
-  /** The refusal of an operation: about the first of its points that are not there. */
+  /** Records a not-found error for the first unknown point of an operation. */
   private static final class FirstUnknown {
     private Optional<Refusal> refusal = Optional.empty();
 

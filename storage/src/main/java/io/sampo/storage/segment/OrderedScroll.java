@@ -14,11 +14,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Walks over the matching rows of several segments in the order of a payload value. One thread. */
+/**
+ * Implements {@code order_by}: merges the matching rows of several segments in the order of a
+ * payload field. Not thread-safe.
+ */
 final class OrderedScroll {
   private static final int CHECK_EVERY = 1 << 12;
 
-  /** One of the rows that have equal values, in its list. */
+  /** Heap cost of buffering one row while resolving a tie. */
   private static final long TIE_BYTES = 32;
 
   private final OrderBy order;
@@ -57,7 +60,7 @@ final class OrderedScroll {
             + " payload schemas support Range conditions");
   }
 
-  /** Values of one index are of one kind. */
+  /** Compares two values of the same index, which have the same numeric type. */
   private static int compare(OrderValue a, OrderValue b) {
     return a instanceof OrderValue.Int(var one) && b instanceof OrderValue.Int(var other)
         ? Long.compare(one, other)
@@ -71,7 +74,7 @@ final class OrderedScroll {
     };
   }
 
-  /** The first points; of equal values the one with the lower id, descending the higher. */
+  /** Returns the first {@code limit} points. Ties are ordered by id, in the scroll's direction. */
   List<PointRecord> read(int limit, PointReader reader) {
     var records = new ArrayList<PointRecord>();
     while (records.size() < limit && !cursors.isEmpty()) {
@@ -83,7 +86,7 @@ final class OrderedScroll {
     return records;
   }
 
-  /** Passes all rows with this value, and returns the first {@code limit} of them in order. */
+  /** Consumes all rows with this value and returns the first {@code limit} of them by id. */
   private List<Hit> withValue(OrderValue value, int limit) {
     var byId = order.direction() == OrderBy.Direction.ASC ? Hit.BY_ID : Hit.BY_ID.reversed();
     var hits = new ArrayList<Hit>();
@@ -120,7 +123,7 @@ final class OrderedScroll {
         (a, b) -> a.view.segment().rows().compareIds(a.row, b.view.segment().rows(), b.row);
   }
 
-  /** One segment's matching rows by value. */
+  /** Iterates over one segment's matching rows in value order. */
   private final class Cursor {
     private final SegmentView view;
     private final OrderedRows rows;

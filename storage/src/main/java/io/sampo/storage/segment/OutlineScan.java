@@ -7,13 +7,13 @@ import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Finds exactly what a {@link RowScan} finds, and compares few rows for it: most are farther away
- * than the worst hit so far, as their outlines say beyond doubt.
+ * An exact scan with the same results as {@link RowScan}, which skips rows whose {@link Outlines}
+ * prove that they cannot beat the current worst hit.
  */
 final class OutlineScan implements Searcher {
   private static final int BLOCK = 64;
 
-  /** About a quarter of a millisecond. */
+  /** Rows per parallel task, about 0.25 ms of work. */
   private static final int PART = 128 * BLOCK;
 
   private final NearestQuery query;
@@ -25,7 +25,9 @@ final class OutlineScan implements Searcher {
   private final Outlines outlines;
 
   /**
-   * @param segment number of the view, for the hits
+   * Creates the scan for one segment.
+   *
+   * @param segment index of the view, recorded in hits
    */
   OutlineScan(
       NearestQuery query,

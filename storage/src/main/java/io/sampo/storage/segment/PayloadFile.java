@@ -14,9 +14,9 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * The payloads of a segment one after the other: 4 bytes of length, 4 of CRC32C, then the CBOR and,
- * where there are any, the {@link RowCells}. Appended to by one thread, read by any. An empty
- * payload without cells takes no space.
+ * A segment's payload file. Each record holds a 4-byte length, a 4-byte CRC32C, the CBOR payload
+ * and optional {@link RowCells}. An empty record takes no space. One writer thread, any number of
+ * readers.
  */
 record PayloadFile(AppendFile file) {
   private static final int HEADER = 8;
@@ -35,20 +35,20 @@ record PayloadFile(AppendFile file) {
             : AppendFile.openSealed(disk, path, CHUNK, extent));
   }
 
-  /** Bytes of payload and cells as {@link RowFile} knows them. */
+  /** Returns the record length that {@link RowFile} stores: payload plus stamps, without header. */
   static int length(Payload payload, byte[] cells) {
     return payload.isEmpty() && cells.length == 0 ? 0 : payload.cbor().length + cells.length;
   }
 
-  /** What a payload and its cells of that length take in the file. */
+  /** Returns the on-disk size of a record of this length, including its header. */
   static long storedBytes(int length) {
     return length == 0 ? 0 : HEADER + length;
   }
 
   /**
-   * Puts a payload into a batch; its offset is the batch's place in the file plus its position.
+   * Appends a record to a write batch.
    *
-   * @param cells empty where there are none
+   * @param cells the encoded per-field stamps, or an empty array
    */
   static void put(WriteBuffer batch, Payload payload, byte[] cells) {
     var length = length(payload, cells);
@@ -67,7 +67,7 @@ record PayloadFile(AppendFile file) {
     }
   }
 
-  /** Payload and cells written at {@code offsetBytes}, checked. */
+  /** Reads the record at {@code offsetBytes} and verifies its checksum. */
   byte[] read(long offsetBytes, int length) {
     var bytes = new byte[length];
     file.read(offsetBytes + HEADER, bytes);
@@ -81,7 +81,7 @@ record PayloadFile(AppendFile file) {
     return bytes;
   }
 
-  /** Length in the lower half, checksum in the upper one. */
+  /** Reads a record header: the length in the low 32 bits, the checksum in the high 32 bits. */
   private long header(long offsetBytes) {
     var inChunk = offsetBytes % CHUNK;
     if (inChunk <= CHUNK - HEADER) {

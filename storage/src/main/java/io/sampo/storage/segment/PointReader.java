@@ -30,7 +30,7 @@ final class PointReader {
   private final Tally tally;
   private long remainingBytes;
 
-  /** Refuses names of vectors that the schema does not have. */
+  /** Creates a reader. Rejects vector names that are not in the schema. */
   PointReader(
       VectorSchema schema,
       PayloadSelector payload,
@@ -59,7 +59,7 @@ final class PointReader {
     return new PointRecord(view.id(row), content.payload(), content.vectors(), null, order);
   }
 
-  /** The hit with the content of its row. */
+  /** Returns the hit with its selected payload and vectors attached. */
   ScoredPoint complete(ScoredPoint hit, SegmentView view, int row) {
     var content = content(view, row);
     return hit.withContent(content.payload(), content.vectors());
@@ -104,12 +104,12 @@ final class PointReader {
     return bytes;
   }
 
-  /** {@code null} if none was asked for. */
+  /** Returns the selected payload, or {@code null} if none was requested. */
   private @Nullable Payload payload(SegmentView view, int row) {
     return payload.isNone() ? null : payload.apply(view.segment().payload(row, tally));
   }
 
-  /** {@code null} if none was asked for. */
+  /** Returns the selected vectors, or {@code null} if none were requested. */
   private @Nullable Map<String, VectorValue> vectors(SegmentView view, int row) {
     if (vectors == null) {
       return null;

@@ -9,11 +9,11 @@ import io.sampo.storage.segment.UsageMeter.Tally;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Rows as states of points, and what two states make together. */
+/** Reads rows as replicated point states and merges two states (last writer wins per field). */
 final class PointStates {
   private PointStates() {}
 
-  /** The stamps of a row. */
+  /** Reads the write stamps of a row. */
   static PointStamps stamps(Segment segment, int row, VectorSchema schema, Tally tally) {
     var alive = !segment.layout().tombstones();
     var existence = segment.rows().stamp(row);
@@ -22,7 +22,7 @@ final class PointStates {
         : new PointStamps(existence, alive, null, Map.of(), Map.of());
   }
 
-  /** All that a row says. */
+  /** Reads the full state of a row: stamps, payload and vectors. */
   static PointState read(Segment segment, int row, VectorSchema schema, Tally tally) {
     var content = segment.content(row, tally);
     var alive = !segment.layout().tombstones();
@@ -34,10 +34,10 @@ final class PointStates {
         alive ? vectors(segment, row, schema, tally) : cells.vectors());
   }
 
-  /** The vectors of a row with slots. */
+  /** Reads all vectors of a row that is not a tombstone. */
   static Map<String, VectorValue> vectors(
       Segment segment, int row, VectorSchema schema, Tally tally) {
-    // Upserts have this kind of map, so the write path is compiled for it.
+    // Upserts use the same map class, which keeps the write path monomorphic for the JIT.
     if (schema.fields().size() == 1) {
       var field = schema.fields().getFirst();
       var slot = segment.layout().slot(field);
@@ -56,9 +56,9 @@ final class PointStates {
   }
 
   /**
-   * What is known after both: each register as it was written later.
+   * Merges two states, taking the later write of each register.
    *
-   * @param stamps of both, joined
+   * @param stamps the merged stamps of both states
    */
   static PointState joined(PointState known, PointState incoming, PointStamps stamps) {
     var vectors = new LinkedHashMap<>(known.vectors());
@@ -75,7 +75,7 @@ final class PointStates {
         known.id(), stamps, payload(known.payload(), known.stamps(), incoming), vectors);
   }
 
-  /** The payload after both. */
+  /** Merges two payloads, taking the later write of each key. */
   static Payload payload(Payload known, PointStamps stamps, PointState incoming) {
     if (known.isEmpty() && incoming.payload().isEmpty()) {
       return known;
@@ -86,7 +86,7 @@ final class PointStates {
         name -> incoming.stamps().ofKey(name).isAfter(stamps.ofKey(name)));
   }
 
-  /** Whether a vector was written later by what comes in. */
+  /** Returns true if the incoming state has the later write of the named vector. */
   static boolean takesVector(PointStamps known, PointStamps incoming, String name) {
     return incoming.ofVector(name).isAfter(known.ofVector(name));
   }

@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins what is written into what the shard knows of a point: each register keeps the later write.
- * One thread at a time; an id comes once between two calls of {@link ShardWriter#write}.
+ * Merges writes into the stored state of a point; the later write of each register wins. Not
+ * thread-safe. An id may be written only once between two calls of {@link ShardWriter#write}.
  */
 final class PointWriter {
   private static final byte[] NO_CELLS = {};
@@ -26,7 +26,7 @@ final class PointWriter {
     this.shard = shard;
   }
 
-  /** Vectors as they are kept. */
+  /** Converts vectors to their stored representation, such as normalized for cosine. */
   Map<String, VectorValue> prepared(Map<String, VectorValue> vectors) {
     var prepared = new LinkedHashMap<String, VectorValue>();
     vectors.forEach((name, value) -> prepared.put(name, shard.schema().require(name).kept(value)));
@@ -34,10 +34,10 @@ final class PointWriter {
   }
 
   /**
-   * Writes a whole point. Nearly always it is new or comes after all that is known of it: then its
-   * row is added as it is.
+   * Upserts a whole point. In the common case, where the point is new or the write is its latest,
+   * appends the row without a merge.
    *
-   * @param hasTombstones whether the shard has tombstones
+   * @param hasTombstones true if the shard has any tombstones
    */
   void put(Point point, Stamp stamp, long operation, boolean hasTombstones) {
     var old = shard.points().find(point.id());
@@ -67,9 +67,9 @@ final class PointWriter {
   }
 
   /**
-   * Joins a state, whose vectors are as they are kept.
+   * Merges a state whose vectors are already in stored representation.
    *
-   * @return whether the point was there
+   * @return true if the point existed
    */
   boolean join(PointState incoming, long operation) {
     var old = shard.points().find(incoming.id());
@@ -85,7 +85,7 @@ final class PointWriter {
     }
   }
 
-  /** A write of a point that is not there. */
+  /** Applies a write to a point that is unknown or deleted. */
   private void raise(PointState incoming, long operation) {
     var tombstone = shard.tombstones().find(incoming.id());
     var known =
@@ -109,7 +109,7 @@ final class PointWriter {
     add(state.stamps(), state, state.payload(), operation, null);
   }
 
-  /** A write of a point that is there. */
+  /** Applies a write to an existing point. */
   private void change(Location old, PointState incoming, long operation) {
     var segment = old.segment();
     var known = PointStates.stamps(segment, old.row(), shard.schema(), shard.tally());
@@ -119,7 +119,7 @@ final class PointWriter {
     }
     if (!stamps.alive()) {
 
-      // Cells that stayed hidden here would show their old values when a moved point comes back.
+      // Drop the content of a moved point: its old values would reappear if it moved back.
       boolean moved = stamps.existence().marksMove();
       shard.addTombstone(
           moved
@@ -165,7 +165,7 @@ final class PointWriter {
 
   private void add(
       PointStamps stamps, PointState of, Payload payload, long operation, @Nullable Location old) {
-    // Otherwise a point whose keys come and go would keep a stamp of each of them for ever.
+    // Prune settled stamps, or a point would retain one for every key that it ever had.
     var kept = stamps.since(shard.settled());
     var cells = RowCells.encode(kept, Map.of(), shard.schema());
     shard.points().add(of.id(), operation, stamps.existence(), payload, cells, old);

@@ -8,13 +8,13 @@ import java.util.Arrays;
 import org.roaringbitmap.PeekableIntIterator;
 
 /**
- * Sums up the postings of a sparse query for a block of rows at a time, whose sums stay in the
- * first-level cache. Exact. Rows that come to 0 share nothing with the query and are no hits.
+ * Exact sparse vector search. Accumulates postings for one block of rows at a time, so that the
+ * sums stay in the L1 cache. Rows with a score of 0 are not hits.
  */
 final class PostingScan implements Searcher {
   private static final int BLOCK = 1 << 12;
 
-  /** Postings in a part. */
+  /** Postings per parallel task. */
   private static final int PART = 200_000;
 
   private static final double NANOS_PER_POSTING = 1.2;
@@ -29,7 +29,9 @@ final class PostingScan implements Searcher {
   private final long count;
 
   /**
-   * @param segment number of the view, for the hits
+   * Creates the scan for one segment.
+   *
+   * @param segment index of the view, recorded in hits
    */
   PostingScan(NearestQuery query, SegmentView view, int segment, SparseSlot slot, FilterPlan plan) {
     this.query = query;
@@ -103,7 +105,7 @@ final class PostingScan implements Searcher {
     }
   }
 
-  /** The same where only candidates can match, which may be few. */
+  /** Collects the hits of a block by iterating over the filter's candidates only. */
   private void offer(
       float[] sums,
       int first,
@@ -121,7 +123,7 @@ final class PostingScan implements Searcher {
     }
   }
 
-  /** The first row that any of the postings has still to come. */
+  /** Returns the smallest unprocessed row in any posting list. */
   private int nextRow(int[] next) {
     int row = Integer.MAX_VALUE;
     for (int i = 0; i < next.length; i++) {

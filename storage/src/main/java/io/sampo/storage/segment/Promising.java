@@ -1,8 +1,10 @@
 package io.sampo.storage.segment;
 
-/** Rows with the best estimates, at most so many, best first. One thread. */
+/** A bounded list of the rows with the best estimated scores, best first. Not thread-safe. */
 final class Promising {
-  /** Insertion is linear. Scans reach the remaining rows in their second pass. */
+  /**
+   * Capacity limit, as insertion takes linear time. Scans reach other rows in their second pass.
+   */
   private static final int MAX_ROWS = 1024;
 
   private final int[] rows;
@@ -22,12 +24,12 @@ final class Promising {
     return rows[index];
   }
 
-  /** Estimates that are not above this one are not among the best. */
+  /** Returns the estimate that a row must exceed to enter the list. */
   float floor() {
     return size < rows.length ? Float.NEGATIVE_INFINITY : estimates[size - 1];
   }
 
-  /** Takes a row in whose estimate is above the {@link #floor}. */
+  /** Inserts a row, whose estimate must exceed the {@link #floor}. */
   void offer(float estimate, int row) {
     int at = size < rows.length ? size++ : size - 1;
     for (; at > 0 && estimates[at - 1] < estimate; at--) {

@@ -4,7 +4,7 @@ import io.sampo.storage.quantization.CompactQuery;
 import io.sampo.storage.quantization.CompactRows;
 import org.jspecify.annotations.Nullable;
 
-/** A query against compact rows. It is encoded on first use, as a plan may not choose it. */
+/** A query vector that is quantized on first use, as the search plan may not need it. */
 final class QueryCodes {
   private final CompactRows rows;
   private final float[] query;
@@ -15,7 +15,7 @@ final class QueryCodes {
     this.query = query;
   }
 
-  /** Any thread; several may encode the query at once, with the same result. */
+  /** Returns the quantized query. Thread-safe: racing threads compute the same result. */
   CompactQuery get() {
     var known = encoded;
     if (known == null) {

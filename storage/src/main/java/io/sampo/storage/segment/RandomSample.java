@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * The first matching points in the order of a seed. Only rows that would be among them are put to
- * the filter. One thread.
+ * Samples matching points in a pseudo-random order given by a seed. Evaluates the filter only for
+ * rows that would enter the sample. Not thread-safe.
  */
 final class RandomSample {
   private static final int CHECK_EVERY = 1 << 12;

@@ -11,22 +11,24 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Remembers which rows of a segment lie in ranges of the hash ring. During a resharding every read
- * asks for the same ranges, and the id of a row never changes. Any thread.
+ * Caches which rows of a segment fall in given hash ring ranges. During resharding every read
+ * filters by the same ranges, and a row's id never changes. Thread-safe.
  */
 final class RangeRows {
-  /** A read hashes no more rows than these, about a millisecond; the next one goes on. */
+  /** Maximum rows to hash per read, about 1 ms of work. The next read continues. */
   static final int ROWS_PER_CALL = 1 << 14;
 
-  /** A shard's ranges before and after, and those of the shard that it gives to. */
+  /**
+   * Cache size: the shard's ranges before and after resharding, and those of the receiving shard.
+   */
   private static final int REMEMBERED = 3;
 
   private final IntFunction<PointId> ids;
 
-  /** Newest first. Of two threads that extend it at once, one works in vain. */
+  /** Cache entries, newest first. A concurrent update may be lost, which only wastes work. */
   private volatile List<Known> known = List.of();
 
-  /** Of the first {@code count} rows, those inside the ranges. */
+  /** A cache entry: which of the first {@code count} rows are inside the ranges. */
   private record Known(Condition.HashIn ranges, int count, RoaringBitmap inside) {
     boolean isOf(Condition.HashIn other) {
       return ranges.fromLowest() == other.fromLowest()
@@ -39,8 +41,8 @@ final class RangeRows {
   }
 
   /**
-   * The rows below {@code bound} in the ranges, not to be changed; {@code null} until all are
-   * hashed.
+   * Returns a read-only bitmap of the rows below {@code bound} that are in the ranges, or {@code
+   * null} if not all rows have been hashed yet.
    */
   @Nullable RoaringBitmap in(Condition.HashIn ranges, int bound) {
     var rows = find(ranges);

@@ -4,8 +4,7 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.UsageMeter.Tally;
 
 /**
- * Finds rows by estimated scores, more than are wanted where the user says so, and compares these
- * as they are.
+ * Fetches (oversampled) candidates by quantized score and rescores them with the original vectors.
  */
 final class Rescoring implements Searcher {
   private final Searcher estimating;
@@ -15,9 +14,11 @@ final class Rescoring implements Searcher {
   private final int segment;
 
   /**
-   * @param wanted rows to be compared
-   * @param query ready to be compared
-   * @param segment number of the view, for the hits
+   * Wraps an approximate searcher.
+   *
+   * @param wanted number of candidates to rescore
+   * @param query the preprocessed query vector
+   * @param segment index of the view, recorded in hits
    */
   Rescoring(Searcher estimating, int wanted, VectorSlot vectors, VectorValue query, int segment) {
     this.estimating = estimating;

@@ -14,9 +14,9 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The latest rewrites, and what operators are told beside them. Any thread. */
+/** Records recent merges and builds the optimizer report for operators. Thread-safe. */
 final class RewriteHistory {
-  /** More than anybody looks through, in a few kilobytes. */
+  /** Number of finished merges to retain, a few kilobytes in total. */
   private static final int MOST = 64;
 
   private final Deque<Optimization> ended = new ArrayDeque<>();
@@ -33,7 +33,9 @@ final class RewriteHistory {
   }
 
   /**
-   * @param sources segments that are being rewritten, neither queued nor idle
+   * Reports running, queued and finished merges, and idle segments.
+   *
+   * @param sources the inputs of the running merge
    */
   OptimizerReport report(
       Snapshot view, Thresholds thresholds, @Nullable Optimization running, List<Segment> sources) {
@@ -68,7 +70,7 @@ final class RewriteHistory {
         view.segment().number(), view.segment().layout().tombstones() ? 0 : view.live());
   }
 
-  /** What a plan needs to know. */
+  /** Returns the per-segment statistics that the merge planner needs. */
   static List<SegmentFacts> facts(List<SegmentView> views) {
     return views.stream().map(RewriteHistory::facts).toList();
   }
@@ -86,7 +88,8 @@ final class RewriteHistory {
       unindexed = Math.max(unindexed, vectors.unindexedBytes(indexing));
     }
     long bytes = segment.bytes();
-    // A merge keeps ended rows that clients still see; counting them would repeat it for ever.
+    // A merge retains superseded rows that clients still see; counting them would repeat it
+    // forever.
     long dead = segment.seen().formerCount() > 0 ? 0 : segment.deadBytes() + dropped;
     return new SegmentFacts(
         segment.number(),

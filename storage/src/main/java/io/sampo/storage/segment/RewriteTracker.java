@@ -12,13 +12,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How far a rewrite has come: told by the thread that does it, asked by any. */
+/** Tracks the progress of one merge. Updated by the merge thread, readable by any thread. */
 final class RewriteTracker {
   private final InstantSource clock;
   private volatile Optimization now;
 
   /**
-   * @param segment number of the new segment
+   * Starts tracking a merge.
+   *
+   * @param segment number of the output segment
    */
   RewriteTracker(int segment, Rewrite.Reason why, List<SegmentSize> segments, InstantSource clock) {
     this.clock = clock;
@@ -31,14 +33,14 @@ final class RewriteTracker {
     return now;
   }
 
-  /** Ends the stage before and begins another. */
+  /** Ends the current stage, if any, and starts the next. */
   void begin(Work work, long total) {
     var stages = ended();
     stages.add(new Stage(work, clock.instant(), null, 0, total));
     become(now.outcome(), null, stages);
   }
 
-  /** So much of the stage is done. */
+  /** Sets the amount of work completed in the current stage. */
   void progress(long done) {
     var stages = new ArrayList<>(now.stages());
     var last = stages.removeLast();
@@ -48,7 +50,7 @@ final class RewriteTracker {
     }
   }
 
-  /** The rewrite is over. */
+  /** Marks the merge as finished and returns its final record. */
   Optimization end(Outcome outcome) {
     become(outcome, clock.instant(), ended());
     return now;

@@ -13,28 +13,28 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What a row keeps behind its payload: the stamps of cells that differ from the row's own and, of
-/// a point that is not there, the hidden vectors. Little-endian.
+/// The per-field write stamps of a row that differ from the row's own stamp, and the retained
+/// vectors of a deleted point. Stored after the payload, little-endian.
 ///
-/// | bytes | hold |
+/// | bytes | content |
 /// |---|---|
-/// | 1 | whether the whole payload has a stamp of its own |
-/// | 0 or 28 | that stamp: peer, clock, tick, hybrid-logical time |
-/// | 4 | how many payload keys follow: 4 bytes of length, UTF-8, stamp |
-/// | 4 | how many vectors follow: 4 bytes of the field's number, stamp, what {@link HiddenVectors} say |
+/// | 1 | 1 if the payload as a whole has its own stamp |
+/// | 0 or 28 | that stamp: peer, clock, tick, hybrid logical time |
+/// | 4 | number of payload keys; each has a 4-byte length, UTF-8 name and stamp |
+/// | 4 | number of vectors; each has a 4-byte field number, stamp and {@link HiddenVectors} entry |
 ///
-/// Vectors go by number, so that what was written of one that has been dropped since says nothing
-/// about a later one of the same name.
+/// Vectors are identified by field number, so that stamps of a dropped vector do not apply to a
+/// later one of the same name.
 ///
-/// @param vectors hidden ones by name
+/// @param vectors the retained vectors of a deleted point, by name
 record RowCells(PointStamps stamps, Map<String, VectorValue> vectors) {
   private static final int STAMP_BYTES = 28;
   private static final byte[] NONE = {};
 
   /**
-   * Encodes what does not stand in the row itself; empty where that is nothing.
+   * Encodes the per-field stamps. Returns an empty array if the row's own stamp covers all fields.
    *
-   * @param hidden vectors without a slot
+   * @param hidden the vectors of a deleted point, which has no vector slots
    */
   static byte[] encode(PointStamps stamps, Map<String, VectorValue> hidden, VectorSchema schema) {
     if (stamps.isPlain()) {
@@ -96,7 +96,7 @@ record RowCells(PointStamps stamps, Map<String, VectorValue> vectors) {
     return new Stamp(new PeerId(in.getLong()), in.getInt(), in.getLong(), in.getLong());
   }
 
-  /** What {@link #encode} wrote for a row with this existence. */
+  /** Decodes the output of {@link #encode} for a row with the given existence stamp. */
   static RowCells decode(Stamp existence, boolean alive, byte[] cells, VectorSchema schema) {
     if (cells.length == 0) {
       return new RowCells(new PointStamps(existence, alive, null, Map.of(), Map.of()), Map.of());

@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Codes of the vectors of a segment that has no graph: made when first asked for, about a
- * microsecond each, and extended when vectors have come. Any thread.
+ * In-memory 1-bit codes for a segment without a graph. Computed lazily, at about a microsecond per
+ * vector, and extended as the segment grows. Thread-safe.
  */
 final class RowCodes {
 
@@ -22,8 +22,8 @@ final class RowCodes {
   private static final int LEAST_STEP = 64;
 
   /**
-   * A search gives one of so many parts of the time that it is allowed: 60 ms of the usual minute.
-   * In a JVM that has just started, a code takes many times as long as later.
+   * A search spends at most its timeout divided by this on encoding: 60 ms by default. The limit
+   * matters before JIT compilation, when encoding is many times slower.
    */
   private static final int PARTS_OF_TIME = 1000;
 
@@ -35,7 +35,9 @@ final class RowCodes {
   private record Known(SignTable table, int count) {}
 
   /**
-   * @param vectors each of them by its number, as it is compared
+   * Creates an empty set of codes.
+   *
+   * @param vectors returns the preprocessed vector at an index
    */
   RowCodes(int dimension, Distance distance, IntFunction<float[]> vectors) {
     this.dimension = dimension;
@@ -43,7 +45,7 @@ final class RowCodes {
     this.vectors = vectors;
   }
 
-  /** Codes of at least the vectors below {@code bound}, of which there is at least one. */
+  /** Returns codes for at least the first {@code bound} vectors; {@code bound} must be positive. */
   SignTable upTo(int bound) {
     var codes = known;
     return codes != null && codes.count() >= bound
@@ -52,10 +54,10 @@ final class RowCodes {
   }
 
   /**
-   * Makes some codes for a search, and tells whether all below {@code bound} are there.
+   * Encodes more vectors within a time budget. Returns true if all below {@code bound} have codes.
    *
-   * @param worthNanos what they may cost in optimised code
-   * @param deadline the search's; only a small part of its time goes into codes
+   * @param worthNanos the budget, assuming JIT-compiled code
+   * @param deadline the search's deadline, of which encoding uses a small fraction
    */
   boolean catchUp(int bound, long worthNanos, Deadline deadline) {
     var codes = known;
@@ -102,7 +104,10 @@ final class RowCodes {
     return Arena.ofAuto().allocate(SignTable.bytes(rows, space.size()), Long.BYTES);
   }
 
-  /** The same table, in a larger place if it has to be; views of the old one stay true. */
+  /**
+   * Returns a table with capacity for {@code bound} codes, copying if needed. The old one stays
+   * valid.
+   */
   private static SignTable room(Known old, int bound) {
     var table = old.table();
     if (SignTable.bytes(bound, table.space().size()) <= table.memory().byteSize()) {

@@ -12,17 +12,17 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 
-/// What a segment knows of each row: one record of fixed size, little-endian, appended by one
-/// thread and read by any.
+/// A segment's row metadata: one fixed-size, little-endian record per row. One writer thread, any
+/// number of readers.
 ///
-/// | byte | holds |
+/// | offset | content |
 /// |---|---|
-/// | 0, 8 | upper and lower half of the id (upper half of a number: 0) |
+/// | 0, 8 | high and low half of the id (the high half of a numeric id is 0) |
 /// | 16 | number of the operation that wrote the row |
-/// | 24, 32, 40 | the stamp of the point's existence: hybrid-logical time, tick, peer |
-/// | 48, 56 | where the payload begins, how many bytes it has (0 = empty); top bit = some of them are {@link RowCells} |
+/// | 24, 32, 40 | the point's existence stamp: hybrid logical time, tick, peer |
+/// | 48, 56 | payload offset and length (0 if empty); top bit set if it has {@link RowCells} |
 /// | 60 | the stamp's clock |
-/// | 64.. | flags in words of 64: bit 0 = the id is a UUID, bit 1 + s = the row has the vector of slot s |
+/// | 64.. | 64-bit flag words: bit 0 = the id is a UUID, bit 1 + s = the row has vector slot s |
 final class RowFile {
   private static final int SHIFT = 14;
   private static final int ROWS_PER_CHUNK = 1 << SHIFT;
@@ -61,7 +61,7 @@ final class RowFile {
     return (1 + slots + 63) / 64;
   }
 
-  /** Bytes of one row in a segment with that many vectors. */
+  /** Returns the record size for a segment with this many vector slots. */
   static int strideBytes(int slots) {
     return FLAGS + flagWords(slots) * Long.BYTES;
   }
@@ -74,16 +74,16 @@ final class RowFile {
     return file;
   }
 
-  /** Rows in the file; for the appending thread. */
+  /** Returns the number of rows. Writer thread only. */
   int rows() {
     return Math.toIntExact(file.lengthBytes() / strideBytes);
   }
 
   /**
-   * Puts one record into a batch.
+   * Appends one record to a write batch.
    *
-   * @param payloadLength with the cells behind the payload, if there are any
-   * @param flags as many words as this file has
+   * @param payloadLength includes the per-field stamps, if any
+   * @param flags the flag words, sized for this file
    */
   void put(
       WriteBuffer batch,
@@ -172,12 +172,12 @@ final class RowFile {
     return chunk(row).get(INT, at(row) + 56) & ~HAS_CELLS;
   }
 
-  /** Whether there are {@link RowCells} behind the payload. */
+  /** Returns true if {@link RowCells} follow the row's payload. */
   boolean hasCells(int row) {
     return chunk(row).get(INT, at(row) + 56) < 0;
   }
 
-  /** The time of the stamp alone. */
+  /** Returns the hybrid logical time of the row's stamp. */
   long hlt(int row) {
     return chunk(row).get(LONG, at(row) + 24);
   }
@@ -191,7 +191,7 @@ final class RowFile {
     return low(row) == low && high(row) == high && isUuid(row) == uuid;
   }
 
-  /** Order of two rows' ids, as {@link PointId#compareTo}. */
+  /** Compares the ids of two rows, consistently with {@link PointId#compareTo}. */
   int compareIds(int row, RowFile other, int otherRow) {
     return compareIds(
         isUuid(row),
@@ -202,7 +202,7 @@ final class RowFile {
         other.low(otherRow));
   }
 
-  /** Order of a row's id and {@code id}. */
+  /** Compares a row's id with {@code id}. */
   int compareId(int row, PointId id) {
     return switch (id) {
       case PointId.Num(var value) -> compareIds(isUuid(row), high(row), low(row), false, 0, value);
