@@ -8,7 +8,6 @@ import io.sampo.cluster.formation.Liveness;
 import io.sampo.cluster.metadata.Metadata;
 import io.sampo.cluster.metadata.Peers;
 import io.sampo.cluster.recovery.Recoveries;
-import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -71,8 +70,6 @@ final class SelfCare {
                 executor));
     started.start();
     balancer = started;
-    new EarlierCoordinator(self, peers, metadata.catalog(), new Recoveries(recoveries()))
-        .start(SystemScheduler.INSTANCE);
     return started;
   }
 
