@@ -43,8 +43,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Points behind what is asked first: the strict mode of their collection and the quotas of this
- * node. Reads that took long for want of an index become issues.
+ * A points API decorator that enforces strict mode, rate limits and node quotas. It also reports
+ * slow reads that filter on unindexed fields as issues.
  */
 final class GuardedPoints implements PointsApi {
   private static final CompletionStage<Boolean> ADMITTED = CompletableFuture.completedStage(true);
@@ -54,9 +54,9 @@ final class GuardedPoints implements PointsApi {
   private final RateCharges charges;
 
   /**
-   * Who is asked.
+   * The collaborators of the admission checks.
    *
-   * @param nanoTime measures reads
+   * @param nanoTime the clock for timing reads
    */
   record Dependencies(
       Catalog catalog,
@@ -84,9 +84,9 @@ final class GuardedPoints implements PointsApi {
   }
 
   /**
-   * Reads.
+   * Checks a read against strict mode and the rate limit, then runs it.
    *
-   * @param stages the filter of each
+   * @param stages the filter of each query stage
    */
   private <T> CompletionStage<T> read(
       String collection,
@@ -106,7 +106,7 @@ final class GuardedPoints implements PointsApi {
         read);
   }
 
-  /** The same for queries, whose cost depends on their vectors. */
+  /** Checks and runs queries, whose rate limit cost depends on their vectors. */
   private <T> CompletionStage<T> search(
       String collection,
       ReadOptions options,
@@ -210,7 +210,7 @@ final class GuardedPoints implements PointsApi {
       Optional<StrictMode> strict,
       List<UpdateRequest> requests,
       Supplier<CompletionStage<T>> change) {
-    // Deletions are the way back below a quota.
+    // Deletes bypass quotas, because they are how a client gets back under one.
     if (requests.stream().allMatch(UpdateRequest.Delete.class::isInstance)) {
       return change.get();
     }

@@ -13,12 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
- * How much collections with limits on it hold: as shards said, and what was let through since. They
- * are asked again before a change is refused, and now and then, as other peers let changes through,
- * too. Thread-safe.
+ * Caches size estimates for collections with strict mode size limits: the size last reported by the
+ * shards plus the writes admitted since. The estimate is refreshed before a write is rejected, and
+ * periodically because other peers admit writes too. Thread-safe.
  */
 final class KnownSizes {
-  /** Changes after which shards are asked again. */
+  /** The number of writes after which an estimate is refreshed. */
   static final int LONGEST_TRUST = 32;
 
   private final Function<CollectionEntry, CompletionStage<Sizes>> shards;
@@ -31,15 +31,15 @@ final class KnownSizes {
   }
 
   /**
-   * Nothing is known.
+   * Creates an empty cache.
    *
-   * @param shards asks those of a collection
+   * @param shards fetches a collection's current size from its shards
    */
   KnownSizes(Function<CollectionEntry, CompletionStage<Sizes>> shards) {
     this.shards = shards;
   }
 
-  /** Lets a change through that may add so much, or fails with a refusal. */
+  /** Admits a write that may add up to {@code growth}, or fails if the collection is full. */
   CompletionStage<Void> admit(CollectionEntry entry, StrictMode mode, Sizes growth) {
     var last = known.get(entry.uuid());
     if (last != null && last.changes() < LONGEST_TRUST && mode.full(last.most()).isEmpty()) {
@@ -48,7 +48,7 @@ final class KnownSizes {
     }
     return shards
         .apply(entry)
-        .exceptionally(_ -> Sizes.NONE) // a shard that cannot be asked is for the change to tell of
+        .exceptionally(_ -> Sizes.NONE) // the write itself reports an unreachable shard
         .thenAccept(
             held -> {
               known.put(entry.uuid(), new Known(held.plus(growth), 0));
@@ -60,7 +60,7 @@ final class KnownSizes {
             });
   }
 
-  /** Forgets all others. */
+  /** Evicts the estimates of all collections except the given ones. */
   void keep(Set<UUID> collections) {
     known.keySet().retainAll(collections);
   }

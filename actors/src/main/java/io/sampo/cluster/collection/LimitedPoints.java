@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Points of which only so many requests change some at one time ({@code
- * storage.performance.update_rate_limit}); reads are not touched.
+ * A points API decorator that limits the number of concurrent updates ({@code
+ * storage.performance.update_rate_limit}). Reads pass through.
  */
 record LimitedPoints(PointsApi points, UpdatePermits permits) implements PointsApi {
   @Override

@@ -37,9 +37,9 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Both interfaces of clients, over the same routes.
+ * Builds the collections and points APIs of this peer over one routing table.
  *
- * @param internalPoints for the node's own reads, which strict mode and quotas do not apply to
+ * @param internalPoints for the node's own reads, which bypass strict mode and quotas
  */
 public record LocalApis(
     CollectionsApi collections,
@@ -49,13 +49,13 @@ public record LocalApis(
     Restoration restoration) {
 
   /**
-   * What they work on.
+   * The collaborators and settings of the client APIs.
    *
-   * @param reads reads shards of this peer
-   * @param management asks them for their figures
-   * @param begins begins changes that had to wait for others
-   * @param updatesAtOnce of clients; empty = no limit
-   * @param isResharding whether clients may have the number of shards changed
+   * @param reads the executor for local shard reads
+   * @param management the executor that collects shard statistics
+   * @param begins the executor that starts updates after they waited for a permit
+   * @param updatesAtOnce the limit on concurrent client updates; empty means unlimited
+   * @param isResharding true if resharding is enabled
    */
   public record Dependencies(
       Catalog catalog,

@@ -49,9 +49,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Points of collections, wherever their shards are. */
+/** Implements the points API by routing each request to local or remote shards. */
 final class LocalPoints implements PointsApi {
-  /** Points that a streamed scroll by id finds at a time. */
+  /** Points fetched per step of a streamed scroll in id order. */
   private static final int SCROLL_STEP = 500;
 
   private final RoutingTable routes;
@@ -65,10 +65,10 @@ final class LocalPoints implements PointsApi {
   private final Duration searchTimeout;
 
   /**
-   * Points along these routes.
+   * Creates the API over a routing table.
    *
-   * @param seeds of random samples
-   * @param reads where vectors are compared outside of shards
+   * @param seeds supplies seeds for random sampling
+   * @param reads the executor for vector scoring outside of shards
    */
   LocalPoints(
       RoutingTable routes,
@@ -94,7 +94,7 @@ final class LocalPoints implements PointsApi {
     return admit(collection, options).thenCompose(_ -> write(collection, request, options));
   }
 
-  /** Once for a whole request, so that an overloaded node has written nothing of it. */
+  /** Applies backpressure once per request, so that a rejected batch has written nothing. */
   private CompletionStage<Void> admit(String collection, WriteOptions options) {
     return refusable(() -> backlog.admit(routes.of(collection).entry().uuid(), options.timeout()));
   }
@@ -283,7 +283,7 @@ final class LocalPoints implements PointsApi {
     return filter == null ? Filter.ALL : filter;
   }
 
-  /** A refusal on the caller's thread is a failed stage like any other. */
+  /** Runs the work and converts a synchronous rejection into a failed stage. */
   private static <T> CompletionStage<T> refusable(Supplier<CompletionStage<T>> work) {
     try {
       return work.get();

@@ -19,11 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Charges queries and updates to the rate limits of strict mode. Their cost may depend on stored
- * data, which is then read first. If that read fails it counts nothing, and the request itself
- * reports the error. The methods throw or fail with a {@code RefusedException} over the limit.
+ * Charges queries and updates against strict mode's rate limits. If the cost depends on stored
+ * data, that data is read first; a failed read costs nothing, and the request itself reports the
+ * error. Methods throw or fail with a {@code RefusedException} when the limit is exceeded.
  *
- * @param points without strict mode
+ * @param points a points API that bypasses strict mode
  */
 record RateCharges(PointsApi points, RateLimits rates) {
   private static final CompletionStage<Long> NOTHING = CompletableFuture.completedStage(0L);
@@ -54,7 +54,7 @@ record RateCharges(PointsApi points, RateLimits rates) {
     return dense == null || dense.multivector();
   }
 
-  /** What a stored vector costs beyond its first token. */
+  /** Looks up a vector referenced by point id and returns its cost beyond the first token. */
   private CompletionStage<Long> extra(
       CollectionEntry entry, StoredVector vector, QueryRequest query, ReadOptions options) {
     var lookup =
@@ -75,7 +75,7 @@ record RateCharges(PointsApi points, RateLimits rates) {
         : point.vectors().values().stream().mapToLong(vector -> QueryCost.of(vector) - 1).sum();
   }
 
-  /** Takes the tokens of all updates of a request, or none. */
+  /** Charges all updates of a request atomically. */
   CompletionStage<?> updates(CollectionEntry entry, StrictMode mode, List<UpdateRequest> updates) {
     if (mode.writesPerMinute() == null) {
       return NOTHING;

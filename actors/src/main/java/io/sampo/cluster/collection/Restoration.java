@@ -39,15 +39,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives shards the points of others by writes, as clients would: each is logged, and all replicas
- * take it. A reader finds each point as it was or as it will be, never none in its place. What a
- * crash cuts short can be done again.
+ * Restores shards from snapshot data through ordinary logged, replicated writes. Concurrent readers
+ * see either the old or the restored version of a point, never a gap. Idempotent, so it can be
+ * repeated after a crash.
  */
 public final class Restoration {
-  /** Of the largest vectors some megabytes. */
+  /** Points per write; a few megabytes with the largest vectors. */
   private static final int PAGE = 256;
 
-  /** Pages that are written at a time: the log is busy while replicas apply. */
+  /** Writes in flight, so that WAL appends overlap with replicas applying earlier pages. */
   private static final int PAGES_AT_ONCE = 4;
 
   private static final Duration LONGEST_PAGE = Duration.ofMinutes(1);
@@ -60,27 +60,29 @@ public final class Restoration {
     this.routes = routes;
   }
 
-  /** Creates a collection that is like another one was, and waits until its replicas serve. */
+  /**
+   * Creates a collection with a snapshot's configuration and waits until its replicas are ready.
+   */
   public CompletionStage<Boolean> create(String collection, CollectionConfig config) {
     return collections.create(collection, config, null);
   }
 
-  /** Creates or replaces a payload index, whatever strict mode allows clients, and waits. */
+  /** Creates or replaces a payload index, bypassing strict mode, and waits for completion. */
   public CompletionStage<UpdateResult> createFieldIndex(
       String collection, JsonPath field, FieldSchema schema) {
     return collections.putFieldIndex(collection, field, schema, WriteOptions.WAIT);
   }
 
-  /** Has the shard hold the points of that view and no others. Blocks. */
+  /** Replaces the shard's points with those of {@code from}. Blocks. */
   public void fill(CollectionEntry entry, ShardId shard, LocalView from) {
     fill(entry, List.of(shard), List.of(from), true);
   }
 
   /**
-   * Divides the points of some views among shards. Blocks.
+   * Distributes the points of the sources over the shards by hash. Blocks.
    *
-   * @param shards all among which the points of one key are divided
-   * @param areAll whether these shards are to hold no others
+   * @param shards all shards of one shard key
+   * @param areAll true to delete points that are not in the sources
    */
   public void fill(
       CollectionEntry entry, List<ShardId> shards, List<? extends LocalView> from, boolean areAll) {
@@ -151,7 +153,7 @@ public final class Restoration {
     } while (next != null);
   }
 
-  /** One point more than a page says where the next one begins. */
+  /** Builds a scroll for one page plus one point, whose id is the next page's offset. */
   private static ShardRead.Scroll page(@Nullable PointId from, boolean whole) {
     return new ShardRead.Scroll(
         from,

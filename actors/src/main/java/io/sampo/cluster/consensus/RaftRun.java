@@ -34,21 +34,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The library's node from one opening of the store to its end, which is its first failure or the
- * group's wish. It is not ended, it is left: whatever it would still do is dropped, as in a crash.
- * All methods are called on the group's thread; the node works in turns, after each of which its
- * owner looks at it.
+ * One MicroRaft node instance, from opening the store until its first failure or shutdown. The node
+ * is abandoned rather than terminated: its pending tasks are dropped, as in a crash. Confined to
+ * the Raft thread; the owner inspects the node after each task.
  */
 final class RaftRun implements ScaledExecutor.Turns {
   private static final Logger LOG = LoggerFactory.getLogger(RaftRun.class);
 
   /**
-   * Entries that wait for their commit; 128 KiB each at most. The library's own bound is higher, to
-   * leave room for what new leaders append without asking.
+   * Limit on uncommitted entries, each up to 128 KiB. MicroRaft's own limit is set higher, to leave
+   * room for the no-op entries of new leaders.
    */
   private static final int MAX_PENDING_ENTRIES = 512;
 
-  /** One more than this go in a message: the library counts from the next one on. */
+  /** AppendEntries batch size. MicroRaft sends one entry more than this. */
   private static final int ENTRIES_IN_MESSAGE = 30;
 
   static {
@@ -84,9 +83,9 @@ final class RaftRun implements ScaledExecutor.Turns {
   private Set<MemberId> voters = Set.of();
 
   /**
-   * Builds the node; nothing runs yet.
+   * Builds the node from the store without starting it.
    *
-   * @param afterTurn is called after each turn
+   * @param afterTurn called after each task
    */
   RaftRun(
       RaftStart start,
@@ -154,15 +153,15 @@ final class RaftRun implements ScaledExecutor.Turns {
         .setLeaderElectionTimeoutMillis(pace.electionMillis())
         .setAppendEntriesRequestBatchSize(ENTRIES_IN_MESSAGE)
         .setCommitCountToTakeSnapshot(interval)
-        // The log has room for so many beside those to compact, and drops what does not fit.
+        // MicroRaft sizes its in-memory log from this and drops restored entries that do not fit.
         .setMaxPendingLogEntryCount(2 * MAX_PENDING_ENTRIES + restored.getLogEntries().size())
-        // A part from a member that cut its own snapshot would not fit the leader's.
+        // A follower's snapshot chunks would not match the leader's.
         .setTransferSnapshotsFromFollowersEnabled(false)
         .setRaftNodeReportPublishPeriodSecs(NEVER_SECONDS)
         .build();
   }
 
-  /** The library's way out. */
+  /** Adapts the Raft transport to MicroRaft's outbound interface. */
   private record Sender(RaftCodec codec, RaftTransport transport, RaftCounters counters)
       implements Transport {
     @Override
@@ -183,7 +182,7 @@ final class RaftRun implements ScaledExecutor.Turns {
     }
   }
 
-  // --- turns
+  // --- tasks
 
   @Override
   public void run(Runnable task) {
@@ -206,12 +205,12 @@ final class RaftRun implements ScaledExecutor.Turns {
     return within;
   }
 
-  /** When the owner asks for it after this turn. */
+  /** Defers an action until the owner has processed the current task. */
   void afterwards(Runnable task) {
     afterwards.add(task);
   }
 
-  /** Does what was put off until after the turn. */
+  /** Runs the deferred actions. */
   void doAfterwards() {
     var now = afterwards;
     afterwards = new ArrayList<>();
@@ -225,23 +224,26 @@ final class RaftRun implements ScaledExecutor.Turns {
     }
   }
 
-  /** Why it cannot go on. */
+  /** Returns the fatal error that stopped the node, or null. */
   @Nullable Throwable failure() {
     return failure;
   }
 
-  /** Whether it has to be built anew, with another interval, because of a snapshot it was sent. */
+  /**
+   * Returns true if a received snapshot requires rebuilding the node with a different snapshot
+   * interval.
+   */
   boolean isOutOfStep() {
     return guards.contains(Guard.CLOSE_SNAPSHOTS)
         && !SnapshotInterval.leavesNoGap(interval, state.log().snapshotIndex());
   }
 
-  /** Whether it left the group. */
+  /** Returns true if this member has been removed from the group. */
   boolean hasLeft() {
     return node.getStatus() == RaftNodeStatus.TERMINATED;
   }
 
-  /** Nothing of it runs any more, and the store is closed. */
+  /** Drops all further tasks and closes the store. */
   void end() {
     over = true;
     try {
@@ -251,7 +253,7 @@ final class RaftRun implements ScaledExecutor.Turns {
     }
   }
 
-  // --- what the group asks of it, each in a turn
+  // --- operations, each run as one task
 
   void start() {
     node.start()
@@ -271,7 +273,7 @@ final class RaftRun implements ScaledExecutor.Turns {
     }
   }
 
-  /** Called once in a heartbeat. */
+  /** Runs the periodic follower and election checks, once per heartbeat interval. */
   void beat() {
     if (node.getStatus() == RaftNodeStatus.INITIAL || hasLeft()) {
       return;
@@ -291,7 +293,7 @@ final class RaftRun implements ScaledExecutor.Turns {
         applied -> new RaftGroup.Applied(applied.getCommitIndex(), applied.getResult()));
   }
 
-  /** Completes with an index that was committed when a majority had answered. */
+  /** Confirms leadership with a quorum and completes with the commit index at that time. */
   CompletableFuture<Long> confirmLeadership() {
     var future = new OrderedFuture<Object>();
     new QueryTask(node, NoOp.INSTANCE, QueryPolicy.LINEARIZABLE, 0, Optional.empty(), future).run();
@@ -306,7 +308,7 @@ final class RaftRun implements ScaledExecutor.Turns {
     return changes.transferLeadership(to);
   }
 
-  /** Nothing is done where one is due, or was made, a few entries away. */
+  /** Takes a snapshot, unless the previous or next automatic one is only a few entries away. */
   CompletableFuture<?> snapshot() {
     return guards.contains(Guard.CLOSE_SNAPSHOTS)
             && !SnapshotInterval.allows(interval, state.log().snapshotIndex(), state.lastApplied())
@@ -314,7 +316,7 @@ final class RaftRun implements ScaledExecutor.Turns {
         : node.takeSnapshot();
   }
 
-  // --- what is seen of it
+  // --- status
 
   RaftView view(RaftView.Condition condition) {
     var effective = state.effectiveGroupMembers();
@@ -330,7 +332,7 @@ final class RaftRun implements ScaledExecutor.Turns {
         Optional.ofNullable(state.leader()).map(Endpoint::member),
         members,
         voters,
-        // After a restart the library knows less than the state has seen.
+        // After a restart, MicroRaft's indexes lag behind the persisted state machine.
         Math.max(state.commitIndex(), bridge.applied()),
         Math.max(state.lastApplied(), bridge.applied()),
         state.log().lastLogOrSnapshotIndex(),

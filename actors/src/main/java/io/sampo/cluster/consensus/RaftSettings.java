@@ -3,19 +3,20 @@ package io.sampo.cluster.consensus;
 import java.time.Duration;
 
 /**
- * What may be chosen of a group.
+ * The configurable Raft parameters.
  *
- * @param silenceLimit after so long without a word from the leader a member starts an election, and
- *     a leader that hears of no majority steps down; 100 ms .. 60 s. The same on all members, else
- *     the slowest decides
- * @param compactEntries a snapshot is made after so many entries; 0 = only when the log is as long
- *     as it may get, a million entries
+ * @param silenceLimit the leader timeout, 100 ms to 60 s: a follower starts an election and a
+ *     leader without quorum steps down after this long. Should be equal on all members; otherwise
+ *     the longest dominates
+ * @param compactEntries entries between snapshots; 0 means the maximum of about a million
  */
 public record RaftSettings(Duration silenceLimit, int compactEntries) {
   private static final Duration SHORTEST = Duration.ofMillis(100);
   private static final Duration LONGEST = Duration.ofSeconds(60);
 
-  /** The log's places are allocated at the start: 4 MiB of them. */
+  /**
+   * Maximum snapshot interval. The in-memory log is preallocated, which takes 4 MiB at this size.
+   */
   static final int MAX_COMPACT_ENTRIES = 1 << 20;
 
   public RaftSettings {

@@ -2,20 +2,23 @@ package io.sampo.cluster.consensus;
 
 import java.util.UUID;
 
-/** How a member comes to be. Once its store holds it, every later start continues it. */
+/**
+ * How a member starts: by bootstrapping a group, joining one or restoring its state. Once the store
+ * holds the member, every start resumes from the store.
+ */
 public sealed interface RaftStart {
   MemberId self();
 
-  /** In every message; messages of another cluster are dropped. */
+  /** Returns the cluster id. Every message carries it, and messages with another id are dropped. */
   UUID cluster();
 
-  /** The first member of a new group: its only voter. */
+  /** Bootstraps a new group with this member as its only voter. */
   record First(MemberId self, UUID cluster) implements RaftStart {}
 
   /**
-   * A member of a group that exists: it waits for the leader to call, and votes when promoted.
+   * Joins an existing group: waits for the leader's first message, and votes once promoted.
    *
-   * @param initial the member that began the group
+   * @param initial the member that bootstrapped the group
    */
   record Joiner(MemberId self, UUID cluster, MemberId initial) implements RaftStart {
     public Joiner {
@@ -25,6 +28,6 @@ public sealed interface RaftStart {
     }
   }
 
-  /** The member that the store holds; an empty store is a failure. */
+  /** Resumes the member persisted in the store. Fails if the store is empty. */
   record Restored(MemberId self, UUID cluster) implements RaftStart {}
 }

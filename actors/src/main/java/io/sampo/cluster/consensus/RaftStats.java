@@ -3,18 +3,18 @@ package io.sampo.cluster.consensus;
 import java.util.Map;
 
 /**
- * Counters of a group since it was made.
+ * Raft counters since the group was created.
  *
- * @param sent messages handed to the transport
- * @param received messages taken from it
- * @param oversize messages not sent because no frame holds them
- * @param undecodable messages dropped because they are damaged
- * @param foreign messages dropped because they are of another cluster or to another member
- * @param overflow messages dropped because too many were waiting
- * @param flushes writes of the log that were forced to disk
- * @param elections times this member stood for election
- * @param restarts times the node was built anew after a failure
- * @param guards how often each guard against a fault of the library had something to mend
+ * @param sent messages passed to the transport
+ * @param received messages accepted from the transport
+ * @param oversize messages not sent because they exceed the frame limit
+ * @param undecodable malformed messages dropped
+ * @param foreign messages dropped because they were for another cluster or member
+ * @param overflow messages dropped because the queue was full
+ * @param flushes log writes synced to disk
+ * @param elections elections started by this member
+ * @param restarts node restarts after a failure
+ * @param guards how often each MicroRaft workaround was triggered
  */
 public record RaftStats(
     long sent,

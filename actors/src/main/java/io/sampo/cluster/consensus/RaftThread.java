@@ -1,22 +1,20 @@
 package io.sampo.cluster.consensus;
 
 /**
- * The one thread of a group, and its time. A thread of its own, because it waits for the disk; a
- * simulation brings another.
+ * The single thread and clock of a Raft group. It is dedicated because it blocks on disk writes;
+ * simulations substitute a deterministic one.
  */
 public interface RaftThread {
-  /**
-   * Runs it after what was handed over before. Any thread may call; after the end it is dropped.
-   */
+  /** Queues a task in FIFO order. Thread-safe. Tasks submitted after shutdown are dropped. */
   void execute(Runnable task);
 
-  /** Runs it after a while; 0 is as soon as possible. */
+  /** Runs a task after a delay; 0 means as soon as possible. */
   void schedule(Runnable task, long delayNanos);
 
-  /** On the clock of {@code System.nanoTime}. */
+  /** Returns monotonic time, as {@code System.nanoTime} does. */
   long nanoTime();
 
-  /** What has not begun is dropped. The thread itself may call. */
+  /** Shuts the thread down and drops pending tasks. May be called from the thread itself. */
   void end();
 
   static RaftThread named(String name) {

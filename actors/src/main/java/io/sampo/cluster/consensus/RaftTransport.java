@@ -1,13 +1,16 @@
 package io.sampo.cluster.consensus;
 
-/** Carries messages between members. May lose, repeat and reorder them; never blocks or throws. */
+/**
+ * Carries Raft messages between members. It may lose, duplicate or reorder them, but never blocks
+ * or throws.
+ */
 public interface RaftTransport {
-  /** Sends, or drops and counts. */
+  /** Sends a message, or drops it and counts the drop. */
   void send(MemberId to, byte[] message);
 
-  /** Whether the member was heard of lately. */
+  /** Returns true if a message from the member arrived recently. */
   boolean isReachable(MemberId member);
 
-  /** No message is larger. */
+  /** Maximum size of an encoded message. */
   int MAX_MESSAGE_BYTES = 4 << 20;
 }

@@ -5,17 +5,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a member knows of its group at one moment.
+ * An immutable snapshot of one member's Raft status.
  *
- * @param leader empty while none is known
- * @param members voters and learners, as of the newest change in the log
- * @param voters those of them that vote
- * @param commit index of the last entry known to be committed
- * @param applied index of the last entry whose effect is in the replicated state here
- * @param last index of the last entry in the log here
- * @param matched on the leader: the last entry that each other member is known to hold
- * @param steady on the leader: who has answered it without a long gap for a silence limit
- * @param tickNanos when the group's thread last ran, on the clock of {@code System.nanoTime}
+ * @param leader empty if no leader is known
+ * @param members voters and learners, according to the latest membership entry in the log
+ * @param voters the voting members
+ * @param commit the commit index
+ * @param applied index of the last entry applied to the local state machine
+ * @param last index of the last entry in the local log
+ * @param matched on the leader, each follower's match index
+ * @param steady on the leader, the followers that have responded regularly for a full leader
+ *     timeout
+ * @param tickNanos when the Raft thread last ran, in {@code System.nanoTime} units
  */
 public record RaftView(
     MemberId self,
@@ -39,7 +40,7 @@ public record RaftView(
     steady = Set.copyOf(steady);
   }
 
-  /** What a member does in its term. */
+  /** The member's Raft role. */
   public enum Role {
     LEADER,
     CANDIDATE,
@@ -47,15 +48,15 @@ public record RaftView(
     LEARNER
   }
 
-  /** Whether the member takes part. */
+  /** The health of the local member. */
   public sealed interface Condition {
-    /** It does. */
+    /** The member is running normally. */
     record Working() implements Condition {}
 
-    /** It was stopped, or is no member any more. */
+    /** The member was stopped or removed from the group. */
     record Stopped() implements Condition {}
 
-    /** Its storage failed; it is started anew after a while. */
+    /** The member's storage failed; it restarts after a backoff. */
     record Failed(String reason) implements Condition {}
   }
 

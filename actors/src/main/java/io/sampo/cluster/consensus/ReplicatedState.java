@@ -3,24 +3,24 @@ package io.sampo.cluster.consensus;
 import java.util.List;
 
 /**
- * What the log's operations change, the same on every member. Called by the group's thread only.
- * After a restart entries come again that had their effect before: the implementation keeps its own
- * applied index with its state, and skips them. A throw means that the local storage failed; the
- * member stops and is started anew. Anything else that is wrong with an operation is an answer.
+ * The Raft state machine. It must be deterministic and is called only on the Raft thread. Applied
+ * entries are replayed after a restart, so the implementation persists its applied index and skips
+ * them. An exception signals a local storage failure and restarts the member; an invalid operation
+ * must be reported as a result instead.
  */
 public interface ReplicatedState {
-  /** Applies the operation at that index and returns the answer to whoever proposed it. */
+  /** Applies the operation at a log index and returns the result for its proposer. */
   Object apply(long index, byte[] operation);
 
-  /** Index of the last entry whose effect is in here. */
+  /** Returns the index of the last applied entry. */
   long applied();
 
-  /** The whole state in parts of at most {@link #MAX_CHUNK_BYTES}. */
+  /** Serializes the whole state into chunks of at most {@link #MAX_CHUNK_BYTES}. */
   List<byte[]> snapshot();
 
-  /** Replaces the whole state by a snapshot's, unless the state is as new. */
+  /** Replaces the state with a snapshot, unless the state is already at or past {@code index}. */
   void install(long index, List<byte[]> chunks);
 
-  /** So that a part fits a frame of the transport. */
+  /** Maximum snapshot chunk size, chosen to fit in one transport frame. */
   int MAX_CHUNK_BYTES = 256 << 10;
 }

@@ -5,9 +5,14 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/** The library's time: runs at the group's pace, never back, from a moment long after zero. */
+/**
+ * The clock given to MicroRaft: monotonic, and scaled so that one second equals one heartbeat
+ * interval.
+ */
 final class ScaledClock extends Clock {
-  /** To the library, whoever was last heard at 0 was not heard of for long. */
+  /**
+   * The clock's start value. It is large because MicroRaft expects timestamp 0 to mean long ago.
+   */
   private static final long FIRST_MILLIS = 1_000_000_000_000L;
 
   private final RaftThread thread;

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs the library's tasks as turns on the group's thread, its seconds at the group's {@link Pace}.
- * What counts its milliseconds are elections, which stay in real time, and the pause after a
- * message without answer, which belongs to the heartbeats.
+ * Runs MicroRaft's tasks on the Raft thread and converts their delays with {@link Pace}. Delays in
+ * seconds and the leader's resend backoff are scaled to the heartbeat interval; election timeouts
+ * stay in real time.
  */
 final class ScaledExecutor implements RaftNodeExecutor {
   private static final long MILLI_NANOS = 1_000_000;
@@ -22,12 +22,12 @@ final class ScaledExecutor implements RaftNodeExecutor {
   private final Turns turns;
   private boolean beating;
 
-  /** Where tasks run. */
+  /** Runs tasks on behalf of the executor. */
   interface Turns {
-    /** Runs the task, and then what has to follow each. */
+    /** Runs the task, followed by the owner's post-task processing. */
     void run(Runnable task);
 
-    /** Whether the caller is such a task. */
+    /** Returns true if called from inside a running task. */
     boolean within();
   }
 
@@ -38,7 +38,7 @@ final class ScaledExecutor implements RaftNodeExecutor {
     this.turns = turns;
   }
 
-  /** At once, if in a turn: then the caller is this group's and knows what it asks for. */
+  /** Runs the task inline if called from another Raft task, and queues it otherwise. */
   @Override
   public void execute(Runnable task) {
     if (turns.within()) {
@@ -61,12 +61,12 @@ final class ScaledExecutor implements RaftNodeExecutor {
   private long delayNanos(Runnable task, long delay, TimeUnit unit) {
     var nanos = unit.toNanos(delay);
     if (task instanceof HeartbeatTask && !beating) {
-      // A single voter takes the lead in its heartbeat: why should it wait for the first?
+      // A single voter becomes leader in its heartbeat task, so run the first one immediately.
       beating = true;
       return 0;
     }
     if (task instanceof LeaderElectionTimeoutTask || task instanceof PreVoteTimeoutTask) {
-      // The library's own noise is 100 ms; two candidates part sooner with more.
+      // MicroRaft adds only 100 ms of jitter; more resolves split votes sooner.
       return nanos + random.nextLong(Math.max(1, nanos * 2 / 3 / MILLI_NANOS)) * MILLI_NANOS;
     }
     return unit == TimeUnit.SECONDS || task instanceof LeaderBackoffResetTask

@@ -3,15 +3,16 @@ package io.sampo.cluster.consensus;
 import io.microraft.impl.log.RaftLog;
 
 /**
- * When snapshots are made. The library makes one at every multiple of an interval, and keeps a
- * tenth of the interval's entries before it. It takes for granted that they are there: but where
- * the snapshot before is closer than that, they are not. So no two may be.
+ * Keeps Raft snapshots far enough apart. MicroRaft snapshots at every multiple of the interval and
+ * retains a tenth of an interval of earlier entries. It assumes that those entries exist, which is
+ * false if the previous snapshot was closer than that.
  */
 final class SnapshotInterval {
   private SnapshotInterval() {}
 
   /**
-   * The smallest interval from the wanted one on that suits a log that begins behind a snapshot.
+   * Returns the smallest interval of at least {@code wanted} that is safe after a snapshot at
+   * {@code snapshotIndex}.
    */
   static int after(long snapshotIndex, int wanted) {
     var interval = wanted;
@@ -21,12 +22,18 @@ final class SnapshotInterval {
     return interval;
   }
 
-  /** Whether the next snapshot is far enough from this one. */
+  /**
+   * Returns true if the next automatic snapshot is far enough from the one at {@code
+   * snapshotIndex}.
+   */
   static boolean leavesNoGap(int interval, long snapshotIndex) {
     return next(interval, snapshotIndex) - kept(interval) >= snapshotIndex;
   }
 
-  /** Whether another snapshot is far enough from both the last and the next one. */
+  /**
+   * Returns true if an extra snapshot at index {@code another} is far enough from the previous and
+   * the next one.
+   */
   static boolean allows(int interval, long snapshotIndex, long another) {
     return another - kept(interval) >= snapshotIndex && leavesNoGap(interval, another);
   }

@@ -9,11 +9,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state as the library sees it. After a failure nothing more is applied.
+ * Adapts the replicated state to MicroRaft's state machine interface. After a failure, no more
+ * entries are applied.
  *
- * <p>A snapshot's first part is the index that the state has reached. It may be higher than the
- * snapshot's own: after a restart the library counts from its last snapshot, the state does not go
- * back.
+ * <p>A snapshot's first chunk holds the state's applied index. It can exceed the snapshot's index,
+ * because after a restart MicroRaft replays from its last snapshot while the persisted state does
+ * not roll back.
  */
 final class StateBridge implements StateMachine {
   private final ReplicatedState state;
@@ -23,8 +24,10 @@ final class StateBridge implements StateMachine {
   private @Nullable RuntimeException failure;
 
   /**
-   * @param failStop whether the first failure is the last; anything else is for tests
-   * @param failed is told of a failure before the library is, which would go on
+   * Wraps a state machine.
+   *
+   * @param failStop true to reject all calls after the first failure; false only in tests
+   * @param failed notified of a failure before MicroRaft, which would ignore it
    */
   StateBridge(ReplicatedState state, boolean failStop, Consumer<RuntimeException> failed) {
     this.state = state;
@@ -33,7 +36,7 @@ final class StateBridge implements StateMachine {
     this.applied = state.applied();
   }
 
-  /** Index of the last entry whose effect is in the state. */
+  /** Returns the index of the last applied entry. */
   long applied() {
     return applied;
   }

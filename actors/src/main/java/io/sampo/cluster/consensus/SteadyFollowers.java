@@ -6,12 +6,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which followers have held a part of the log and answered the leader for a whole silence limit
- * without a long gap. A member that has just got the log applies it with code that is still cold,
- * while the rest of it starts: on a busy machine it then falls silent, for seconds.
+ * Tracks which followers have replicated entries and responded without a long gap for a full leader
+ * timeout. A member that has just joined is still warming up and can stall for seconds on a busy
+ * machine.
  */
 final class SteadyFollowers {
-  /** An answer to the last heartbeat may be under way, and one may be late. */
+  /** Longest tolerated gap: two heartbeat intervals, for one response in flight and one late. */
   private static final long LONGEST_GAP_MILLIS = 2_000;
 
   private final int heartbeats;
@@ -19,20 +19,20 @@ final class SteadyFollowers {
   private Set<MemberId> members = Set.of();
 
   /**
-   * Nobody has answered yet.
+   * Creates an empty tracker.
    *
-   * @param heartbeats in a silence limit
+   * @param heartbeats heartbeats per leader timeout
    */
   SteadyFollowers(int heartbeats) {
     this.heartbeats = heartbeats;
   }
 
   /**
-   * Called once in a heartbeat.
+   * Updates the tracker; called once per heartbeat interval.
    *
-   * @param answers when each follower that holds a part of the log has answered last; empty where
-   *     this member does not lead
-   * @param nowMillis of the library's time, as those of the answers
+   * @param answers last response time of each follower that has replicated entries; empty unless
+   *     this member is the leader
+   * @param nowMillis the current time; all times use MicroRaft's clock
    */
   void beat(Map<MemberId, Long> answers, long nowMillis) {
     answered.keySet().retainAll(answers.keySet());
@@ -51,7 +51,7 @@ final class SteadyFollowers {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** As of the last heartbeat. */
+  /** Returns the stable followers as of the last heartbeat. */
   Set<MemberId> members() {
     return members;
   }

@@ -12,7 +12,9 @@ import java.util.Collection;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Values of the log in its store as bytes: a version, then the parts of {@link ModelCodec}. */
+/**
+ * Encodes the values of the Raft store: a version byte, then a structure from {@link ModelCodec}.
+ */
 final class StoredValues {
   private static final int VERSION = 1;
 
@@ -49,7 +51,7 @@ final class StoredValues {
     return out.toBytes();
   }
 
-  /** Members from before the first entry. */
+  /** Returns the initial membership, at log index 0. */
   static RaftGroupMembersView view(
       Collection<RaftEndpoint> members, Collection<RaftEndpoint> voters) {
     return MODELS
@@ -64,7 +66,10 @@ final class StoredValues {
     return writer().int32(term).member(votedFor).toBytes();
   }
 
-  /** Term 0 where none was written yet: a learner that was never called has none. */
+  /**
+   * Reads the persisted term and vote. Returns term 0 for a learner that no leader has contacted
+   * yet.
+   */
   static RaftTermPersistentState term(KeyValueStore store) {
     var value = store.get(RaftKeys.term());
     var term = MODELS.createRaftTermPersistentStateBuilder();

@@ -1,6 +1,6 @@
 /**
- * One log that all peers agree on (Raft). Knows operations as bytes and members as numbers, and
- * must not know what the operations mean.
+ * Raft consensus, built on MicroRaft. This package treats operations as opaque bytes and members as
+ * numeric ids.
  */
 @NullMarked
 package io.sampo.cluster.consensus;

@@ -16,11 +16,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a backup consists of, as it is kept.
+ * The stored JSON descriptor of a backup.
  *
- * @param format raised when older programs can no longer read what is written
- * @param peer that made it, and keeps the files of all its backups together
- * @param aliases of these collections
+ * @param format format version, raised when older releases cannot read the new layout
+ * @param peer the peer that created the backup; its backups share one set of data files
+ * @param aliases the aliases of the backed-up collections
  */
 record BackupRecord(
     int format,
@@ -34,9 +34,9 @@ record BackupRecord(
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
   /**
-   * A collection.
+   * One collection in the backup.
    *
-   * @param manifests of its shards, which tell the files of each
+   * @param manifests each shard's manifest, which lists its files
    */
   record Part(SnapshotHeader.Content content, Map<Integer, String> manifests) {
     private boolean isComplete() {
@@ -53,7 +53,10 @@ record BackupRecord(
     }
   }
 
-  /** The keys of the files of {@code owner} that it needs; empty if a manifest is unreadable. */
+  /**
+   * Returns the keys of the files of peer {@code owner} that this backup references, or empty if a
+   * manifest is unreadable.
+   */
   Optional<Set<String>> keysOf(long owner) {
     try {
       return Optional.of(
@@ -94,7 +97,9 @@ record BackupRecord(
     }
   }
 
-  /** Enough to list the backup. Settings and manifests are validated when it is restored. */
+  /**
+   * Checks the fields needed to list the backup. Settings and manifests are validated on restore.
+   */
   private boolean isComplete() {
     return collections != null
         && aliases != null

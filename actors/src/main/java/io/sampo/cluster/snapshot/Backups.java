@@ -50,15 +50,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps in the store of snapshots a record for each backup, and each file once under its key. One
- * change at a time.
+ * Incremental backups in the snapshot store: one descriptor per backup, plus data files
+ * deduplicated by key. Create, restore and delete run one at a time.
  */
 final class Backups implements BackupsApi {
   private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
   private static final Disk DISK = LocalDisk.INSTANCE;
   private static final Recovery AS_IT_WAS = new Recovery(Recovery.Priority.SNAPSHOT, null, null);
 
-  /** Of the disk, left for the data themselves. */
+  /** A restore leaves 1/20 of the disk free for live data. */
   private static final int RESERVED_SHARE = 20;
 
   /** With the backoff doubling after each attempt, a backup waits about six seconds in all. */
@@ -72,12 +72,12 @@ final class Backups implements BackupsApi {
       DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss", Locale.ROOT);
 
   /**
-   * What it works with.
+   * The collaborators of the backup service.
    *
-   * @param turn has one restoration or backup at a time
-   * @param temporary names a file or folder that does not exist yet
-   * @param looks does what takes moments
-   * @param copies may wait for the disk and for other peers
+   * @param turn the lock that serializes restores and backups
+   * @param temporary supplies an unused temporary path
+   * @param looks the executor for short tasks such as listing
+   * @param copies the executor for long tasks that block on disk or other peers
    */
   record Dependencies(
       PeerId self,
@@ -155,12 +155,12 @@ final class Backups implements BackupsApi {
             .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  // ---- Making one.
+  // ---- Create
 
   private record HeldCollections(Collection<CollectionEntry> entries, List<Held> shards) {}
 
   /**
-   * Holds the shards of the named collections, or of all. A collection that is being created or
+   * Pins the shard files of the named collections, or of all. A collection that is being created or
    * deleted has shards that are not open, so a failed attempt is retried with the current catalog.
    */
   private HeldCollections hold(List<String> named) {
@@ -186,7 +186,7 @@ final class Backups implements BackupsApi {
     return failure instanceof RefusedException e && !(e.refusal() instanceof Refusal.Internal);
   }
 
-  /** The current state of those collections that still exist. */
+  /** Returns the current catalog entries of the collections that still exist. */
   private Collection<CollectionEntry> current(Collection<CollectionEntry> entries) {
     var state = dependencies.catalog().state();
     return entries.stream().flatMap(entry -> state.collection(entry.uuid()).stream()).toList();
@@ -268,7 +268,7 @@ final class Backups implements BackupsApi {
     return RECORDS + "/files/" + peer;
   }
 
-  /** Of all files that backups of that peer have. */
+  /** Returns the keys of all stored backup files of a peer. */
   private Set<String> keys(long peer) {
     return keys(peer, _ -> true);
   }
@@ -280,7 +280,7 @@ final class Backups implements BackupsApi {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  // ---- Finding one.
+  // ---- Look up
 
   private Kept find(String backup) {
     return (backup.indexOf('/') < 0 && backup.indexOf('\0') < 0
@@ -306,7 +306,10 @@ final class Backups implements BackupsApi {
     return dependencies.memory().open(MemoryBudget.Use.REQUEST);
   }
 
-  /** One invalid record must not block listing and deleting. */
+  /**
+   * Reads a descriptor, or returns empty if it is invalid, so that it cannot block listing and
+   * deleting.
+   */
   private Optional<BackupRecord> readIfValid(Kept file) {
     try {
       return Optional.of(read(file));
@@ -357,7 +360,7 @@ final class Backups implements BackupsApi {
     unneeded.forEach(key -> dependencies.store().remove(place(peer, key)));
   }
 
-  // ---- Restoring one.
+  // ---- Restore
 
   private void restoreNow(String backup, List<String> named) {
     var record = read(find(backup));
@@ -404,7 +407,7 @@ final class Backups implements BackupsApi {
     return chosen;
   }
 
-  /** All files of all shards, each as it was. */
+  /** Downloads and verifies the files of every shard to be restored. */
   private void fetch(long peer, List<BackupRecord.Part> wanted, ExtractedShards into)
       throws BadSnapshotException {
     var folder = into.folder();

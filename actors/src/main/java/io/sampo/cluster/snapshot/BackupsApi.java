@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Backups of whole collections, whatever peers their shards are on. They are kept where snapshots
- * are; files that an earlier backup has are not kept twice. Stages fail with {@link
- * io.sampo.storage.model.RefusedException}. May be called from any thread.
+ * Incremental, cluster-wide backups of collections. Backups share the snapshot store, and a file
+ * that an earlier backup contains is not stored again. Stages fail with {@link
+ * io.sampo.storage.model.RefusedException}. Thread-safe.
  */
 public interface BackupsApi {
   /**
-   * A backup.
+   * The description of a backup returned to clients.
    *
-   * @param created in the time zone of the server, to the second
-   * @param sizeBytes of all files that it needs
-   * @param addedBytes of those that no earlier one had
+   * @param created creation time in the server's time zone, to the second
+   * @param sizeBytes total size of the files that it references
+   * @param addedBytes size of the files that no earlier backup contained
    */
   record Backup(
       String name,
@@ -25,24 +25,23 @@ public interface BackupsApi {
       long addedBytes) {}
 
   /**
-   * Makes one of all that is acknowledged by now, while reads and writes go on.
+   * Backs up all writes acknowledged so far, without blocking reads or writes.
    *
-   * @param collections or aliases of them; none = all there are
+   * @param collections collection names or aliases; empty means all
    */
   CompletionStage<Backup> create(List<String> collections);
 
-  /** All that are kept, oldest first. */
+  /** Lists all backups, oldest first. */
   CompletionStage<List<Backup>> list();
 
   /**
-   * Has collections hold what the backup has of them; those that are not there are made, with as
-   * many replicas as they had. Refused before anything changes where the backup is damaged or does
-   * not fit.
+   * Restores collections from a backup, creating missing ones with their original replication
+   * factor. A corrupt or incompatible backup is rejected before anything changes.
    *
-   * @param collections none = all that the backup has
+   * @param collections the collections to restore; empty means all
    */
   CompletionStage<Boolean> restore(String backup, List<String> collections);
 
-  /** Removes it, and the files that no other one needs. */
+  /** Deletes a backup and the files that no other backup references. */
   CompletionStage<Boolean> delete(String backup);
 }

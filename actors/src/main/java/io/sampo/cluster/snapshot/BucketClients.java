@@ -25,7 +25,9 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 final class BucketClients {
   static final Duration FIRST_BACKOFF = Duration.ofMillis(250);
 
-  /** With {@link #FIRST_BACKOFF} and jitter the pauses add up to 1.5 to 3 minutes. */
+  /**
+   * Attempts per request. With {@link #FIRST_BACKOFF} and jitter, retries span 1.5 to 3 minutes.
+   */
   static final int MAX_ATTEMPTS = 13;
 
   private static final int MAX_BACKOFF_FACTOR = 120;
@@ -34,14 +36,14 @@ final class BucketClients {
 
   private BucketClients() {}
 
-  /** Contacts nothing but the bucket itself, and that only when it is used. */
+  /** Builds an S3 client that connects lazily and contacts only the bucket's endpoint. */
   static S3Client of(BucketSettings settings, Duration firstBackoff) {
     var client =
         S3Client.builder()
             .region(Region.of(settings.region()))
             .credentialsProvider(StaticCredentialsProvider.create(credentials(settings)))
             .defaultsMode(DefaultsMode.STANDARD)
-            // Not every implementation of the protocol knows its optional checksums.
+            // Not every S3-compatible service supports the optional checksums.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .overrideConfiguration(config -> config.retryStrategy(retries(firstBackoff)))
@@ -90,7 +92,7 @@ final class BucketClients {
             client.overrideConfiguration().toBuilder().addExecutionInterceptor(host).build());
   }
 
-  /** Runs before the request is signed. */
+  /** Replaces the request's host name before the request is signed. */
   private record HostOverride(String host) implements ExecutionInterceptor {
     @Override
     public SdkHttpRequest modifyHttpRequest(

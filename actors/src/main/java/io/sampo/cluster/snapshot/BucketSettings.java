@@ -4,11 +4,11 @@ import java.net.URI;
 import java.util.Optional;
 
 /**
- * A bucket of Amazon S3, or of what speaks its protocol.
+ * The location and credentials of a bucket in Amazon S3 or a compatible service.
  *
- * @param prefix the folder in it below which all files lie, with a slash at its end; may be empty
- * @param sessionToken of temporary credentials
- * @param endpoint of the service; empty = Amazon's in that region
+ * @param prefix key prefix of all objects; empty or ending in a slash
+ * @param sessionToken the token of temporary credentials
+ * @param endpoint the service URL; empty means Amazon's endpoint for the region
  */
 public record BucketSettings(
     String bucket,
@@ -23,7 +23,7 @@ public record BucketSettings(
     prefix = folder.isEmpty() ? "" : folder + "/";
   }
 
-  /** With permanent credentials. */
+  /** Creates settings with long-term credentials. */
   public BucketSettings(
       String bucket,
       String prefix,
@@ -34,7 +34,7 @@ public record BucketSettings(
     this(bucket, prefix, region, accessKey, secretKey, Optional.empty(), endpoint);
   }
 
-  /** Keys stay out of logs. */
+  /** Returns the S3 URL without credentials, so that it is safe to log. */
   @Override
   public String toString() {
     return "s3://" + bucket + (prefix.isEmpty() ? "" : "/" + prefix);

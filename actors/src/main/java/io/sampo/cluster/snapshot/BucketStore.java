@@ -27,11 +27,11 @@ import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/**
- * A bucket of S3. Large files go there in parts, which are read from the disk while they are sent.
- */
+/** A snapshot store in an S3 bucket. Large files are streamed from disk as multipart uploads. */
 record BucketStore(BucketSettings settings, S3Client client) implements SnapshotStore {
-  /** A part that fails is sent again as a whole. S3 takes none below 5 MiB but the last. */
+  /**
+   * Minimum part size. A failed part is resent whole, and S3 requires 5 MiB for all but the last.
+   */
   private static final long SMALLEST_PART_BYTES = 16L << 20;
 
   private static final int MOST_PARTS = 10_000;
@@ -92,7 +92,10 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
     return resuming(name, first, offsetBytes, lengthBytes);
   }
 
-  /** The ETag keeps a download from continuing in an object that was replaced meanwhile. */
+  /**
+   * Wraps a download so that it resumes after a broken connection. The ETag check fails the resume
+   * if the object was replaced.
+   */
   private InputStream resuming(
       String name, ResponseInputStream<GetObjectResponse> first, long offset, long length) {
     var tag = first.response().eTag();
@@ -188,17 +191,17 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
     return parts;
   }
 
-  /** Parts that stay would be paid for. */
+  /** Aborts a multipart upload, because S3 bills for orphaned parts. */
   private void giveUp(String name, String upload) {
     try {
       client.abortMultipartUpload(
           request -> request.bucket(settings.bucket()).key(key(name)).uploadId(upload));
     } catch (SdkException _) {
-      // what went wrong before is told
+      // The caller reports the original failure.
     }
   }
 
-  /** Read anew for each attempt. */
+  /** Returns a request body that rereads the file range on each retry. */
   private static RequestBody part(Path file, long offsetBytes, long lengthBytes) {
     return RequestBody.fromContentProvider(
         () -> WholeFiles.read(file, offsetBytes, lengthBytes), lengthBytes, BINARY);
@@ -218,7 +221,7 @@ record BucketStore(BucketSettings settings, S3Client client) implements Snapshot
                 content));
   }
 
-  /** A bucket with Object Lock takes no upload without it. */
+  /** Computes the Content-MD5 header, which buckets with Object Lock require. */
   private static String md5(RequestBody content) {
     try (var in = content.contentStreamProvider().newStream()) {
       return Md5Utils.md5AsBase64(in);

@@ -25,14 +25,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of the requests that create a collection and a payload index, applied to settings that
- * were read from a snapshot or backup. Any member of those may be missing, whatever its type says.
+ * Validates collection and payload index settings read from a snapshot or backup, with the same
+ * rules as the create requests. The input is untrusted, so any field may be null regardless of its
+ * annotations.
  */
 record ConfigRules(Violations violations) {
-  /** The depth to which requests may nest JSON. */
+  /** Maximum JSON nesting depth, the same as for requests. */
   private static final int MAX_DEPTH = 128;
 
-  /** Reports a missing value. */
+  /** Returns true if the value is present, and records a violation otherwise. */
   boolean present(String path, @Nullable Object value) {
     check(value != null, path, "is missing");
     return value != null;

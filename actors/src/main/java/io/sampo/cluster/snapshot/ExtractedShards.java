@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The shards of a snapshot or backup in a temporary folder, before they are restored. Blocks. */
+/**
+ * The shards of a snapshot or backup, extracted to a temporary folder for restoring. Methods block.
+ */
 record ExtractedShards(Path folder, Reservation memory) {
   private static final Disk DISK = LocalDisk.INSTANCE;
 
@@ -40,7 +42,7 @@ record ExtractedShards(Path folder, Reservation memory) {
     }
   }
 
-  /** Adds to the shard of a partial snapshot the files that it shares with the local replica. */
+  /** Completes a partial snapshot by adding the files that it shares with the local replica. */
   void complete(SnapshotFit fit, Supplier<HeldReplica> own) throws BadSnapshotException {
     var copy = copy(fit, fit.shards().getFirst());
     var manifest = manifest(copy);
@@ -79,7 +81,10 @@ record ExtractedShards(Path folder, Reservation memory) {
     return JsonMemory.reserved(DISK.read(file), memory);
   }
 
-  /** Invalid content is a fault of the snapshot; other storage failures are this node's. */
+  /**
+   * Runs a read and reports corrupt data as a bad snapshot. Other storage failures propagate as
+   * node errors.
+   */
   <T> T read(Supplier<T> reader) throws BadSnapshotException {
     try {
       return reader.get();

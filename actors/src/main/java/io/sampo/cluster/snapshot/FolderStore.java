@@ -12,18 +12,18 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A folder of this peer. An {@link UnpackedSnapshot} in it counts as a file.
+ * A snapshot store in a local folder. An {@link UnpackedSnapshot} counts as one file.
  *
- * <p>The first part of a name with several parts is a collection, whose folder has the {@linkplain
- * FileNames#portable portable form} of its name. Files in a folder with exactly the collection's
- * name, where earlier builds wrote and operators may copy them, are found too.
+ * <p>The first segment of a nested name is a collection, whose folder uses the {@linkplain
+ * FileNames#portable portable encoding} of its name. Lookups also check a folder with the literal
+ * collection name, where older releases wrote and operators may copy snapshots.
  */
 record FolderStore(Path folder) implements SnapshotStore {
   private static final Disk DISK = LocalDisk.INSTANCE;
 
   /**
-   * The store in that folder. Where the file system ignores case, a folder {@code Books} would also
-   * serve the collection {@code books}, so it gets its portable name.
+   * Opens the store. On a case-insensitive file system, a folder such as {@code Books} is renamed
+   * to its portable name so that it does not also match the collection {@code books}.
    */
   static FolderStore open(Path folder) {
     for (var child : DISK.exists(folder) ? FileNames.children(folder) : List.<Path>of()) {
@@ -54,7 +54,7 @@ record FolderStore(Path folder) implements SnapshotStore {
         .toList();
   }
 
-  /** Where a file or folder of that name may be; new files go to the first place. */
+  /** Returns the candidate paths for a name. New files are written to the first. */
   private List<Path> places(String name) {
     int slash = name.indexOf('/');
     var collection = slash < 0 ? "" : name.substring(0, slash);
@@ -65,14 +65,17 @@ record FolderStore(Path folder) implements SnapshotStore {
         : List.of(current, FileNames.resolve(folder, name));
   }
 
-  /** Reads the listing, as a look-up may also find the folder of a name that is spelled alike. */
+  /**
+   * Returns true if a folder has exactly this name. Checks the listing, because the file system may
+   * match other spellings.
+   */
   private boolean hasFolder(String collection) {
     return !FileNames.isHashed(collection)
         && DISK.exists(FileNames.resolve(folder, collection))
         && DISK.list(folder).contains(collection);
   }
 
-  /** Where the file of that name is, if there is one. */
+  /** Returns the path of the named file, which may not exist. */
   private Path locate(String name) {
     var places = places(name);
     return places.size() == 1 || DISK.exists(places.getFirst())

@@ -10,9 +10,9 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 
-/** What the header of a snapshot or backup must satisfy, whatever it is restored into. */
+/** Validates the header of a snapshot or backup, independently of the restore target. */
 final class HeaderRules {
-  /** As for a request that creates a shard key. */
+  /** The same limit as for a request that creates a shard key. */
   private static final int MAX_SHARDS_PER_KEY = 10_000;
 
   private final Violations violations = new Violations();

@@ -8,18 +8,21 @@ import io.sampo.storage.shard.FrozenFiles;
 import io.sampo.transfer.files.RemoteFiles;
 import java.nio.file.Path;
 
-/** A replica of whatever peer, whose files stay as they are until this is closed. Blocks. */
+/**
+ * A local or remote replica whose files are pinned at a point in time until it is closed. Methods
+ * block.
+ */
 sealed interface HeldReplica extends AutoCloseable {
-  /** Tells what the files are. */
+  /** Returns the shard manifest, which lists the pinned files. */
   byte[] manifest();
 
-  /** Writes one of them to a new file. */
+  /** Copies one pinned file to a new local file. */
   void fetch(ShardFile file, Path to);
 
   @Override
   void close();
 
-  /** Of this peer. */
+  /** A pinned replica on this peer. */
   record Here(FrozenFiles files) implements HeldReplica {
     @Override
     public byte[] manifest() {
@@ -37,7 +40,7 @@ sealed interface HeldReplica extends AutoCloseable {
     }
   }
 
-  /** Of another one. */
+  /** A pinned replica on another peer. */
   record Elsewhere(RemoteFiles files, PeerId peer, ReplicaId replica, long hold, byte[] manifest)
       implements HeldReplica {
     @Override

@@ -4,10 +4,12 @@ import io.sampo.storage.model.Reservation;
 
 /** Reserves memory for parsing a header, manifest or backup record of untrusted size. */
 final class JsonMemory {
-  /** A tree node, its entry in the parent, and the object that it is mapped to. */
+  /**
+   * Estimated heap per JSON value: the tree node, its entry in the parent and the mapped object.
+   */
   private static final int BYTES_PER_VALUE = 160;
 
-  /** Copies of the text, and strings decoded from it. */
+  /** Estimated heap per input byte: copies of the text and the strings decoded from it. */
   private static final int BYTES_PER_BYTE = 3;
 
   private JsonMemory() {}

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Snapshots of this peer, in a folder or in a bucket. */
+/** Implements the snapshot API for this peer, on a local folder or an S3 bucket. */
 public final class LocalSnapshots implements SnapshotsApi {
   private static final Logger LOG = LoggerFactory.getLogger(LocalSnapshots.class);
   private static final Recovery AS_IT_WAS = new Recovery(Recovery.Priority.SNAPSHOT, null, null);
@@ -51,14 +51,14 @@ public final class LocalSnapshots implements SnapshotsApi {
   private static final Disk DISK = LocalDisk.INSTANCE;
 
   /**
-   * What it works with.
+   * The collaborators of the snapshot service.
    *
-   * @param files of the replicas
-   * @param others of other peers, where there are any
-   * @param shards opens the copy of a shard, to be read and closed
-   * @param counts is told of each
-   * @param looks does what takes moments
-   * @param copies copies whole snapshots
+   * @param files access to the files of local replicas
+   * @param others access to the files of other peers; empty on a single node
+   * @param shards opens an extracted shard for reading
+   * @param counts metrics for running and finished snapshots
+   * @param looks the executor for short tasks such as listing
+   * @param copies the executor for long tasks that copy whole snapshots
    */
   public record Dependencies(
       SnapshotSettings settings,
@@ -86,10 +86,10 @@ public final class LocalSnapshots implements SnapshotsApi {
   private final PartialSnapshots partial;
   private final Backups backups;
 
-  /** Names of snapshots that are on their way into the store. */
+  /** Names reserved for snapshots that are being added to the store. */
   private final Set<String> claimed = new HashSet<>();
 
-  /** Two at a time in one collection would leave some points of each. */
+  /** Serializes restores. Two concurrent restores of one collection would mix their points. */
   private final ReentrantLock restoring = new ReentrantLock(true);
 
   private LocalSnapshots(Dependencies dependencies, Path frozen) {
@@ -141,7 +141,7 @@ public final class LocalSnapshots implements SnapshotsApi {
                 dependencies.copies()));
   }
 
-  /** Removes what an earlier life of this peer has left unfinished among the snapshots. */
+  /** Opens the service and deletes temporary files left by a previous run. */
   public static LocalSnapshots open(Dependencies dependencies) {
     var snapshots = new LocalSnapshots(dependencies, dependencies.files().frozen());
     DISK.delete(snapshots.unfinished());
@@ -201,7 +201,7 @@ public final class LocalSnapshots implements SnapshotsApi {
         dependencies.copies());
   }
 
-  /** What is written to a file that goes when it is read. */
+  /** Writes a snapshot to a temporary file that is deleted once it has been downloaded. */
   private Optional<Download> passing(
       SnapshotScope scope, Function<Path, Optional<SnapshotWriter.Written>> write) {
     var file = temporary();
@@ -319,7 +319,7 @@ public final class LocalSnapshots implements SnapshotsApi {
         dependencies.copies());
   }
 
-  /** Of a snapshot elsewhere, read as it comes. */
+  /** Opens the snapshot at an HTTP, S3 or file URL as a stream. */
   private InputStream content(URI from, Recovery recovery) {
     if (SnapshotLocation.isRemote(from)) {
       requireFetching();
@@ -338,7 +338,9 @@ public final class LocalSnapshots implements SnapshotsApi {
     }
   }
 
-  /** From the bucket of this server; it has keys for no other. */
+  /**
+   * Opens a snapshot in the configured bucket, the only one for which this server has credentials.
+   */
   private InputStream kept(URI from) {
     var name = SnapshotLocation.inBucket(from, dependencies.settings().bucket().orElseThrow());
     if (store.find(name).isEmpty()) {
@@ -398,7 +400,7 @@ public final class LocalSnapshots implements SnapshotsApi {
     return dependencies.settings().folder().resolve("tmp").resolve("unfinished");
   }
 
-  /** For what is not finished, or not checked; it exists. */
+  /** Creates and returns the folder for unfinished or unverified snapshots. */
   private Path workshop() {
     DISK.createFolder(unfinished());
     return unfinished();
@@ -418,7 +420,10 @@ public final class LocalSnapshots implements SnapshotsApi {
     }
   }
 
-  /** Names end in the second; the next one that is free is taken. */
+  /**
+   * Reserves a snapshot name. Names end in a timestamp, which is advanced by seconds until it is
+   * unique.
+   */
   private synchronized String claim(SnapshotShelf shelf, SnapshotScope scope) {
     var time = now();
     while (shelf.isTaken(names.name(scope, time)) || !claimed.add(names.name(scope, time))) {

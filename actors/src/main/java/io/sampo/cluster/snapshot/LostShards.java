@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a shard that no peer can serve any more an Active replica on this one, which a snapshot
- * then fills. Blocks.
+ * Recreates a shard that has no usable replica as an Active replica on this peer, so that a
+ * snapshot can be restored into it. Methods block.
  *
- * @param opensShards false in recovery mode, where replicas that are not open are not damaged
+ * @param opensShards false in recovery mode, where a closed replica does not imply damage
  */
 public record LostShards(
     PeerId self,
@@ -41,8 +41,8 @@ public record LostShards(
   private static final Duration POLL = Duration.ofMillis(20);
 
   /**
-   * Does nothing unless the shard is lost. Dead replicas hand on what they hold when they come
-   * back, so those of living peers are waited for: the snapshot is to have the last word.
+   * Recreates the shard if it is lost. Waits for Dead replicas on live peers to recover first,
+   * because they replicate their old writes on recovery and the snapshot must overwrite those.
    */
   void revive(CollectionEntry entry, ShardId shard) {
     if (!isLost(entry, shard)) {

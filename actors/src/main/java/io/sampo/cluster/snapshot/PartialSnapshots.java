@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has shards here hold what the same ones of other servers hold: those are told the keys of the
- * files that are here, and send the others. Blocks; any thread.
+ * Synchronizes local shards from another server with partial snapshots: sends the keys of the local
+ * files and downloads only the missing ones. Thread-safe; methods block.
  */
 final class PartialSnapshots {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -30,16 +30,16 @@ final class PartialSnapshots {
   private final Restorer restorer;
   private final Set<SnapshotScope.OfShard> following = ConcurrentHashMap.newKeySet();
 
-  /** Restores a partial snapshot, and closes it. */
+  /** Restores a partial snapshot and closes its stream. */
   @FunctionalInterface
   interface Restorer {
     void restore(SnapshotScope.OfShard shard, InputStream archive, Supplier<HeldReplica> own);
   }
 
   /**
-   * Nothing is followed yet.
+   * Creates the service.
    *
-   * @param folder an existing one, on the disk for snapshots that are being restored
+   * @param folder supplies an existing folder on the disk that receives downloads
    */
   PartialSnapshots(
       Catalog catalog,
@@ -54,7 +54,7 @@ final class PartialSnapshots {
     this.restorer = restorer;
   }
 
-  /** Holds the files of this peer's replica. */
+  /** Pins the files of this peer's replica. */
   HeldReplica own(SnapshotScope.OfShard shard) {
     var entry = SnapshotPlaces.entry(catalog.state(), shard.collection());
     SnapshotPlaces.require(entry, shard.shard());
@@ -72,7 +72,7 @@ final class PartialSnapshots {
         ShardFile.of(held.manifest()), SnapshotPlaces.entry(catalog.state(), shard.collection()));
   }
 
-  /** Whether anything had to change. */
+  /** Synchronizes a shard from {@code server} and returns false if it was already up to date. */
   boolean follow(SnapshotScope.OfShard shard, URI server, @Nullable String apiKey) {
     if (!following.add(shard)) {
       throw new RefusedException(

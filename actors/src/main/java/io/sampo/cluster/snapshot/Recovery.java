@@ -3,26 +3,34 @@ package io.sampo.cluster.snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a snapshot is restored.
+ * Options for restoring a snapshot.
  *
- * @param checksum that its file must have, in hexadecimal digits; {@code null} = any
- * @param apiKey for the server from which it is fetched; {@code null} = none
- * @param overwrites whether collections that are there may change; else it is refused
+ * @param checksum expected SHA-256 of the file in hex, or {@code null} to skip the check
+ * @param apiKey API key for the server that hosts the snapshot, or {@code null}
+ * @param overwrites true to allow overwriting existing collections
  */
 public record Recovery(
     Priority priority, @Nullable String checksum, @Nullable String apiKey, boolean overwrites) {
-  /** As a client asks for it, who names what is to change. */
+  /**
+   * Creates options for a client request, which may always overwrite the collection that it names.
+   */
   public Recovery(Priority priority, @Nullable String checksum, @Nullable String apiKey) {
     this(priority, checksum, apiKey, true);
   }
 
-  /** Whose data count. */
+  /** The source of truth when the snapshot and existing replicas differ. */
   public enum Priority {
-    /** The snapshot's. The reference leaves other replicas as they are; here all are equal. */
+    /**
+     * The snapshot wins. Qdrant leaves other replicas untouched in this mode; Sampo restores all of
+     * them.
+     */
     NO_SYNC,
-    /** The snapshot's. */
+    /** The snapshot's data replaces that of all replicas. */
     SNAPSHOT,
-    /** Those of other peers; the snapshot's where nobody else has a complete replica. */
+    /**
+     * Existing replicas win. The snapshot is used only for shards with no Active replica on another
+     * peer.
+     */
     REPLICA
   }
 }

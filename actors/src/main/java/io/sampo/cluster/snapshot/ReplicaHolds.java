@@ -25,9 +25,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Has the files of shards held where they are complete: here if they are, else on another peer.
+ * Pins the files of one Active replica per shard, preferring the local replica.
  *
- * @param frozen a folder on the disk of the shards, as links need it; emptied at the start
+ * @param frozen a folder on the same file system as the shards, for hard links; emptied at startup
  */
 record ReplicaHolds(
     PeerId self,
@@ -36,7 +36,7 @@ record ReplicaHolds(
     Path frozen,
     Supplier<UUID> ids) {
 
-  /** A shard of a collection with its files. */
+  /** A shard and its pinned files. */
   record Held(CollectionEntry entry, ShardId shard, HeldReplica files) implements AutoCloseable {
     @Override
     public void close() {
@@ -44,7 +44,10 @@ record ReplicaHolds(
     }
   }
 
-  /** Holds all shards of these collections, at about the same moment. Blocks. */
+  /**
+   * Pins all shards of the collections concurrently, so that they reflect about the same time.
+   * Blocks.
+   */
   List<Held> hold(Collection<CollectionEntry> entries) {
     var holding = new ArrayList<CompletableFuture<Held>>();
     for (var entry : entries) {
@@ -64,7 +67,7 @@ record ReplicaHolds(
     }
   }
 
-  /** Holds all that was acknowledged by now. */
+  /** Pins a replica that contains all writes acknowledged so far. */
   private CompletionStage<HeldReplica> hold(CollectionEntry entry, ShardId shard) {
     var here = here(entry, shard);
     if (here.isPresent()) {
@@ -89,7 +92,7 @@ record ReplicaHolds(
         .orElseGet(() -> CompletableFuture.failedFuture(none));
   }
 
-  /** Holds this peer's replica of a shard, which must be complete. Blocks. */
+  /** Pins this peer's replica of a shard, which must be Active. Blocks. */
   HeldReplica own(CollectionEntry entry, ShardId shard) {
     return hold(here(entry, shard)
             .orElseThrow(
@@ -109,7 +112,7 @@ record ReplicaHolds(
     return here.freeze(frozen.resolve(ids.get().toString())).thenApply(HeldReplica.Here::new);
   }
 
-  /** One after the other, until one can. */
+  /** Tries the peers in order until one pins its replica. */
   private CompletionStage<HeldReplica> hold(
       RemoteFiles files, ReplicaId replica, Deque<PeerId> peers, Throwable failure) {
     var peer = peers.poll();

@@ -7,7 +7,7 @@ import java.util.function.LongFunction;
 
 /** A download of known length that continues at the same offset when its connection breaks. */
 final class ResumingStream extends InputStream {
-  /** Connections in a row that deliver no byte. Each is opened with retries of its own. */
+  /** Maximum consecutive reconnects without progress. Each reconnect has its own retries. */
   private static final int MAX_RESUMES = 5;
 
   private final long lengthBytes;
@@ -16,9 +16,9 @@ final class ResumingStream extends InputStream {
   private long position;
 
   /**
-   * Starts with an open connection.
+   * Wraps an open connection.
    *
-   * @param reopen the rest of the same content, given how many bytes have been read
+   * @param reopen opens the same content at the given offset
    */
   ResumingStream(InputStream in, long lengthBytes, LongFunction<InputStream> reopen) {
     this.in = in;

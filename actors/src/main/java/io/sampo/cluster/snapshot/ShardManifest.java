@@ -12,10 +12,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server has of a shard, by which another server decides what a partial snapshot holds.
+ * Describes a server's copy of a shard, so that the source server can build a partial snapshot of
+ * the difference.
  *
- * @param files the keys of its files
- * @param indexes a hash of the definitions of its payload indexes; {@code null} = not known
+ * @param files the keys of the shard's files
+ * @param indexes a hash of the payload index definitions, or {@code null} if unknown
  */
 public record ShardManifest(Set<String> files, @Nullable String indexes) {
   public ShardManifest {
@@ -29,7 +30,7 @@ public record ShardManifest(Set<String> files, @Nullable String indexes) {
         UUID.nameUUIDFromBytes(definitions).toString());
   }
 
-  /** Whether the server with this manifest needs nothing from {@code source}. */
+  /** Returns true if this copy needs nothing from {@code source}. */
   boolean isUpToDateWith(ShardManifest source) {
     return files.equals(source.files) && (indexes == null || indexes.equals(source.indexes));
   }

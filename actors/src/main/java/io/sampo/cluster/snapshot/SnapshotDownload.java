@@ -15,32 +15,31 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a snapshot from the server that a request names, and from no other: redirects are not
- * followed. The content is read as it arrives, and fails when the server is silent or the disk
- * would fill up. Errors contain no credentials. Blocks.
+ * Streams a snapshot from the URL in a request, without following redirects. The download fails on
+ * a read timeout or before the disk fills up. Errors contain no credentials. Methods block.
  *
  * <p>Uses {@link HttpURLConnection}, because the JDK's newer client rejects host names with an
  * underscore, which containers often have.
  *
- * @param timeout how long a server may be silent
+ * @param timeout the connect and read timeout
  */
 record SnapshotDownload(Duration timeout) {
-  /** Left for the data themselves: a twentieth of the disk. */
+  /** A download leaves 1/20 of the disk free for live data. */
   private static final int RESERVED_SHARE = 20;
 
   private static final Pattern HEADER_VALUE = Pattern.compile("[^\\x00-\\x08\\x0A-\\x1F\\x7F]*");
 
   /**
-   * Its content, to be closed.
+   * Starts a download. The caller closes the stream.
    *
-   * @param onto an existing folder, on the disk that is to hold what is read
+   * @param onto an existing folder on the destination disk, used to check free space
    */
   InputStream fetch(URI from, @Nullable String apiKey, Path onto) {
     return request(from, null, apiKey, onto)
         .orElseThrow(() -> failed(from, status(HttpURLConnection.HTTP_NOT_MODIFIED)));
   }
 
-  /** The response to a JSON document; empty if it is 304. */
+  /** Posts a JSON document and returns the response body, or empty for status 304. */
   Optional<InputStream> ask(URI from, byte[] json, @Nullable String apiKey, Path onto) {
     return request(from, json, apiKey, onto);
   }
@@ -103,7 +102,7 @@ record SnapshotDownload(Duration timeout) {
   }
 
   /**
-   * The same guards for what another store sends.
+   * Wraps a stream with the free space check and error redaction.
    *
    * @param end called before the stream is closed
    */

@@ -4,11 +4,11 @@ import java.time.LocalDateTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot that lies on this peer.
+ * The description of a stored snapshot.
  *
- * @param created in the time zone of the server, to the second
- * @param checksum SHA-256 of the file in hexadecimal digits; {@code null} where it was put there
- *     without one, or lies unpacked
+ * @param created creation time in the server's time zone, to the second
+ * @param checksum SHA-256 of the file in hex; {@code null} if the snapshot is unpacked or was
+ *     copied in without one
  */
 public record SnapshotEntry(
     String name, LocalDateTime created, long sizeBytes, @Nullable String checksum) {}

@@ -17,17 +17,20 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * What of a snapshot goes where.
+ * Maps one collection of a snapshot to its restore target.
  *
- * @param collection that is to have it
- * @param place of the content among those of the snapshot
- * @param shards of the snapshot, by the numbers that they have there
+ * @param collection the target collection
+ * @param place the collection's position in the snapshot header
+ * @param shards the shards to restore, by their ids in the snapshot
  */
 record SnapshotFit(String collection, Content content, int place, List<Integer> shards) {
-  /** As for a request that creates a collection. */
+  /** The same limit as for a request that creates a collection. */
   private static final int MAX_SHARDS = 1024;
 
-  /** Refuses what does not fit to what is here. */
+  /**
+   * Plans the restore, and rejects a snapshot that is incompatible with existing collections or
+   * aliases.
+   */
   static List<SnapshotFit> check(
       SnapshotScope scope, SnapshotHeader header, CatalogState state, boolean overwrites)
       throws BadSnapshotException {
@@ -122,7 +125,7 @@ record SnapshotFit(String collection, Content content, int place, List<Integer> 
     return new SnapshotFit(entry.name(), content, place, List.of(shard.value()));
   }
 
-  /** Points must mean the same, and belong to the same shards. */
+  /** Rejects a snapshot whose vector configuration or sharding differs from the collection's. */
   private static void compare(CollectionEntry entry, Content content) {
     SnapshotPlaces.settled(entry);
     if (!NewVector.of(entry.config().params()).equals(NewVector.of(content.config().params()))) {
@@ -148,7 +151,8 @@ record SnapshotFit(String collection, Content content, int place, List<Integer> 
   }
 
   /**
-   * Shard keys of several shards whose numbers are others here: by the numbers points are divided.
+   * Returns the multi-shard keys whose shard ids differ in the target. Their points must be
+   * redistributed, because routing hashes on shard ids.
    */
   List<KeyEntry> renumbered(CollectionEntry entry) {
     return content.keys().stream()
@@ -157,7 +161,7 @@ record SnapshotFit(String collection, Content content, int place, List<Integer> 
         .toList();
   }
 
-  /** The shard that has the points of that one; those of shard keys may have other numbers. */
+  /** Returns the target shard for a snapshot shard. With custom sharding the ids may differ. */
   static ShardId target(CollectionEntry entry, Content content, int shard) {
     for (var key : content.keys()) {
       int place = key.shards().indexOf(shard);

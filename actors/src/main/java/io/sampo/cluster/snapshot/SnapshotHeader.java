@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a snapshot says of itself, in its first file.
+ * The metadata of a snapshot, stored as the first file of the archive.
  *
- * @param format raised when older programs can no longer read what is written
- * @param aliases of a full snapshot, with their collections
+ * @param format format version, raised when older releases cannot read the new layout
+ * @param aliases alias to collection name; only in full snapshots
  */
 record SnapshotHeader(
     int format, Kind kind, List<Content> collections, Map<String, String> aliases) {
@@ -25,20 +25,20 @@ record SnapshotHeader(
 
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
-  /** What it was made of. */
+  /** The scope of the snapshot. */
   enum Kind {
     COLLECTION,
     SHARD,
     NODE,
-    /** What somebody lacked of a shard who had the rest. */
+    /** Only the files of one shard that the requesting server lacks. */
     PARTIAL
   }
 
   /**
-   * A collection, and which of its shards are in the snapshot.
+   * A collection's settings and the shards of it that the snapshot contains.
    *
    * @param indexes payload indexes by path
-   * @param shardCount how many shards the collection had, also those that are not here
+   * @param shardCount the collection's total number of shards, including those not in the snapshot
    */
   record Content(
       String name,
@@ -58,7 +58,10 @@ record SnapshotHeader(
     }
   }
 
-  /** Where the files of a shard are, {@code collection} being its place in the list. */
+  /**
+   * Returns the archive path of a shard; {@code collection} is the collection's position in the
+   * header.
+   */
   static String folder(int collection, int shard) {
     return "collections/" + collection + "/" + shard;
   }

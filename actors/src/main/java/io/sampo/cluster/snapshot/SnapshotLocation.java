@@ -12,22 +12,24 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the location in a request for a recovery means. */
+/** Resolves and validates the {@code location} URL of a snapshot recovery request. */
 final class SnapshotLocation {
   private SnapshotLocation() {}
 
-  /** Whether another server has it. */
+  /** Returns true for an HTTP or HTTPS URL. */
   static boolean isRemote(URI location) {
     return "http".equalsIgnoreCase(location.getScheme())
         || "https".equalsIgnoreCase(location.getScheme());
   }
 
-  /** Whether it names a file in a bucket, and there is one to look into. */
+  /** Returns true for an S3 URL if a bucket is configured. */
   static boolean isInBucket(URI location, Optional<BucketSettings> bucket) {
     return bucket.isPresent() && "s3".equalsIgnoreCase(location.getScheme());
   }
 
-  /** The name of a file in the bucket, which must be the one that is configured. */
+  /**
+   * Returns the object name for an S3 URL. Rejects URLs outside the configured bucket and prefix.
+   */
   static String inBucket(URI location, BucketSettings bucket) {
     var key = Objects.requireNonNullElse(location.getPath(), "").replaceFirst("^/", "");
     if (!bucket.bucket().equals(location.getRawAuthority()) || !key.startsWith(bucket.prefix())) {
@@ -37,7 +39,9 @@ final class SnapshotLocation {
     return key.substring(bucket.prefix().length());
   }
 
-  /** A file of this peer, which must lie in the folder of snapshots, wherever links lead. */
+  /**
+   * Resolves a file URL. Rejects paths outside the snapshots folder after following symbolic links.
+   */
   static Path file(URI location, Path snapshots) {
     if (!"file".equalsIgnoreCase(location.getScheme())) {
       throw new RefusedException(
@@ -66,7 +70,10 @@ final class SnapshotLocation {
     return real;
   }
 
-  /** Clients write {@code <snapshots>/<collection>/<file>}, whatever the folder is called. */
+  /**
+   * Maps the client's {@code <snapshots>/<collection>/<file>} to the collection's actual, encoded
+   * folder.
+   */
   private static Path byCollectionName(Path path, Path snapshots) {
     var root = snapshots.toAbsolutePath();
     if (!path.startsWith(root) && WholeFiles.isFolder(root)) {

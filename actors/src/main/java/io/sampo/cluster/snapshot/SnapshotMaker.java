@@ -25,20 +25,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Writes snapshots of this peer's replicas: first the files of all of them are frozen, which takes
- * moments, then they are copied into an archive, or linked into a folder. Blocks.
+ * Creates snapshots of local replicas. It first freezes the files of all replicas, which is fast,
+ * and then copies them into an archive or hard-links them into a folder. Methods block.
  *
- * @param frozen a folder on the disk of the shards, as links need it; emptied at the start
+ * @param frozen a folder on the same file system as the shards, for hard links; emptied at startup
  */
 record SnapshotMaker(ReplicaRegistry replicas, Path frozen) {
   private static final Disk DISK = LocalDisk.INSTANCE;
 
-  /** A collection with its replicas here that have all that was acknowledged. */
+  /** A collection and its local Active replicas. */
   private record Part(CollectionEntry entry, Map<ShardId, ReplicaHandle> replicas) {}
 
   private record Frozen(String name, FrozenFiles files) {}
 
-  /** Writes it to a new file. */
+  /** Writes a snapshot archive to a new file. */
   SnapshotWriter.Written write(SnapshotScope scope, CatalogState state, Path file) {
     var parts = parts(scope, state);
     var folder = frozen.resolve(String.valueOf(file.getFileName()));
@@ -49,7 +49,7 @@ record SnapshotMaker(ReplicaRegistry replicas, Path frozen) {
     }
   }
 
-  /** Makes it a new folder, in which the files of sealed segments are hard links. */
+  /** Creates an unpacked snapshot in a new folder, hard-linking the files of sealed segments. */
   UnpackedSnapshot link(SnapshotScope scope, CatalogState state, Path into) {
     var parts = parts(scope, state);
     var folder = frozen.resolve(String.valueOf(into.getFileName()));
@@ -80,8 +80,8 @@ record SnapshotMaker(ReplicaRegistry replicas, Path frozen) {
   }
 
   /**
-   * Writes what somebody lacks who has that manifest; empty where that is nothing, and no file is
-   * written.
+   * Writes a partial snapshot with the files that {@code known} lacks. Returns empty and writes
+   * nothing if it is up to date.
    */
   Optional<SnapshotWriter.Written> writeOthers(
       SnapshotScope.OfShard scope, CatalogState state, ShardManifest known, Path file) {
@@ -108,7 +108,7 @@ record SnapshotMaker(ReplicaRegistry replicas, Path frozen) {
   /**
    * Writes an archive.
    *
-   * @param left names of files that are left out
+   * @param left the names of the files to omit
    */
   private static SnapshotWriter.Written write(
       SnapshotHeader header, List<Frozen> shards, Set<String> left, Path file) {
@@ -177,12 +177,12 @@ record SnapshotMaker(ReplicaRegistry replicas, Path frozen) {
     return new Part(entry, here);
   }
 
-  /** One that lacks writes would spread its gaps when it is restored. */
+  /** Returns the local replica if it is Active. Restoring a stale replica would lose writes. */
   private Optional<ReplicaHandle> complete(CollectionEntry entry, ShardId shard) {
     return replicas.find(entry.replica(shard)).filter(replica -> replica.state().isActive());
   }
 
-  /** All at once, so that the shards are of about the same moment. */
+  /** Freezes all replicas concurrently, so that they reflect about the same time. */
   private static List<Frozen> freeze(List<Part> parts, Path folder) {
     var all = new ArrayList<CompletableFuture<Frozen>>();
     for (int i = 0; i < parts.size(); i++) {

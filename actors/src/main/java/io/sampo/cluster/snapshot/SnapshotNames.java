@@ -8,17 +8,18 @@ import java.util.Locale;
 import java.util.UUID;
 
 /**
- * In which folder of the store snapshots lie, and how they are named.
+ * Generates the folder and file names of snapshots.
  *
- * @param shared whether other peers keep theirs in the same store: then all names tell the peer
+ * @param shared true if other peers use the same store, in which case every name includes the peer
+ *     id
  */
 record SnapshotNames(PeerId self, boolean shared) {
   static final String SUFFIX = ".snapshot";
 
-  /** The folder of a longer collection name is named by a hash. */
+  /** Longer collection names are replaced by their hash in folder and file names. */
   private static final int LONGEST_NAME_BYTES = 200;
 
-  /** A file name has at most 255 bytes, also that of the checksum while it is written. */
+  /** The 255-byte file name limit, minus the suffix of the temporary checksum file. */
   private static final int MAX_FILE_NAME_BYTES = 255 - ".checksum.new".length();
 
   private static final DateTimeFormatter SECOND =
@@ -51,7 +52,7 @@ record SnapshotNames(PeerId self, boolean shared) {
         : name;
   }
 
-  /** A name that is too long for a file gives way to one that is made of it. */
+  /** Returns the collection name, or its hash if it is too long for a file name. */
   private static String shortened(String collection) {
     return collection.getBytes(StandardCharsets.UTF_8).length > LONGEST_NAME_BYTES
         ? hashed(collection)

@@ -6,7 +6,10 @@ import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
 
-/** Finds what requests name in the catalog, and refuses where there is no such thing. */
+/**
+ * Looks up the collection and shard of a snapshot request in the catalog, and fails if they do not
+ * exist.
+ */
 final class SnapshotPlaces {
   private SnapshotPlaces() {}
 
@@ -16,7 +19,7 @@ final class SnapshotPlaces {
         .orElseThrow(() -> new RefusedException(Refusal.NotFound.collection(nameOrAlias)));
   }
 
-  /** A collection of which every point lies in one shard, the one that it belongs to. */
+  /** Returns the entry, or rejects the request if the collection is being resharded. */
   static CollectionEntry settled(CollectionEntry entry) {
     if (entry.resharding() != null) {
       throw new RefusedException(
@@ -33,7 +36,7 @@ final class SnapshotPlaces {
     }
   }
 
-  /** The same scope, with the collection's own name. */
+  /** Returns the scope with any alias resolved to the collection name. */
   static SnapshotScope known(CatalogState state, SnapshotScope scope) {
     return switch (scope) {
       case SnapshotScope.OfCollection(var name) ->

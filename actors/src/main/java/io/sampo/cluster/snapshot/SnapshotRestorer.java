@@ -40,11 +40,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores snapshots in two steps. The first reads an archive once and changes nothing: its header
- * is validated and held against what is here, all that it holds against its checksums, and the
- * whole against the one that was given; then every shard is opened and validated. The second makes
- * what lacks and fills the shards. One whose only replica is here gets the files of the snapshot
- * with all their indexes; to others the points are written, so that all replicas take them. Blocks.
+ * Restores snapshots in two phases. The first extracts the archive and changes nothing: it
+ * validates the header, compatibility with existing collections, all checksums and every shard. The
+ * second creates missing collections, shard keys and indexes, and fills the shards. A shard whose
+ * only replica is local adopts the snapshot's files and indexes; other shards receive the points as
+ * replicated writes. Methods block.
  */
 record SnapshotRestorer(
     PeerId self,
@@ -58,10 +58,10 @@ record SnapshotRestorer(
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotRestorer.class);
 
   /**
-   * Puts the content of an archive below a folder, if it is whole and fits.
+   * Extracts and validates an archive.
    *
-   * @param folder does not exist yet
-   * @param own holds the files of the shard that a partial snapshot is for
+   * @param folder the destination, which must not exist yet
+   * @param own pins the local replica's files, to complete a partial snapshot
    */
   SnapshotHeader extract(
       SnapshotScope scope,
@@ -91,7 +91,7 @@ record SnapshotRestorer(
     }
   }
 
-  /** A damaged archive is called so, whatever else is wrong with it. */
+  /** Plans the restore. A checksum mismatch takes precedence over an incompatibility error. */
   private List<SnapshotFit> fits(
       SnapshotScope scope, SnapshotHeader header, Recovery recovery, DigestInputStream archive)
       throws BadSnapshotException {
@@ -108,7 +108,7 @@ record SnapshotRestorer(
         new Refusal.BadInput("This file cannot be restored: " + why.getMessage()));
   }
 
-  /** Restores a collection, a shard, or all that a full snapshot holds, from what was extracted. */
+  /** Restores an extracted shard, collection or full snapshot. */
   void restore(SnapshotScope scope, SnapshotHeader header, Path folder, Recovery recovery) {
     try {
       var wanted = SnapshotFit.check(scope, header, catalog.state(), recovery.overwrites());
@@ -121,14 +121,14 @@ record SnapshotRestorer(
     }
   }
 
-  /** The same for what lies in a folder already, and fits. */
+  /** Restores shards that are already extracted and validated, then the aliases. */
   void restore(
       List<SnapshotFit> wanted, Map<String, String> aliases, Path folder, Recovery recovery) {
     wanted.forEach(one -> restore(one, folder, recovery));
     restoreAliases(aliases);
   }
 
-  /** Reads what is left of the archive. */
+  /** Reads the rest of the archive and verifies its checksum, if one is expected. */
   private static void compareChecksum(DigestInputStream archive, @Nullable String expected) {
     if (expected == null) {
       return;
@@ -182,7 +182,8 @@ record SnapshotRestorer(
   }
 
   /**
-   * Gives each point of a key to the shard that it belongs to by the numbers that they have now.
+   * Redistributes the points of a shard key over the target's shards, whose ids differ from the
+   * snapshot's.
    */
   private void divide(
       SnapshotFit wanted, KeyEntry key, CollectionEntry entry, List<ShardId> targets, Path folder) {
@@ -206,7 +207,8 @@ record SnapshotRestorer(
   }
 
   /**
-   * Whether a shard may have the files of a snapshot: nobody else has it, and the schema is equal.
+   * Returns true if the shard can adopt the snapshot's files: its only replica is local and Active,
+   * and the payload indexes match.
    */
   private boolean takesFiles(CollectionEntry entry, ShardId shard, Content content) {
     return entry
@@ -228,13 +230,13 @@ record SnapshotRestorer(
     }
   }
 
-  /** Whether another peer has all of that shard. */
+  /** Returns true if another peer has an Active replica of the shard. */
   private boolean isElsewhere(CollectionEntry entry, ShardId shard) {
     return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
         .anyMatch(replica -> replica.getValue().isActive() && replica.getKey() != self.value());
   }
 
-  /** The collection with all keys that the snapshot knows. */
+  /** Creates the collection and the snapshot's shard keys if they are missing. */
   private CollectionEntry made(String name, Content content) {
     if (!collections.exists(name)) {
       join(restoration.create(name, content.config()));
@@ -251,9 +253,9 @@ record SnapshotRestorer(
   }
 
   /**
-   * The collection with all payload indexes of the snapshot.
+   * Creates the snapshot's payload indexes in the collection.
    *
-   * @param keepsOwn whether an index that the collection defines differently stays as it is
+   * @param keepsOwn true to keep an existing index whose definition differs
    */
   private CollectionEntry indexed(CollectionEntry entry, Content content, boolean keepsOwn) {
     content
@@ -268,7 +270,7 @@ record SnapshotRestorer(
     return SnapshotPlaces.entry(catalog.state(), entry.name());
   }
 
-  /** A shard that follows another one loses the payload indexes that its source has lost. */
+  /** Drops the payload indexes that the source of a partial snapshot does not have. */
   private void dropOtherIndexes(SnapshotFit fit) {
     for (var field : SnapshotPlaces.entry(catalog.state(), fit.collection()).indexes().keySet()) {
       if (!fit.content().indexes().containsKey(field)) {

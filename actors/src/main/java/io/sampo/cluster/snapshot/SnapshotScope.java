@@ -3,9 +3,12 @@ package io.sampo.cluster.snapshot;
 import io.sampo.storage.model.ShardId;
 import java.util.Optional;
 
-/** What a snapshot is of. Collections may be named by an alias. */
+/**
+ * The scope of a snapshot: a shard, a collection or the whole node. Collection names may be
+ * aliases.
+ */
 public sealed interface SnapshotScope {
-  /** The collection, as it was named; empty where it is all of them. */
+  /** Returns the collection name or alias, or empty for a full snapshot. */
   default Optional<String> named() {
     return switch (this) {
       case OfCollection(var collection) -> Optional.of(collection);
@@ -14,7 +17,7 @@ public sealed interface SnapshotScope {
     };
   }
 
-  /** All replicas of a collection that this peer has. */
+  /** All local replicas of a collection. */
   record OfCollection(String collection) implements SnapshotScope {}
 
   /** This peer's replica of one shard. */

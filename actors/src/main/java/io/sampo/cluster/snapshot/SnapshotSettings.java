@@ -4,16 +4,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What operators say about snapshots.
+ * The snapshot configuration.
  *
- * @param folder where they lie, and what is not finished
- * @param fetched whether they may be fetched from servers that a request names
- * @param bucket where finished ones lie instead
- * @param linked whether new ones are folders of hard links instead of archives; not with a bucket
+ * @param folder the folder for snapshots and temporary files
+ * @param fetched true to allow recovery from a URL
+ * @param bucket an S3 bucket that stores finished snapshots instead of the folder
+ * @param linked true to create folders of hard links instead of archives; incompatible with a
+ *     bucket
  */
 public record SnapshotSettings(
     Path folder, boolean fetched, Optional<BucketSettings> bucket, boolean linked) {
-  /** They lie in the folder. */
+  /** Creates settings for archives in a local folder. */
   public SnapshotSettings(Path folder, boolean fetched) {
     this(folder, fetched, Optional.empty(), false);
   }

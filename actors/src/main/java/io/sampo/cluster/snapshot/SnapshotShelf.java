@@ -15,9 +15,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** The snapshots in one folder, each with its checksum in a file beside it. Blocks. */
+/** The snapshots in one folder of the store, each with a checksum sidecar file. Methods block. */
 record SnapshotShelf(SnapshotStore store, String folder) {
-  /** Ends the name of the file beside a snapshot that has its SHA-256. */
+  /** Suffix of the sidecar file that holds a snapshot's SHA-256. */
   private static final String CHECKSUM = ".checksum";
 
   List<SnapshotEntry> list() {
@@ -51,7 +51,7 @@ record SnapshotShelf(SnapshotStore store, String folder) {
     return folder.isEmpty() ? name : folder + "/" + name;
   }
 
-  /** The file of that name; refused where it is none of these. */
+  /** Returns the named snapshot, or fails with a not-found error. */
   Kept file(String name) {
     boolean mayBe =
         name.endsWith(SnapshotNames.SUFFIX) && name.indexOf('/') < 0 && name.indexOf('\0') < 0;
@@ -64,7 +64,7 @@ record SnapshotShelf(SnapshotStore store, String folder) {
     return store.find(place(name)).isPresent();
   }
 
-  /** Takes a finished file in. */
+  /** Adds a finished archive and its checksum to the store. */
   SnapshotEntry add(Path file, String name, String sha256) {
     store.write(place(name) + CHECKSUM, sha256.getBytes(StandardCharsets.US_ASCII));
     try {
@@ -76,7 +76,9 @@ record SnapshotShelf(SnapshotStore store, String folder) {
     return entry(file(name), true);
   }
 
-  /** Takes an unpacked one in. Nobody has read its files, so it has no checksum. */
+  /**
+   * Adds an unpacked snapshot. It has no checksum, because its files were linked rather than read.
+   */
   SnapshotEntry add(UnpackedSnapshot snapshot, String name) {
     store.add(snapshot.folder(), place(name));
     return entry(file(name), false);

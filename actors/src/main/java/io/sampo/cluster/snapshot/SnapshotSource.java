@@ -5,18 +5,18 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Where a snapshot that is to be restored comes from. */
+/** The source of a snapshot to restore. */
 public sealed interface SnapshotSource {
-  /** A file on this peer, or on a server that the operator names. */
+  /** A file, HTTP or S3 URL from a recovery request. */
   record Location(URI uri) implements SnapshotSource {}
 
-  /** A file that is named when the server starts, wherever it lies. */
+  /** A file named on the command line, which may be outside the snapshots folder. */
   record Given(Path file) implements SnapshotSource {}
 
   /**
-   * What a client sends.
+   * A snapshot uploaded by a client.
    *
-   * @param write writes all of it to a new file of that name, which is removed afterwards
+   * @param write saves the upload to the given temporary file, which is deleted afterwards
    */
   record Upload(Function<Path, CompletionStage<?>> write) implements SnapshotSource {}
 }

@@ -8,45 +8,46 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps whole files under names such as {@code c/one.snapshot}, whose parts are folders. Blocks;
- * any thread.
+ * Stores whole files under slash-separated names such as {@code c/one.snapshot}. Thread-safe;
+ * methods block.
  */
 interface SnapshotStore {
   /**
-   * A file that is kept.
+   * The metadata of a stored file.
    *
-   * @param archived whether a listing shows it in a storage class that cannot be read directly
+   * @param archived true if a listing reports a storage class that cannot be read directly, such as
+   *     Glacier
    */
   record Kept(String name, long sizeBytes, Instant written, boolean archived) {
     Kept(String name, long sizeBytes, Instant written) {
       this(name, sizeBytes, written, false);
     }
 
-    /** The last part of its name. */
+    /** Returns the file name without its folders. */
     String shortName() {
       return name.substring(name.lastIndexOf('/') + 1);
     }
   }
 
-  /** The files in a folder, but not those in folders below it, by name. */
+  /** Lists the files directly in a folder, sorted by name. */
   List<Kept> list(String folder);
 
   Optional<Kept> find(String name);
 
-  /** The content of one that is there, to be closed. */
+  /** Opens an existing file. The caller closes the stream. */
   InputStream read(String name);
 
-  /** A part of it, which it must have. */
+  /** Opens a byte range, which must be within the file. */
   default InputStream read(String name, long offsetBytes, long lengthBytes) {
     return WholeFiles.part(read(name), Path.of(name), offsetBytes, lengthBytes);
   }
 
-  /** Takes a finished file in, which is not needed any more then. Durable on return. */
+  /** Durably adds a local file to the store. The source file may be moved. */
   void add(Path file, String name);
 
-  /** Keeps something small, in the place of what has that name. Durable on return. */
+  /** Durably writes a small file, replacing any file with that name. */
   void write(String name, byte[] content);
 
-  /** Does nothing where there is no such file. */
+  /** Deletes a file if it exists. */
   void remove(String name);
 }

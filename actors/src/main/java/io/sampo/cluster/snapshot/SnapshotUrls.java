@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * URLs of snapshots and of S3 endpoints, read as leniently as browsers and Qdrant read them. {@link
- * URI} rejects blanks, and finds neither host nor user if the host has an underscore.
+ * Parses snapshot and S3 endpoint URLs as leniently as Qdrant does. {@link URI} alone rejects
+ * spaces, and finds neither host nor user if the host has an underscore.
  */
 public final class SnapshotUrls {
-  /** The scheme, the authority without its user, and the rest without the fragment. */
+  /** Splits a URL into scheme, user, server, path and query, and drops the fragment. */
   private static final Pattern PARTS =
       Pattern.compile(
           "(?<scheme>[a-zA-Z][a-zA-Z0-9+.-]*:)(//((?<user>[^/?#]*)@)?(?<server>[^/?#]*))?"
@@ -32,7 +32,9 @@ public final class SnapshotUrls {
 
   private SnapshotUrls() {}
 
-  /** An absolute URL, with illegal characters percent-encoded; empty if it is none. */
+  /**
+   * Parses an absolute URL, percent-encoding illegal characters. Returns empty if it is invalid.
+   */
   public static Optional<URI> parse(String text) {
     var parts = PARTS.matcher(text.strip());
     if (!parts.matches()) {
@@ -60,13 +62,13 @@ public final class SnapshotUrls {
         .replaceAll(match -> hex.formatHex(match.group().getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Whether it is an {@code http} or {@code https} URL with a valid host and port. */
+  /** Returns true for an {@code http} or {@code https} URL with a valid host and port. */
   public static boolean isHttp(URI url) {
     var server = SERVER.matcher(server(url));
     return SnapshotLocation.isRemote(url) && server.matches() && port(url) <= MAX_PORT;
   }
 
-  /** The host of a URL that {@link #isHttp}. */
+  /** Returns the host of a URL that passes {@link #isHttp}. */
   static String host(URI url) {
     return server(url).replaceFirst(":\\d*$", "");
   }
@@ -100,22 +102,22 @@ public final class SnapshotUrls {
     return Optional.of("Basic " + Base64.getEncoder().encodeToString(bytes));
   }
 
-  /** A URL with that path appended to its own. */
+  /** Appends a path to a URL, preserving its query. */
   static URI below(URI url, String rawPath) {
     var query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
     var path = Objects.requireNonNullElse(url.getRawPath(), "").replaceFirst("/+$", "");
     return URI.create(url.getScheme() + "://" + url.getRawAuthority() + path + rawPath + query);
   }
 
-  /** A URL as it is sent: without user and password. */
+  /** Returns the URL without user and password. */
   static URI withoutUser(URI url) {
     var query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
     return URI.create(url.getScheme() + "://" + server(url) + url.getRawPath() + query);
   }
 
   /**
-   * The text of a URL for logs and errors: without user, password and query, which holds the
-   * signature of a presigned URL. Also for text that is no valid URL.
+   * Returns a URL that is safe for logs and errors: without user, password or query, which may hold
+   * a presigned signature. Also accepts invalid URLs.
    */
   public static String redacted(Object url) {
     var text = url.toString();

@@ -10,68 +10,72 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client can do with snapshots on this peer, whatever the protocol. Stages fail with {@link
- * io.sampo.storage.model.RefusedException}. May be called from any thread.
+ * The snapshot operations of this peer, shared by REST and gRPC. Stages fail with {@link
+ * io.sampo.storage.model.RefusedException}. Thread-safe.
  */
 public interface SnapshotsApi {
-  /** Those that lie here, by name. */
+  /** Lists the stored snapshots of a scope, sorted by name. */
   CompletionStage<List<SnapshotEntry>> list(SnapshotScope scope);
 
-  /** Makes one of all that is acknowledged by now, while reads and writes go on. */
+  /** Creates a snapshot of all writes acknowledged so far, without blocking reads or writes. */
   CompletionStage<SnapshotEntry> create(SnapshotScope scope);
 
-  /** Its content. */
+  /** Returns a stored snapshot for download. */
   CompletionStage<Download> file(SnapshotScope scope, String name);
 
   /**
-   * Has a collection or a shard hold what a snapshot has of it; a collection that is not there is
-   * made. Refused before anything changes where the snapshot is broken or does not fit.
+   * Restores a collection or shard from a snapshot, creating the collection if needed. A corrupt or
+   * incompatible snapshot is rejected before anything changes.
    */
   CompletionStage<Boolean> recover(SnapshotScope scope, SnapshotSource source, Recovery recovery);
 
-  /** Makes one that is not kept: it is gone when its content is closed. */
+  /** Creates a temporary snapshot for streaming. It is deleted when its stream is closed. */
   CompletionStage<Download> pass(SnapshotScope scope);
 
   /**
-   * A snapshot on its way to a client.
+   * A snapshot download.
    *
-   * @param name under which it is kept, or would be
-   * @param content opened once at most, read on a thread that may block, and closed
-   * @param stored {@code null} if it was made for this request, and so cannot be resumed
+   * @param name the snapshot's file name
+   * @param content opens the stream; call at most once, on a thread that may block, and close the
+   *     result
+   * @param stored {@code null} for a temporary snapshot, which does not support range requests
    */
   record Download(
       String name, long sizeBytes, Supplier<InputStream> content, @Nullable Stored stored) {}
 
-  /** A snapshot in the store, of which any part can be read instead of its whole content. */
+  /** The modification time and range access of a stored snapshot, for resumable downloads. */
   record Stored(Instant written, Ranges ranges) {}
 
-  /** Opens a part of a file, on a thread that may block. */
+  /** Opens a byte range of a file. May block. */
   @FunctionalInterface
   interface Ranges {
     InputStream open(long offsetBytes, long lengthBytes);
   }
 
-  /** What a shard has here, by which another server can tell what it lacks. */
+  /**
+   * Returns the manifest of the local replica, used to request a partial snapshot from another
+   * server.
+   */
   CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard);
 
   /**
-   * Makes a partial snapshot, which is not kept, for the server with that manifest; empty if that
-   * server is up to date.
+   * Creates a temporary partial snapshot for the server with the given manifest, or returns empty
+   * if that server is up to date.
    */
   CompletionStage<Optional<Download>> pass(SnapshotScope.OfShard shard, ShardManifest known);
 
   /**
-   * Has a shard hold what the same one of another server holds, of which only what lacks is sent.
+   * Synchronizes a shard from the same shard on another server, downloading only the missing files.
    *
-   * @param server its REST address
-   * @param apiKey for it; {@code null} = none
-   * @return whether anything had to change
+   * @param server the source's REST address
+   * @param apiKey the source's API key, or {@code null}
+   * @return false if the shard was already up to date
    */
   CompletionStage<Boolean> follow(SnapshotScope.OfShard shard, URI server, @Nullable String apiKey);
 
-  /** Those of whole collections, from all peers. */
+  /** Returns the API for cluster-wide backups. */
   BackupsApi backups();
 
-  /** Removes it; refused where there is none of that name. */
+  /** Deletes a snapshot, or fails with a not-found error. */
   CompletionStage<Boolean> delete(SnapshotScope scope, String name);
 }

@@ -1,6 +1,6 @@
 /**
- * Snapshots as clients make, fetch, remove and restore them. Knows replicas through their handles,
- * and must not know HTTP or gRPC.
+ * Creates, stores, downloads and restores snapshots and backups. This package reaches replicas
+ * through their handles and is independent of the REST and gRPC layers.
  */
 @NullMarked
 package io.sampo.cluster.snapshot;
