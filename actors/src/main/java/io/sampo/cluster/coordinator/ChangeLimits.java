@@ -35,17 +35,13 @@ final class ChangeLimits {
 
   private ChangeLimits() {}
 
-  /**
-   * Why the coordinator cannot be asked for it. One of the first release does not say that a change
-   * is too large for it, so that is found out here.
-   */
+  /** Checks a command before it is sent to the coordinator. */
   static Optional<Refusal> refusal(CatalogCommand command, LogReaders readers) {
     var json = CatalogCodec.write(command, CatalogCommand.class);
     if (json.length > LARGEST_COMMAND_BYTES) {
       return Optional.of(tooLarge(command, "%d bytes", json.length, LARGEST_COMMAND_BYTES));
     }
-    return unread(command, LogCodec.mayBePacked(json.length), readers)
-        .or(() -> unreadableValues(command, json, readers));
+    return unreadableValues(command, json, readers);
   }
 
   /** Why the log does not take what follows from the command. */
@@ -62,14 +58,12 @@ final class ChangeLimits {
     if (json.length > MAX_CHANGE_BYTES) {
       return Optional.of(tooLarge(command, "%d bytes", json.length, MAX_CHANGE_BYTES));
     }
-    var size = LogCodec.size(change);
-    if (size.bytes() > LARGEST_PACKED_BYTES) {
+    int packedBytes = LogCodec.packedBytes(json);
+    if (packedBytes > LARGEST_PACKED_BYTES) {
       return Optional.of(
-          tooLarge(command, "%d bytes when packed", size.bytes(), LARGEST_PACKED_BYTES));
+          tooLarge(command, "%d bytes when packed", packedBytes, LARGEST_PACKED_BYTES));
     }
-    return unread(command, size.mayBePacked(), readers)
-        .or(() -> unreadableValues(command, json, readers))
-        .or(() -> dryRun(state, command, json));
+    return unreadableValues(command, json, readers).or(() -> dryRun(state, command, json));
   }
 
   private static Optional<Refusal> unreadableValues(
@@ -79,7 +73,7 @@ final class ChangeLimits {
         .or(
             () ->
                 readers
-                    .lacks(Protocol.ANY_METADATA)
+                    .lacks(Protocol.CURRENT)
                     .filter(_ -> !MetadataJson.isReadByEarlierBuilds(json))
                     .map(
                         peer ->
@@ -121,32 +115,6 @@ final class ChangeLimits {
 
   private static Refusal invalid(CatalogCommand command, String fault) {
     return new Refusal.BadRequest("%s invalid: %s".formatted(what(command), fault));
-  }
-
-  /** A peer that cannot read an entry of the log takes no part in consensus any more. */
-  private static Optional<Refusal> unread(
-      CatalogCommand command, boolean mayBePacked, LogReaders readers) {
-    if (command instanceof CatalogCommand.StartResharding) {
-      return readers
-          .lacks(Protocol.MARKS)
-          .map(
-              peer ->
-                  new Refusal.Precondition(
-                      ("Shards are added and removed when all peers run this version. Peer %s runs"
-                              + " an earlier one or was not heard yet. Upgrade that peer, or start"
-                              + " it, and try again")
-                          .formatted(peer)));
-    }
-    return mayBePacked
-        ? readers
-            .lacksPacked()
-            .map(
-                peer ->
-                    new Refusal.Precondition(
-                        ("%s too large for peer %s, which runs an earlier version or was not heard"
-                                + " yet. Upgrade that peer, or start it, and try again")
-                            .formatted(what(command), peer)))
-        : Optional.empty();
   }
 
   private static Refusal tooLarge(CatalogCommand command, String size, int bytes, int most) {

@@ -1,6 +1,5 @@
 package io.sampo.cluster.coordinator;
 
-import io.sampo.cluster.wire.Protocol;
 import java.util.Optional;
 
 /** What the peers that read the log understand of it. */
@@ -12,11 +11,6 @@ public interface LogReaders {
    * Any thread.
    */
   Optional<String> lacks(int protocol);
-
-  /** The same of packed entries. */
-  default Optional<String> lacksPacked() {
-    return lacks(Protocol.PACKED);
-  }
 
   /** Nobody but this peer reads the log. */
   static LogReaders alone() {

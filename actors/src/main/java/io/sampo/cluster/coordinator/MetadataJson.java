@@ -48,7 +48,7 @@ final class MetadataJson {
     return codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
   }
 
-  /** Whether peers before {@link io.sampo.cluster.wire.Protocol#ANY_METADATA} can read the JSON. */
+  /** Returns whether peers of the oldest supported release can read the JSON. */
   static boolean isReadByEarlierBuilds(byte[] json) {
     try (var parser = EARLIER.createParser(json)) {
       for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {

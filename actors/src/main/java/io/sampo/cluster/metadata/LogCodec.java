@@ -45,17 +45,9 @@ public final class LogCodec {
     return PackedEntry.pack(bytes(operation, LogOperation.class));
   }
 
-  /**
-   * What a change takes in an entry, without what is around it.
-   *
-   * @param bytes when packed, if it is
-   * @param mayBePacked whether only those can surely read the entry who can unpack it
-   */
-  public record Size(int bytes, boolean mayBePacked) {}
-
-  public static Size size(CatalogChange change) {
-    var bytes = bytes(change, CatalogChange.class);
-    return new Size(PackedEntry.pack(bytes).length, mayBePacked(bytes.length));
+  /** Returns the size that the JSON of a change has in an entry, after compression if any. */
+  public static int packedBytes(byte[] json) {
+    return PackedEntry.pack(json).length;
   }
 
   /** The JSON of a change, as an entry contains it. */
@@ -66,11 +58,6 @@ public final class LogCodec {
   /** Reads what {@link #json} wrote. */
   public static CatalogChange readChange(byte[] json) {
     return read(json, CatalogChange.class);
-  }
-
-  /** Whether an entry about so many bytes may be packed, with what stands around them. */
-  public static boolean mayBePacked(int bytes) {
-    return bytes + ROUND_CHANGE_BYTES >= PackedEntry.LEAST_BYTES;
   }
 
   public static byte[] write(LogAnswer answer) {

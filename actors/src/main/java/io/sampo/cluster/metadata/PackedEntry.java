@@ -13,7 +13,7 @@ import java.util.zip.GZIPOutputStream;
  * with what no JSON begins with.
  */
 final class PackedEntry {
-  /** Below this an entry stays as peers of the first release read it. */
+  /** Smaller entries are not compressed. */
   static final int LEAST_BYTES = 60 << 10;
 
   private static final byte PACKED = 0x1F;

@@ -9,7 +9,6 @@ import io.sampo.cluster.formation.Liveness;
 import io.sampo.cluster.metadata.Metadata;
 import io.sampo.cluster.metadata.Peers;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.Protocol;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -144,23 +143,17 @@ record HeardPeers(
 
   @Override
   public boolean takeFiles() {
-    return understand(Protocol.FILES, alive());
+    return true;
   }
 
   @Override
   public boolean allCopyPoints() {
-    return understand(Protocol.FILES, known());
+    return true;
   }
 
   @Override
   public boolean joinsPoints(PeerId peer) {
-    return understand(Protocol.JOINS, List.of(peer));
-  }
-
-  private boolean understand(int protocol, List<PeerId> peers) {
-    return peers.stream()
-        .flatMap(peer -> metadata.state().peers().of(peer).stream())
-        .allMatch(peer -> network.protocolOf(network.at(peer.uri())) >= protocol);
+    return true;
   }
 
   @Override

@@ -6,7 +6,6 @@ import io.sampo.cluster.metadata.Metadata;
 import io.sampo.cluster.upkeep.PeerQuotas.Standing;
 import io.sampo.cluster.upkeep.Quotas;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.Protocol;
 import io.sampo.cluster.wire.Service;
 import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.model.ReplicaSet;
@@ -48,7 +47,7 @@ record QuotaExchange(PeerNetwork network, Metadata metadata, PeerView peers) {
                     executor));
   }
 
-  /** Peers that are silent, or of an earlier build, are left out. */
+  /** Requests the quota usage of all live peers, omitting those that do not respond. */
   CompletionStage<Map<PeerId, Standing>> askAll() {
     var answers = new ConcurrentSkipListMap<PeerId, Standing>(ReplicaSet.BY_ID);
     var question =
@@ -60,7 +59,6 @@ record QuotaExchange(PeerNetwork network, Metadata metadata, PeerView peers) {
           .peers()
           .of(peer)
           .map(known -> network.at(known.uri()))
-          .filter(at -> network.protocolOf(at) >= Protocol.USAGE)
           .map(at -> network.ask(at, Service.QUOTA, question, LIMIT).toCompletableFuture())
           .ifPresent(answer -> asked.add(answer.thenAccept(body -> answers.put(peer, read(body)))));
     }

@@ -57,7 +57,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
 
   @Override
   public CompletionStage<Visibility> visibility(PeerId peer, ReplicaId replica) {
-    return protocolOf(peer) < Protocol.VISIBILITY
+    return protocolOf(peer) < Protocol.CURRENT
         ? RemoteReplicas.super.visibility(peer, replica)
         : ask(peer, replica, new ShardQuestion.HowVisible(), "Update", LONGEST_FIGURES)
             .thenApply(answer -> ((ShardAnswer.Visible) answer).visibility());
@@ -131,15 +131,6 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
       String operation,
       Duration limit,
       ReadLimits limits) {
-    if (question instanceof ShardQuestion.Metered(var read) && protocolOf(peer) < Protocol.USAGE) {
-      return ask(peer, replica, read, operation, limit, limits);
-    }
-    if (ShardQuestion.protocol(question) > protocolOf(peer)) {
-      return CompletableFuture.failedFuture(
-          new RefusedException(
-              new Refusal.ShardUnavailable(
-                  "peer " + peer + " has an earlier build, which does not know such queries")));
-    }
     var whole =
         new ShardQuestion(
             replica.collection(),
@@ -148,7 +139,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
             limit.toMillis(),
             question,
             limits.contentLimit());
-    return send(peer, ShardCodec.writeFor(protocolOf(peer), whole), limit, limits);
+    return send(peer, ShardCodec.write(whole, ShardQuestion.class), limit, limits);
   }
 
   /** One that has no address is found out when the question is sent. */

@@ -15,7 +15,6 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.sampo.cluster.catalog.CatalogCodec;
 import io.sampo.cluster.collection.routing.ShardWrite;
-import io.sampo.cluster.wire.Protocol;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
@@ -69,12 +68,6 @@ final class ShardCodec {
     var search = SearchForms.write(value);
     var form = search == null ? WriteForms.write(value) : search;
     return form == null ? writeCbor(value, as) : form;
-  }
-
-  /** The cheapest form that a peer of that {@link Protocol} reads. */
-  static byte[] writeFor(int protocol, ShardQuestion question) {
-    var moved = protocol < Protocol.MARKS ? null : WriteForms.moved(question);
-    return moved == null ? write(question, ShardQuestion.class) : moved;
   }
 
   static <T> T read(byte[] bytes, Class<T> as) {

@@ -3,8 +3,6 @@ package io.sampo.cluster.remote;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.collection.routing.Handover;
 import io.sampo.cluster.collection.routing.ShardWrite;
-import io.sampo.cluster.transfer.FrozenReplicas;
-import io.sampo.cluster.wire.Protocol;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -92,40 +90,7 @@ record ShardQuestion(
     }
   }
 
-  /** The {@link Protocol} from which on peers understand a question. */
-  static int protocol(Ask ask) {
-    if (ask instanceof HowVisible) {
-      return Protocol.VISIBILITY;
-    }
-    if (ask instanceof PointJoin) {
-      return Protocol.JOINS;
-    }
-    if (ask instanceof GivePoints || ask instanceof Clean) {
-      return Protocol.RESHARDING;
-    }
-    if (ask instanceof Release
-        || (ask instanceof Freeze(var transfer) && transfer >= FrozenReplicas.FIRST_HOLD)) {
-      return Protocol.HOLDS;
-    }
-    if (ask instanceof Freeze
-        || ask instanceof TakeFiles
-        || ask instanceof FilesHere
-        || ask instanceof SendChosen
-        || ask instanceof Merge) {
-      return Protocol.FILES;
-    }
-    return ask instanceof Sample
-            || ask instanceof ByExamples
-            || ask instanceof Ranked
-            || ask instanceof Evaluate
-            || ask instanceof Facet
-        ? Protocol.QUERIES
-        : Protocol.FIRST;
-  }
-
-  /**
-   * A read whose answer is to tell what it took; peers of earlier builds are asked the read alone.
-   */
+  /** A read whose response also reports hardware usage. */
   record Metered(Ask read) implements Ask {}
 
   /** Figures for a report. */

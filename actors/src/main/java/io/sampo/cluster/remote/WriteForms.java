@@ -74,18 +74,13 @@ final class WriteForms {
               && upsert.mode() == UpdateRequest.UpdateMode.UPSERT
               && upsert.filter() == null ->
           question(question, ask, new UpdateOperation.Upsert(upsert.points()), ring);
-
+      case ShardQuestion question
+          when question.ask() instanceof ShardQuestion.Write ask
+              && ask.write() instanceof ShardWrite.Moved(var resharding, var points) ->
+          question(question, ask, new UpdateOperation.MergePoints(points), resharding);
       case ShardAnswer.Updated(var result) -> updated(result);
       default -> null;
     };
-  }
-
-  /** The form of moved points, {@code null} of anything else. */
-  static byte @Nullable [] moved(ShardQuestion question) {
-    return question.ask() instanceof ShardQuestion.Write ask
-            && ask.write() instanceof ShardWrite.Moved(var resharding, var points)
-        ? question(question, ask, new UpdateOperation.MergePoints(points), resharding)
-        : null;
   }
 
   /**

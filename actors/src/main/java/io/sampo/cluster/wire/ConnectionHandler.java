@@ -58,11 +58,14 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private final Optional<PeerAddress> self;
   private final Assembly assembly;
   private final Outbox outbox;
+  private final PeerAuth auth;
   private final Handshake handshake;
   private @Nullable PeerAddress peer;
   private int silences;
   private int untrustedFrames;
-  private int protocol = Protocol.FIRST;
+
+  /** The version in the greeting or its echo, which precede all messages; 0 until then. */
+  private long protocol;
 
   private ConnectionHandler(
       Party party,
@@ -73,6 +76,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
       long mostBytes) {
     super(Frame.class);
     this.party = party;
+    this.auth = auth;
     this.channel = channel;
     this.self = self;
     this.peer = peer;
@@ -173,6 +177,13 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     silences = 0;
     var sender = peer == null ? greeted(frame) : peer;
     peer = sender;
+    if (frame.kind() == Frame.Kind.GREETING || frame.kind() == Frame.Kind.ECHO) {
+      protocol = frame.number();
+    }
+    if (protocol < Protocol.MIN_SUPPORTED && frame.kind() != Frame.Kind.PROBE) {
+      rejectOutdated(sender);
+      return;
+    }
     if (handshake.trustsOther()) {
       party.heard(sender);
     } else if (handshake.isRejected() || ++untrustedFrames > MAX_HANDSHAKE_FRAMES) {
@@ -180,24 +191,26 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
       return;
     }
     switch (frame.kind()) {
-      case GREETING -> {
-        protocol = Math.toIntExact(frame.number());
-        proceed(sender, Optional.of(handshake.challenge()));
-      }
-      case ECHO -> {
-        protocol = Math.toIntExact(frame.number());
-        proceed(sender, handshake.onEcho(frame.body(), sender));
-      }
+      case GREETING -> proceed(sender, Optional.of(handshake.challenge()));
+      case ECHO -> proceed(sender, handshake.onEcho(frame.body(), sender));
       case PROOF -> proceed(sender, handshake.onProof(frame.body(), sender));
       case PROBE -> send(List.of(Frame.echo()));
       case MESSAGE, QUESTION, ANSWER, FAILURE -> onMessage(frame, sender);
     }
   }
 
+  private void rejectOutdated(PeerAddress sender) {
+    auth.warn(
+        ("Peer %1$s runs a release older than %2$s and is rejected. Upgrade all peers to %2$s"
+                + " first, then to this release")
+            .formatted(sender, Protocol.MIN_SUPPORTED_RELEASE));
+    close();
+  }
+
   /** Acts on a step of the handshake. The initiator's outbox is shut until the last one. */
   private void proceed(PeerAddress sender, Optional<Frame> response) {
     if (handshake.trustsOther()) {
-      party.understands(sender, protocol);
+      party.understands(sender, Math.toIntExact(protocol));
     }
     response.ifPresent(self.isPresent() ? this::write : frame -> send(List.of(frame)));
     if (handshake.isRejected()) {

@@ -89,11 +89,13 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * The latest {@link Protocol} that the peer there understands, as far as it has said: the first
-   * until then, so that it is sent nothing that it cannot read.
+   * Returns the {@link Protocol} version of a peer; the oldest supported one until it has
+   * connected.
    */
   public int protocolOf(PeerAddress peer) {
-    return peer.equals(self) ? Protocol.CURRENT : protocols.getOrDefault(peer, Protocol.FIRST);
+    return peer.equals(self)
+        ? Protocol.CURRENT
+        : protocols.getOrDefault(peer, Protocol.MIN_SUPPORTED);
   }
 
   /** Receives the messages of a service, one at a time per lane; must not block. */
@@ -293,7 +295,11 @@ public final class PeerNetwork implements AutoCloseable {
     public void understands(PeerAddress peer, int protocol) {
       var before = protocols.put(peer, protocol);
       if (before == null || before != protocol) {
-        LOG.info("{} understands protocol {}, this peer {}", peer, protocol, Protocol.CURRENT);
+        LOG.info(
+            "Peer {} uses protocol version {}; this peer uses {}",
+            peer,
+            protocol,
+            Protocol.CURRENT);
       }
     }
 

@@ -20,9 +20,9 @@ public enum Service {
   COPY(7, Lane.BULK),
   /** A change of the metadata, for the coordinator. */
   COORDINATE(8, Lane.SMALL),
-  /** A piece of a file, see {@link Protocol#FILES}. */
+  /** A request for a chunk of a replica's file. */
   FILE(9, Lane.FILES),
-  /** How a peer stands with the quotas, see {@link Protocol#USAGE}. */
+  /** A request for a peer's quota usage. */
   QUOTA(10, Lane.SMALL);
 
   /** A stream of its own per kind of message, so that large ones never hold up small ones. */

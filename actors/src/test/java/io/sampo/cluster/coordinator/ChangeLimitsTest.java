@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 class ChangeLimitsTest {
   private static final LogReaders WITH_OLD_PEER =
-      protocol -> Optional.of("7 at http://old:6335").filter(_ -> protocol > Protocol.USAGE);
+      protocol ->
+          Optional.of("7 at http://old:6335").filter(_ -> protocol > Protocol.MIN_SUPPORTED);
 
   private CatalogState state = CatalogState.EMPTY;
 

@@ -11,6 +11,7 @@ import io.sampo.cluster.metadata.MemoryStore;
 import io.sampo.cluster.metadata.Metadata;
 import io.sampo.cluster.metadata.MetadataState;
 import io.sampo.cluster.metadata.Peers;
+import io.sampo.cluster.wire.Protocol;
 import io.sampo.cluster.wire.Service;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.storage.model.PeerId;
@@ -44,16 +45,16 @@ class KnownReadersTest {
   @Test
   void aPeerReadsAllOnlyWhenItHasSaidSo() throws Exception {
     announce(1, member(1), here.uri());
-    assertThat(readers.lacksPacked()).isEmpty();
+    assertThat(readers.lacks(Protocol.CURRENT)).isEmpty();
 
     announce(2, member(2), there.uri());
-    assertThat(readers.lacksPacked()).contains("2 at " + there.uri());
+    assertThat(readers.lacks(Protocol.CURRENT)).contains("2 at " + there.uri());
 
     there.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
     here.network()
         .ask(there.network().address(), Service.JOIN, new byte[0], PATIENCE)
         .toCompletableFuture()
         .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    assertThat(readers.lacksPacked()).isEmpty();
+    assertThat(readers.lacks(Protocol.CURRENT)).isEmpty();
   }
 }

@@ -14,12 +14,18 @@ class RecordedShardMessagesTest {
     }
   }
 
+  /** Moved points are recorded in CBOR, which efaf6ca sends until it knows the peer's version. */
+  private static byte[] encode(ShardQuestion request) {
+    var bytes = ShardCodec.write(request, ShardQuestion.class);
+    return WriteForms.isMoved(bytes) ? ShardCodec.writeCbor(request, ShardQuestion.class) : bytes;
+  }
+
   @Test
   void questionsAboutShardsAreAsReleased() {
     new Recording<>(
             "shard-question",
             ShardQuestion.class,
-            question -> ShardCodec.write(question, ShardQuestion.class),
+            RecordedShardMessagesTest::encode,
             bytes -> ShardCodec.read(bytes, ShardQuestion.class))
         .check();
   }

@@ -92,7 +92,8 @@ class PeerAuthTest {
     for (var other : List.of(peer("wrong"), peer())) {
       assertRejected(other, member);
       assertRejected(member, other);
-      assertThat(member.network().protocolOf(other.network().address())).isEqualTo(Protocol.FIRST);
+      assertThat(member.network().protocolOf(other.network().address()))
+          .isEqualTo(Protocol.MIN_SUPPORTED);
     }
   }
 

@@ -4,8 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -23,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class PeerNetworkTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -336,7 +342,7 @@ class PeerNetworkTest {
   @Test
   void peersLearnWhatTheOtherUnderstandsWhicheverOfThemConnects() throws Exception {
     other.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
-    assertThat(one.network().protocolOf(other.address())).isEqualTo(Protocol.FIRST);
+    assertThat(one.network().protocolOf(other.address())).isEqualTo(Protocol.MIN_SUPPORTED);
 
     // The answer to the greeting comes before the answer to the question.
     get(ask(Service.JOIN, new byte[0], PATIENCE));
@@ -346,27 +352,67 @@ class PeerNetworkTest {
     assertThat(one.network().protocolOf(one.address())).isEqualTo(Protocol.CURRENT);
   }
 
-  /** Bytes as the first release sends them, and as it has to be answered. */
-  @Test
-  void aPeerOfTheFirstReleaseIsUnderstoodAndKnownAsSuch() throws Exception {
-    other.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
-    try (var socket = new Socket(other.address().host(), other.address().port())) {
-      socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
-      var head = "0000000000000000" + "00000000" + "00000001";
-      var greeting =
-          "0000001a" + "67" + "02" + head + HexFormat.of().formatHex("old:6335".getBytes(UTF_8));
-      var question = "00000013" + "71" + "04" + "0000000000000007" + "00000000" + "00000001" + "05";
-      socket.getOutputStream().write(HexFormat.of().parseHex(greeting + question));
+  /** Sends a greeting with that protocol version and a request, byte for byte as releases do. */
+  private Socket connectAs(int protocol) throws IOException {
+    var socket = new Socket(other.address().host(), other.address().port());
+    socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
+    var head = "%016x".formatted(protocol) + "00000000" + "00000001";
+    var greeting =
+        "0000001a" + "67" + "02" + head + HexFormat.of().formatHex("old:6335".getBytes(UTF_8));
+    var request = "00000013" + "71" + "04" + "0000000000000007" + "00000000" + "00000001" + "05";
+    socket.getOutputStream().write(HexFormat.of().parseHex(greeting + request));
+    return socket;
+  }
 
+  @Test
+  void aPeerOfTheOldestSupportedReleaseIsServed() throws Exception {
+    other.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
+    try (var socket = connectAs(9)) {
       var in = new DataInputStream(socket.getInputStream());
-      in.skipNBytes(in.readInt()); // an echo, which it passes over
-      var answer = new byte[4 + 19];
-      in.readFully(answer);
-      assertThat(HexFormat.of().formatHex(answer))
+      in.skipNBytes(in.readInt()); // the echo
+      assertThat(HexFormat.of().formatHex(in.readNBytes(4 + 19)))
           .isEqualTo(
               "00000013" + "61" + "04" + "0000000000000007" + "00000000" + "00000001" + "05");
-      assertThat(other.network().protocolOf(new PeerAddress("old", 6335)))
-          .isEqualTo(Protocol.FIRST);
+    }
+  }
+
+  @Test
+  void anOlderPeerIsRejectedAndTheLogNamesTheReleaseToUpgradeTo() throws Exception {
+    var served = new CompletableFuture<byte[]>();
+    other.network().onMessage(Service.JOIN, served::complete);
+    var logger = (Logger) LoggerFactory.getLogger(PeerAuth.class);
+    var log = new ListAppender<ILoggingEvent>();
+    log.start();
+    logger.addAppender(log);
+    try {
+      for (int protocol : new int[] {0, 8}) {
+        try (var socket = connectAs(protocol)) {
+          assertThat(socket.getInputStream().read()).isNegative();
+        }
+      }
+    } finally {
+      logger.detachAppender(log);
+    }
+    assertThat(served).isNotDone();
+    assertThat(log.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .anyMatch(line -> line.matches("Peer old:6335 .* Upgrade all peers to efaf6ca first.*"));
+  }
+
+  /** The first release sends no echo, so its response is the first frame on the connection. */
+  @Test
+  void theResponseOfAnOlderPeerIsRejected() throws Exception {
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var old = new PeerAddress("127.0.0.1", server.getLocalPort());
+      var response = one.network().ask(old, Service.JOIN, new byte[0], PATIENCE);
+      try (var socket = server.accept()) {
+        var frame = "00000013" + "61" + "04" + "0000000000000001" + "00000000" + "00000001" + "05";
+        socket.getOutputStream().write(HexFormat.of().parseHex(frame));
+        assertThat(response.toCompletableFuture())
+            .failsWithin(PATIENCE)
+            .withThrowableThat()
+            .withCauseInstanceOf(PeerFailure.class);
+      }
     }
   }
 
