@@ -3,6 +3,7 @@ package io.sampo.cluster.coordinator;
 import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.resharding.ReshardingActor;
+import io.sampo.cluster.resharding.ReshardingEvent;
 import io.sampo.cluster.resharding.ReshardingPort;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,7 +23,7 @@ final class Reshardings<T> {
   private long spawned;
 
   /** One of them, and what it was told last. */
-  private record Child(ActorRef<ReshardingActor.Command> actor, CollectionEntry entry) {}
+  private record Child(ActorRef<ReshardingEvent> actor, CollectionEntry entry) {}
 
   Reshardings(ActorContext<T> context, ReshardingPort port) {
     this.context = context;
@@ -59,7 +60,7 @@ final class Reshardings<T> {
               ReshardingActor.create(entry, port), "resharding-" + number + "-" + ++spawned);
       children.put(number, new Child(actor, entry));
     } else if (!child.entry().equals(entry)) {
-      child.actor().tell(new ReshardingActor.Command.Follow(entry));
+      child.actor().tell(new ReshardingEvent.CatalogUpdated(entry));
       children.put(number, new Child(child.actor(), entry));
     }
   }

@@ -6,7 +6,6 @@ import io.sampo.cluster.catalog.ReshardingStage;
 import io.sampo.storage.shard.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,10 +17,13 @@ import org.slf4j.LoggerFactory;
 public final class ReshardingDriver {
   private static final Logger LOG = LoggerFactory.getLogger(ReshardingDriver.class);
 
-  /** Whoever has the driver: an actor, or a simulation. A stopped owner runs nothing. */
-  public interface Owner extends Executor {
-    /** Runs the task after that time; called on the owner's thread. */
-    void later(Duration pause, Runnable task);
+  /** The actor or simulation that delivers events to {@link #handle} until it is stopped. */
+  public interface Owner {
+    /** Enqueues the event. Thread-safe. */
+    void tell(ReshardingEvent event);
+
+    /** Enqueues the event after a delay. Called on the owner's thread. */
+    void tellAfter(Duration delay, ReshardingEvent event);
   }
 
   private final ReshardingPort port;
@@ -45,8 +47,18 @@ public final class ReshardingDriver {
     work();
   }
 
-  /** The collection is like that now. */
-  public void follow(CollectionEntry next) {
+  /** Processes one event. */
+  public void handle(ReshardingEvent event) {
+    long current = division.change().since();
+    switch (event) {
+      case ReshardingEvent.CatalogUpdated(var next) -> follow(next);
+      case ReshardingEvent.StageFailed(var stage, var cause) when stage == current -> failed(cause);
+      case ReshardingEvent.RetryDue(var stage) when stage == current -> work();
+      case ReshardingEvent.StageFailed _, ReshardingEvent.RetryDue _ -> {}
+    }
+  }
+
+  private void follow(CollectionEntry next) {
     long before = division.change().since();
     entry = next;
     division = Division.of(entry).orElseThrow();
@@ -73,7 +85,7 @@ public final class ReshardingDriver {
   }
 
   private void workAfter(Duration pause) {
-    owner.later(pause, inStage(division.change().since(), this::work));
+    owner.tellAfter(pause, new ReshardingEvent.RetryDue(division.change().since()));
   }
 
   /** What succeeds leads to the next stage, of which the metadata tell. */
@@ -81,17 +93,9 @@ public final class ReshardingDriver {
     long since = division.change().since();
     work.exceptionally(
         failure -> {
-          owner.execute(inStage(since, () -> failed(Failures.cause(failure))));
+          owner.tell(new ReshardingEvent.StageFailed(since, Failures.cause(failure)));
           return null;
         });
-  }
-
-  private Runnable inStage(long since, Runnable task) {
-    return () -> {
-      if (division.change().since() == since) {
-        task.run();
-      }
-    };
   }
 
   private void failed(Throwable why) {

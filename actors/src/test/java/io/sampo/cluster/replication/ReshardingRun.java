@@ -2,6 +2,7 @@ package io.sampo.cluster.replication;
 
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.resharding.ReshardingDriver;
+import io.sampo.cluster.resharding.ReshardingEvent;
 import java.time.Duration;
 
 /** In the place of the actor of a resharding: owns the real driver. */
@@ -20,7 +21,7 @@ final class ReshardingRun implements ReshardingDriver.Owner {
   void follow(CollectionEntry next) {
     if (!next.equals(entry)) {
       entry = next;
-      driver.follow(next);
+      driver.handle(new ReshardingEvent.CatalogUpdated(next));
     }
   }
 
@@ -29,17 +30,17 @@ final class ReshardingRun implements ReshardingDriver.Owner {
   }
 
   @Override
-  public void execute(Runnable task) {
-    later(Duration.ZERO, task);
+  public void tell(ReshardingEvent event) {
+    tellAfter(Duration.ZERO, event);
   }
 
   @Override
-  public void later(Duration pause, Runnable task) {
+  public void tellAfter(Duration delay, ReshardingEvent event) {
     process.later(
-        pause,
+        delay,
         () -> {
           if (!stopped) {
-            task.run();
+            driver.handle(event);
           }
         });
   }

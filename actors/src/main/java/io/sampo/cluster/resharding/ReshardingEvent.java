@@ -1,0 +1,18 @@
+package io.sampo.cluster.resharding;
+
+import io.sampo.cluster.catalog.CollectionEntry;
+
+/**
+ * Input of a {@link ReshardingDriver}. A {@code stageIndex} is the catalog index at which a stage
+ * started; the driver ignores events of earlier stages.
+ */
+public sealed interface ReshardingEvent {
+  /** The latest catalog entry of the collection, which may be unchanged. */
+  record CatalogUpdated(CollectionEntry entry) implements ReshardingEvent {}
+
+  /** The work of a stage failed. */
+  record StageFailed(long stageIndex, Throwable cause) implements ReshardingEvent {}
+
+  /** The backoff before the next attempt of a stage has elapsed. */
+  record RetryDue(long stageIndex) implements ReshardingEvent {}
+}
