@@ -9,10 +9,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.sampo.cluster.access.Access;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ public sealed interface Method {
       Access access,
       @Nullable MessageLite prototype,
       Decoder<Q> decoder,
+      @Nullable FastPath<Q> fastPath,
       Function<Q, Optional<String>> collection,
       Function<Call<Q>, CompletionStage<A>> answer)
       implements Method {}
@@ -54,6 +57,17 @@ public sealed interface Method {
     Q decode(CodedInputStream in) throws IOException;
   }
 
+  /** Decodes the common shape of a request in one pass, and accounts for its memory itself. */
+  @FunctionalInterface
+  interface FastPath<Q> {
+    /**
+     * Returns the request, or {@code null} to leave it to the {@link Decoder}.
+     *
+     * @param reserve tries to raise the reservation for the decoded request to a total in bytes
+     */
+    @Nullable Q tryDecode(ByteBuffer message, LongPredicate reserve);
+  }
+
   /** The method of that descriptor, answered by that function. */
   static <Q extends MessageLite, A extends MessageLite> Method unary(
       Access access,
@@ -69,6 +83,7 @@ public sealed interface Method {
         access,
         prototype,
         parser::parseFrom,
+        null,
         Method::collection,
         answer);
   }

@@ -84,9 +84,9 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     }
     boolean gzipIn = reader.messageEncoding().name().equals(GZIP);
     boolean gzipOut = writer.messageEncoding().name().equals(GZIP);
-    var opened = then(receive(request, receiver), frame -> open(frame, gzipIn, memory));
+    var decoded = then(receive(request, receiver), frame -> decode(frame, gzipIn, memory));
     return then(
-            opened,
+            decoded,
             message ->
                 answer(request, call(message, request, rights, startedNanos, memory), gzipOut))
         .exceptionally(failure -> failed(request, failure, startedNanos, null))
@@ -158,8 +158,8 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
         .thenApply(FrameReceiver::frame);
   }
 
-  /** Decompresses the message and waits until there is memory to parse it. */
-  private CompletionStage<ByteBuffer> open(byte[] frame, boolean gzip, Reservation memory) {
+  /** Decompresses the message, and decodes it once there is memory for the result. */
+  private CompletionStage<Q> decode(byte[] frame, boolean gzip, Reservation memory) {
     ByteBuffer message;
     var meter = new MemoryMeter(memory, Math.max(0, memory.bytes() - frame.length));
     try {
@@ -167,36 +167,47 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     } catch (IOException e) {
       throw new CompletionException(e);
     }
+    long encoded = frame.length + meter.chargedBytes();
+    var fastPath = method.fastPath();
+    if (fastPath != null) {
+      Q decoded = fastPath.tryDecode(message, bytes -> tryReserve(memory, encoded + bytes));
+      if (decoded != null) {
+        return CompletableFuture.completedFuture(decoded);
+      }
+    }
     long parsed =
         method.prototype() instanceof Message known
             ? MessageCost.of(MessageLayout.of(known.getDescriptorForType()), Frames.reader(message))
             : 0;
-    long missing = frame.length + meter.chargedBytes() + parsed - memory.bytes();
-    return missing > 0
-        ? memory.growAsync(missing).thenApply(_ -> message)
-        : CompletableFuture.completedFuture(message);
+    long missing = encoded + parsed - memory.bytes();
+    return missing > 0 ? then(memory.growAsync(missing), _ -> parse(message)) : parse(message);
+  }
+
+  private static boolean tryReserve(Reservation memory, long totalBytes) {
+    long missing = totalBytes - memory.bytes();
+    return missing <= 0 || memory.tryGrow(missing);
+  }
+
+  private CompletionStage<Q> parse(ByteBuffer message) {
+    try {
+      return CompletableFuture.completedFuture(method.decoder().decode(Frames.reader(message)));
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   private Call<Q> call(
-      ByteBuffer message,
-      HttpRequest request,
-      Rights rights,
-      long startedNanos,
-      Reservation memory) {
-    try {
-      return new Call<>(
-          method.decoder().decode(Frames.reader(message)),
-          rights,
-          Timeouts.of(request),
-          header(request, "user-agent"),
-          header(request, ReadOptions.AFFINITY_HEADER),
-          startedNanos,
-          wire.clock(),
-          null,
-          memory);
-    } catch (IOException e) {
-      throw new CompletionException(e);
-    }
+      Q message, HttpRequest request, Rights rights, long startedNanos, Reservation memory) {
+    return new Call<>(
+        message,
+        rights,
+        Timeouts.of(request),
+        header(request, "user-agent"),
+        header(request, ReadOptions.AFFINITY_HEADER),
+        startedNanos,
+        wire.clock(),
+        null,
+        memory);
   }
 
   private static @Nullable String header(HttpRequest request, String name) {

@@ -22,6 +22,7 @@ public final class UsageReports {
         method.access(),
         method.prototype(),
         method.decoder(),
+        method.fastPath(),
         method.collection(),
         call -> {
           var account = new UsageSums();

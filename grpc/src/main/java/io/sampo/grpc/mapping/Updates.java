@@ -10,10 +10,8 @@ import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateRequest.UpdateMode;
-import io.sampo.storage.model.VectorValue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Changes of points, single ones and those of a batch. */
@@ -22,28 +20,24 @@ public final class Updates {
 
   public static UpdateRequest.Upsert upsert(UpsertMessage message) {
     var upsert = message.rest();
-    var points = new ArrayList<Point>(message.points().size());
-    for (var entry : message.points()) {
-      points.add(point(entry.message(), entry.vector()));
-    }
     return new UpdateRequest.Upsert(
-        points,
+        message.decoded().isEmpty() ? points(upsert.getPointsList()) : message.decoded(),
         mode(upsert.getUpdateMode()),
         Filters.filter(upsert.hasUpdateFilter(), upsert.getUpdateFilter()),
         shardKey(upsert.hasShardKeySelector(), upsert.getShardKeySelector()));
   }
 
   private static List<Point> points(List<Points.PointStruct> points) {
-    return points.stream().map(point -> point(point, null)).toList();
+    return points.stream().map(Updates::point).toList();
   }
 
-  private static Point point(Points.PointStruct point, @Nullable VectorValue unnamed) {
+  private static Point point(Points.PointStruct point) {
     if (!point.hasId()) {
       throw new BadCall("Empty ID is not allowed");
     }
     return new Point(
         Ids.id(point.getId()),
-        unnamed == null ? Vectors.byName(point.getVectors()) : Map.of("", unnamed),
+        Vectors.byName(point.getVectors()),
         Values.payload(point.getPayloadMap()));
   }
 

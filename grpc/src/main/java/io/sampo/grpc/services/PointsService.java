@@ -17,6 +17,7 @@ import io.sampo.grpc.mapping.Paths;
 import io.sampo.grpc.mapping.Reads;
 import io.sampo.grpc.mapping.Rules;
 import io.sampo.grpc.mapping.Updates;
+import io.sampo.grpc.mapping.UpsertDecoder;
 import io.sampo.grpc.mapping.UpsertMessage;
 import io.sampo.grpc.mapping.VectorConfigs;
 import io.sampo.grpc.mapping.VectorForm;
@@ -43,7 +44,8 @@ public final class PointsService {
             PointsGrpc.getUpsertMethod().getFullMethodName(),
             Access.CHANGE_POINTS,
             Points.UpsertPoints.getDefaultInstance(),
-            UpsertMessage::read,
+            UpsertMessage::parse,
+            UpsertDecoder::tryDecode,
             upsert -> Optional.of(upsert.rest().getCollectionName()),
             service::upsert),
         Method.unary(Access.CHANGE_POINTS, PointsGrpc.getDeleteMethod(), service::delete),

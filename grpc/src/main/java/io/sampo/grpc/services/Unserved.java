@@ -44,6 +44,7 @@ public final class Unserved {
         READS.matcher(name).matches() ? Access.ANY : Access.MANAGE,
         null,
         _ -> name,
+        null,
         _ -> Optional.empty(),
         _ -> refusal(new Refusal.NotImplemented(name)));
   }
