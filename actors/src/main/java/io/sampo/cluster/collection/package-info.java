@@ -1,6 +1,6 @@
 /**
- * What clients can do with collections and points: routing to shards, scatter, gather, merge. Must
- * not know HTTP or gRPC.
+ * Implements the collection and point APIs: routes requests to shards and merges the results.
+ * Independent of the REST and gRPC layers.
  */
 @NullMarked
 package io.sampo.cluster.collection;

@@ -19,49 +19,57 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client can do with collections, whatever the protocol. Requests are validated already
- * (ranges, names); stages fail with {@link io.sampo.storage.model.RefusedException}. Names may be
- * aliases, but not to {@link #delete}. May be called from any thread.
+ * The collection operations shared by REST and gRPC. Callers validate ranges and names first;
+ * stages fail with {@link io.sampo.storage.model.RefusedException}. Every method except {@link
+ * #delete} accepts an alias as the collection name. Thread-safe.
  *
  * @see PointsApi
  */
 public interface CollectionsApi {
-  /** Names of all collections, ascending. */
+  /** Returns the names of all collections in ascending order. */
   List<String> list();
 
-  /** Whether a collection or alias of this name exists. */
+  /** Returns true if a collection or alias with this name exists. */
   boolean exists(String collection);
 
-  /** All that is known of a collection. */
+  /** Returns a collection's status, configuration and statistics. */
   CompletionStage<CollectionInfo> info(String collection);
 
-  /** What the optimizers of its replicas on this peer do. */
+  /** Returns the optimizer activity of the collection's local replicas. */
   CompletionStage<Optimizations> optimizations(String collection);
 
-  /** Creates it and waits until its replicas serve. */
+  /** Creates a collection and waits until its replicas are ready. */
   CompletionStage<Boolean> create(
       String collection, NewCollection settings, @Nullable Duration timeout);
 
-  /** Changes its settings. */
+  /** Updates a collection's settings. */
   CompletionStage<Boolean> update(
       String collection, CollectionDiff diff, @Nullable Duration timeout);
 
-  /** Deletes it with its data and aliases; {@code false} if it does not exist. */
+  /**
+   * Deletes a collection with its data and aliases. Completes with {@code false} if it does not
+   * exist.
+   */
   CompletionStage<Boolean> delete(String collection, @Nullable Duration timeout);
 
-  /** Runs the actions in order; the first that fails ends it, earlier ones stay. */
+  /** Applies alias actions in order. Stops at the first failure without undoing earlier actions. */
   CompletionStage<Boolean> changeAliases(List<AliasAction> actions, @Nullable Duration timeout);
 
-  /** All aliases. */
+  /** Returns the aliases of all collections. */
   List<Alias> aliases();
 
-  /** Aliases of one collection; none if it does not exist. */
+  /** Returns a collection's aliases, or an empty list if it does not exist. */
   List<Alias> aliases(String collection);
 
-  /** Shard keys in the order in which they were made; empty where sharding is automatic. */
+  /**
+   * Returns the shard keys in creation order, or empty if the collection uses automatic sharding.
+   */
   Optional<List<ShardKey>> shardKeys(String collection);
 
-  /** Makes a shard key and waits until its replicas serve, unless they are to begin otherwise. */
+  /**
+   * Creates a shard key and waits until its replicas are ready, unless the request sets their
+   * initial state.
+   */
   CompletionStage<Boolean> createShardKey(
       String collection, NewShardKey key, @Nullable Duration timeout);
 
@@ -69,18 +77,21 @@ public interface CollectionsApi {
   CompletionStage<Boolean> deleteShardKey(
       String collection, ShardKey key, @Nullable Duration timeout);
 
-  /** Begins or ends a transfer, or drops a replica; done when all peers can know of it. */
+  /**
+   * Starts, restarts or aborts a shard transfer, or drops a replica. Completes once the change is
+   * committed.
+   */
   CompletionStage<Boolean> changeShards(
       String collection, ShardChange change, @Nullable Duration timeout);
 
-  /** Has the number of shards changed, or waits until it is. */
+  /** Starts or aborts resharding, or waits for one of its stages. */
   CompletionStage<Boolean> reshard(
       String collection, ReshardingChange change, @Nullable Duration timeout);
 
   /**
-   * Has a shard of this peer forget points that belong to other shards.
+   * Deletes the points of a local shard that belong to other shards after resharding.
    *
-   * @param wait whether the answer says that it is done
+   * @param wait true to respond only after the cleanup has finished
    */
   CompletionStage<UpdateResult> cleanShard(
       String collection, ShardId shard, boolean wait, @Nullable Duration timeout);

@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard key as a client asks for it. What is {@code null} is as in the collection.
+ * A request to create a shard key. {@code null} fields default to the collection's settings.
  *
- * @param shards how many shards the key gets
- * @param replicationFactor replicas of each; with {@code initial} one where nothing is said
- * @param placement peers that may hold them; {@code null} = any
- * @param initial state of the replicas, which else become active by themselves
+ * @param shards the number of shards for the key
+ * @param replicationFactor replicas per shard; defaults to 1 if {@code initial} is set
+ * @param placement the peers that may host the replicas; {@code null} means any
+ * @param initial the replicas' initial state; if {@code null}, they become Active automatically
  */
 public record NewShardKey(
     ShardKey key,

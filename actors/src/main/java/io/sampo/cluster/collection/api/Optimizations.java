@@ -4,9 +4,9 @@ import io.sampo.storage.shard.OptimizerReport;
 import java.util.SortedMap;
 
 /**
- * What the optimizers of a collection's replicas on this peer do.
+ * The optimizer activity of a collection's local replicas.
  *
- * @param collection its name, no alias
- * @param shards by number
+ * @param collection the collection name, with aliases resolved
+ * @param shards the report of each shard, by shard id
  */
 public record Optimizations(String collection, SortedMap<Integer, OptimizerReport> shards) {}

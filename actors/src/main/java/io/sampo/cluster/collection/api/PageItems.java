@@ -3,8 +3,8 @@ package io.sampo.cluster.collection.api;
 import java.util.List;
 
 /**
- * The items of one page, where an item holds a list of hits that may span pages.
+ * One page of groups or batch results, where a single item's hits may span pages.
  *
- * @param continues whether the first item of the next page holds more hits of the last item here
+ * @param continues true if the next page's first item continues this page's last item
  */
 public record PageItems<T>(List<T> items, boolean continues) {}

@@ -19,84 +19,92 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a client can do with points, whatever the protocol. Requests are validated already; stages
- * fail with {@link io.sampo.storage.model.RefusedException}. A collection may be named by an alias.
- * May be called from any thread.
+ * The point operations shared by REST and gRPC. Callers validate requests first; stages fail with
+ * {@link io.sampo.storage.model.RefusedException}. Collection names may be aliases. Thread-safe.
  *
  * @see CollectionsApi
  */
 public interface PointsApi {
-  /** Changes points; how far it went when the stage completes is up to the options. */
+  /**
+   * Applies an update. The options determine whether the stage completes once it is logged or once
+   * it is applied.
+   */
   CompletionStage<UpdateResult> update(
       String collection, UpdateRequest request, WriteOptions options);
 
-  /** One after the other; the first that fails ends it, earlier ones stay. */
+  /** Applies updates in order. Stops at the first failure without undoing earlier updates. */
   CompletionStage<List<UpdateResult>> updateBatch(
       String collection, List<UpdateRequest> requests, WriteOptions options);
 
-  /** Points by id. */
+  /** Retrieves points by id. */
   CompletionStage<List<PointRecord>> retrieve(
       String collection, ReadRequest.Retrieve request, ReadOptions options);
 
-  /** A page of points. */
+  /** Returns one page of the points that match a filter. */
   CompletionStage<ScrollPage> scroll(
       String collection, ReadRequest.Scroll request, ReadOptions options);
 
-  /** How many points match. */
+  /** Counts the points that match a filter. */
   CompletionStage<Long> count(String collection, ReadRequest.Count request, ReadOptions options);
 
-  /** The best hits. */
+  /** Runs a query and returns its top hits. */
   CompletionStage<List<ScoredPoint>> query(
       String collection, QueryRequest request, ReadOptions options);
 
-  /** The best hits by a payload value. */
+  /** Runs a query and groups its hits by a payload field. */
   CompletionStage<List<PointGroup>> queryGroups(
       String collection, GroupRequest request, ReadOptions options);
 
-  /** The most frequent values of a field. */
+  /** Returns the most frequent values of a payload field with their counts. */
   CompletionStage<List<FacetHit>> facet(
       String collection, FacetRequest request, ReadOptions options);
 
-  /** Distances among some points. */
+  /** Returns the distance matrix of a random sample of points. */
   CompletionStage<DistanceMatrix> matrix(
       String collection, MatrixRequest request, ReadOptions options);
 
-  /** Several queries; the first that fails fails all. */
+  /** Runs several queries. If one fails, the whole batch fails. */
   CompletionStage<List<List<ScoredPoint>>> queryBatch(
       String collection, List<QueryRequest> requests, ReadOptions options);
 
-  /** {@link #retrieve} in pages. */
+  /** Streams the result of {@link #retrieve} in pages. */
   default CompletionStage<ResultPage<List<PointRecord>>> retrievePages(
       String collection, ReadRequest.Retrieve request, ReadOptions options) {
     return retrieve(collection, request, options).thenApply(ResultPage::of);
   }
 
-  /** {@link #scroll} in pages. The last page has the offset of the next request. */
+  /**
+   * Streams the result of {@link #scroll} in pages. The last page holds the offset for the next
+   * request.
+   */
   default CompletionStage<ResultPage<ScrollPage>> scrollPages(
       String collection, ReadRequest.Scroll request, ReadOptions options) {
     return scroll(collection, request, options).thenApply(ResultPage::of);
   }
 
-  /** {@link #query} in pages. */
+  /** Streams the result of {@link #query} in pages. */
   default CompletionStage<ResultPage<List<ScoredPoint>>> queryPages(
       String collection, QueryRequest request, ReadOptions options) {
     return query(collection, request, options).thenApply(ResultPage::of);
   }
 
-  /** {@link #queryGroups} in pages. */
+  /** Streams the result of {@link #queryGroups} in pages. */
   default CompletionStage<ResultPage<PageItems<PointGroup>>> queryGroupsPages(
       String collection, GroupRequest request, ReadOptions options) {
     return queryGroups(collection, request, options)
         .thenApply(groups -> ResultPage.of(new PageItems<>(groups, false)));
   }
 
-  /** {@link #matrix} in pages. Each has all ids, and they can be iterated more than once. */
+  /**
+   * Streams the result of {@link #matrix} in pages. Every page carries all ids, which can be
+   * iterated repeatedly.
+   */
   default CompletionStage<ResultPage<DistanceMatrix>> matrixPages(
       String collection, MatrixRequest request, ReadOptions options) {
     return matrix(collection, request, options).thenApply(ResultPage::of);
   }
 
-  /** {@link #queryBatch} in pages. */
+  /** Streams the result of {@link #queryBatch} in pages. */
   default CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> queryBatchPages(
       String collection, List<QueryRequest> requests, ReadOptions options) {
     return queryBatch(collection, requests, options)

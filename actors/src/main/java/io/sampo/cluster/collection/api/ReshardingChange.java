@@ -6,33 +6,36 @@ import io.sampo.storage.model.ShardKey;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What a client wants done with the number of shards. */
+/** A client's resharding request. */
 public sealed interface ReshardingChange {
   /**
-   * Add a shard, or remove the last one.
+   * Starts resharding, which adds one shard or removes the last one.
    *
-   * @param up whether one is added
-   * @param uuid the name of the resharding; {@code null} = any
-   * @param peer that gets the new shard; {@code null} = one that has few
-   * @param key whose shards change; {@code null} with automatic sharding
+   * @param up true to add a shard
+   * @param uuid the operation's id; generated if {@code null}
+   * @param peer the peer for the new shard; {@code null} selects the least loaded
+   * @param key the shard key to reshard; {@code null} with automatic sharding
    */
   record Start(boolean up, @Nullable UUID uuid, @Nullable PeerId peer, @Nullable ShardKey key)
       implements ReshardingChange {}
 
-  /** Go back to the number of shards before. */
+  /** Aborts resharding and restores the previous number of shards. */
   record Abort() implements ReshardingChange {}
 
   /**
-   * Wait until the resharding, which goes on by itself, has come so far.
+   * Waits until resharding, which advances automatically, reaches a step.
    *
-   * @param shard of which that was said, {@code null} = none
+   * @param shard the shard named in the request, or {@code null}
    */
   record Await(Step step, @Nullable ShardId shard) implements ReshardingChange {}
 
-  /** Have points been given to another shard; the resharding does so itself. */
+  /**
+   * A request to migrate points between two shards. It is only validated, because resharding
+   * migrates points automatically.
+   */
   record Give(ShardId shard, ShardId to) implements ReshardingChange {}
 
-  /** What tools ask for one after the other. */
+  /** The steps that Qdrant's resharding API lets clients request, in order. */
   enum Step {
     POINTS_MIGRATED,
     READ_RING_COMMITTED,

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param next loads the next page and releases the memory of this one; {@code null} on the last
  */
 public record ResultPage<T>(T content, @Nullable Supplier<CompletionStage<ResultPage<T>>> next) {
-  /** A result of one page. */
+  /** Returns a single-page result. */
   public static <T> ResultPage<T> of(T content) {
     return new ResultPage<>(content, null);
   }
 
-  /** The same pages with their content converted. */
+  /** Converts the content of this page and, lazily, of all later pages. */
   public <U> ResultPage<U> map(Function<T, U> convert) {
     var more = next;
     return new ResultPage<>(
@@ -28,14 +28,14 @@ public record ResultPage<T>(T content, @Nullable Supplier<CompletionStage<Result
         more == null ? null : () -> more.get().thenApply(page -> page.map(convert)));
   }
 
-  /** These pages, then those of {@code rest}. */
+  /** Appends the pages of {@code rest} after the last page of this result. */
   public ResultPage<T> followedBy(Supplier<CompletionStage<ResultPage<T>>> rest) {
     var more = next;
     return new ResultPage<>(
         content, more == null ? rest : () -> more.get().thenApply(page -> page.followedBy(rest)));
   }
 
-  /** The same pages, where {@code around} is given the load of each later page to run. */
+  /** Wraps the loading of each later page with {@code around}. */
   public ResultPage<T> intercept(
       Function<Supplier<CompletionStage<ResultPage<T>>>, CompletionStage<ResultPage<T>>> around) {
     var more = next;

@@ -8,9 +8,11 @@ import io.sampo.transfer.model.TransferMethod;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a client wants done with the replicas of one shard. */
+/** A client's request to transfer or drop a shard replica. */
 public sealed interface ShardChange {
-  /** The same, by that method where it is a transfer that names none. */
+  /**
+   * Returns this change with {@code method} as the default if it is a transfer without a method.
+   */
   default ShardChange orBy(@Nullable TransferMethod method) {
     return this instanceof Transfer(var way, var keepsSource, var named) && named == null
         ? new Transfer(way, keepsSource, method)
@@ -18,12 +20,15 @@ public sealed interface ShardChange {
   }
 
   /**
-   * Where a transfer comes from and goes to.
+   * The source and target of a shard transfer.
    *
-   * @param toShard another shard that gets the points; {@code null} = the same
+   * @param toShard the target shard, or {@code null} if it is the source shard
    */
   record Way(ShardId shard, @Nullable ShardId toShard, PeerId from, PeerId to) {
-    /** Why it leads nowhere, if it does; REST and gRPC name the place differently. */
+    /**
+     * Returns a validation error if source and target are equal. REST and gRPC add their own field
+     * path.
+     */
     public Optional<String> fault() {
       boolean sameShard = toShard == null || toShard.equals(shard);
       return sameShard && from.equals(to)
@@ -35,17 +40,19 @@ public sealed interface ShardChange {
   }
 
   /**
-   * Build a replica from another one.
+   * Replicates or moves a shard to another peer.
    *
-   * @param keepsSource whether the source stays; else it is gone when the target is complete
-   * @param method {@code null} = whichever is best
+   * @param keepsSource true to replicate; false to drop the source once the target is in sync
+   * @param method the transfer method; {@code null} selects one automatically
    */
   record Transfer(Way way, boolean keepsSource, @Nullable TransferMethod method)
       implements ShardChange {}
 
-  /** Give the shard of a key those points of another key's shard that match. */
+  /** Copies the points that match a filter from one shard key to another. */
   record CopyPoints(ShardKey from, ShardKey to, Filter filter) implements ShardChange {
-    /** Why it makes no sense, if so; REST and gRPC name the place differently. */
+    /**
+     * Returns a validation error if the two keys are equal. REST and gRPC add their own field path.
+     */
     public Optional<String> fault() {
       return from.equals(to)
           ? Optional.of("Validation error: must be different from from_shard_key [{}]")
@@ -53,12 +60,14 @@ public sealed interface ShardChange {
     }
   }
 
-  /** End a transfer; its target is Dead, or gone if it was to replace the source. */
+  /**
+   * Aborts a transfer. The target replica becomes Dead, or is removed if the transfer was a move.
+   */
   record Abort(Way way) implements ShardChange {}
 
-  /** Begin a transfer anew by another method. */
+  /** Restarts a transfer with a different method. */
   record Restart(Way way, TransferMethod method) implements ShardChange {}
 
-  /** Remove a replica with its data; never the last complete one. */
+  /** Drops a replica and its data. The last Active replica cannot be dropped. */
   record Drop(ShardId shard, PeerId peer) implements ShardChange {}
 }

@@ -6,12 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declared rules that one request breaks, each as {@code path: text}. REST and gRPC name the
- * paths differently and share the texts. A {@code null} value was not given and breaks no rule.
- * Used by one thread.
+ * Collects the validation errors of one request as {@code path: message} items. REST and gRPC use
+ * different paths but share the messages. A {@code null} value counts as absent and passes every
+ * check. Not thread-safe.
  */
 public final class Violations {
-  /** Longest name of a collection, in characters. */
+  /** Maximum length of a collection name, in characters. */
   public static final int MAX_COLLECTION_NAME = 255;
 
   /** A batch can break a rule once per point; the error lists only the first violations. */
@@ -26,20 +26,20 @@ public final class Violations {
     return items.isEmpty();
   }
 
-  /** All of them as {@code [path: text; path: text]}. */
+  /** Formats the errors as {@code [path: text; path: text]}. */
   @Override
   public String toString() {
     return "[" + String.join("; ", items) + "]";
   }
 
-  /** A rule with its own text. */
+  /** Adds a validation error. */
   public void add(String path, String text) {
     if (items.size() < MAX_ITEMS) {
       items.add(path + ": " + text);
     }
   }
 
-  /** A rule that the reference states by a bare message. */
+  /** Adds an error in the format of Qdrant's custom validators. */
   public void custom(String path, String message) {
     add(path, "Validation error: " + message + " [{}]");
   }
@@ -81,7 +81,7 @@ public final class Violations {
     }
   }
 
-  /** Name of a collection that is to be created. */
+  /** Validates the name of a new collection. */
   public void newCollectionName(String path, String name) {
     collectionName(path, name, FORBIDDEN_IN_NEW);
     if (name.equals(".") || name.equals("..")) {
@@ -92,7 +92,10 @@ public final class Violations {
     }
   }
 
-  /** Name of a collection that may be older than today's rules. */
+  /**
+   * Validates the name of an existing collection, which may predate the stricter rules for new
+   * names.
+   */
   public void collectionName(String path, String name) {
     collectionName(path, name, FORBIDDEN_IN_OLD);
   }
@@ -111,7 +114,7 @@ public final class Violations {
         .ifPresent(c -> add(path, "collection name cannot contain \"" + (char) c + "\" char"));
   }
 
-  /** Name of a vector that a request adds or drops. */
+  /** Validates the name of a vector that is being added or dropped. */
   public void vectorName(String path, String name) {
     VectorNames.fault(name).ifPresent(fault -> add(path, fault));
   }

@@ -1,4 +1,4 @@
-/** What clients can ask of collections and their points, whichever protocol they speak. */
+/** The collection and point APIs that the REST and gRPC layers call. */
 @NullMarked
 package io.sampo.cluster.collection.api;
 

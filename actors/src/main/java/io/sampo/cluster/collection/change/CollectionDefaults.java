@@ -19,13 +19,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a new collection gets where its creator says nothing: the server's configuration, and below
- * it the built-in defaults.
+ * Default settings for new collections, from the server configuration or else the built-in values.
  *
- * @param shardNumber {@code null} = so many for each peer, or one for each shard key
- * @param shardsPerPeer how many that is
- * @param vectorsOnDisk whether dense vectors are marked {@code on_disk}; {@code null} = as given
- * @param vectorsMemory where they lie, unless they say it in either way; {@code null} = as given
+ * @param shardNumber {@code null} means {@code shardsPerPeer} per peer, or one per shard key
+ * @param shardsPerPeer shards per peer if no shard number is set
+ * @param vectorsOnDisk default {@code on_disk} of dense vectors, or {@code null} for none
+ * @param vectorsMemory default {@code memory} of dense vectors that set neither option, or {@code
+ *     null} for none
  */
 public record CollectionDefaults(
     @Nullable Integer shardNumber,
@@ -91,7 +91,7 @@ public record CollectionDefaults(
         given.metadata());
   }
 
-  /** Shards made together with the collection: with custom sharding none. */
+  /** Returns the number of shards created with the collection, which is 0 with custom sharding. */
   static int initialShards(CollectionConfig config) {
     return config.params().shardingMethod() == ShardingMethod.CUSTOM
         ? 0
@@ -105,7 +105,10 @@ public record CollectionDefaults(
     return strictMode == null ? given : given.over(strictMode);
   }
 
-  /** A default does not overrule a creator who says {@code on_disk}, as {@code memory} would. */
+  /**
+   * Applies the default {@code memory} only if the request sets neither it nor {@code on_disk},
+   * which it would override.
+   */
   private static @Nullable Memory memory(
       @Nullable Memory given, @Nullable Boolean onDisk, @Nullable Memory otherwise) {
     return given == null && onDisk == null ? otherwise : given;

@@ -29,8 +29,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * What is known of a collection, from one replica of each shard: the first that answers of those
- * that serve reads, and then of all others; among either, that of this peer first.
+ * Collects collection info from one replica per shard. Replicas that serve reads are tried first,
+ * and within each group the local replica is preferred.
  */
 public record InfoGather(
     PeerId self,
@@ -43,7 +43,7 @@ public record InfoGather(
     return all(entry).thenApply(shards -> sum(entry, shards));
   }
 
-  /** How much it holds. */
+  /** Returns the collection's point count and its vector and payload sizes. */
   public CompletionStage<Sizes> sizes(CollectionEntry entry) {
     return all(entry)
         .thenApply(
@@ -62,7 +62,9 @@ public record InfoGather(
         .thenApply(_ -> shards.stream().map(CompletableFuture::join).toList());
   }
 
-  /** Of the replicas here alone: others have optimizers of their own. */
+  /**
+   * Returns the optimizer reports of the local replicas only; each replica has its own optimizer.
+   */
   CompletionStage<Optimizations> optimizations(CollectionEntry entry) {
     return CompletableFuture.supplyAsync(
         () -> {
@@ -102,7 +104,7 @@ public record InfoGather(
                 : others.figures(peer, id));
   }
 
-  /** Other replicas may be empty, half filled or behind. */
+  /** Sorts replicas that serve reads first, because the others may be empty, partial or stale. */
   static List<PeerId> servingFirst(List<PeerId> holders, CollectionEntry entry, ShardId shard) {
     return holders.stream()
         .sorted(

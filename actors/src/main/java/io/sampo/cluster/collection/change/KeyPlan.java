@@ -13,20 +13,20 @@ import io.sampo.storage.model.RefusedException;
 import java.util.List;
 import java.util.Objects;
 
-/** What is asked of the coordinator for a new shard key, purely. */
+/** Builds the coordinator command that creates a shard key. Has no side effects. */
 final class KeyPlan {
-  /** Far more than a key can use, and a command of it is still small. */
+  /** Maximum shards per key: generous, but keeps the command small. */
   private static final int MOST_SHARDS = 10_000;
 
   private KeyPlan() {}
 
   /**
-   * The command, with peers dealt to all shards.
+   * Validates the request and assigns peers to the key's shards.
    *
    * @param known all peers of the cluster
-   * @param alive those that were heard of lately
-   * @param chance decides who is first
-   * @throws RefusedException where it would be refused anyway
+   * @param alive the peers that are currently reachable
+   * @param chance a random seed that selects the first peer
+   * @throws RefusedException if the coordinator would reject the command
    */
   static CatalogCommand.CreateShardKey command(
       CollectionEntry entry,

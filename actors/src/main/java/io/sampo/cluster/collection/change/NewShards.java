@@ -20,11 +20,11 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Waits until shards that were just agreed on can be used. Stages fail with a {@code
- * TimeoutException}. Any thread.
+ * Waits for newly created shards to become usable. Stages may fail with a {@code TimeoutException}.
+ * Thread-safe.
  */
 record NewShards(Catalog catalog, PeerView peers, ActorRef<ReplicaHost.Command> host, PeerId self) {
-  /** Some of the shards of one collection. */
+  /** A subset of one collection's shards. */
   record Group(UUID collection, Function<CollectionEntry, List<ShardId>> shards) {
     static Group all(UUID collection) {
       return new Group(collection, CollectionEntry::shardIds);
@@ -45,7 +45,7 @@ record NewShards(Catalog catalog, PeerView peers, ActorRef<ReplicaHost.Command> 
           .toList();
     }
 
-    /** Whether a replica is being made on one of those peers. */
+    /** Returns true if one of the given peers has an Initializing replica of these shards. */
     boolean isStarting(CatalogState state, Collection<PeerId> on) {
       return state.collection(collection).stream()
           .anyMatch(
@@ -59,19 +59,19 @@ record NewShards(Catalog catalog, PeerView peers, ActorRef<ReplicaHost.Command> 
     }
   }
 
-  /** Completes when none of their replicas is being made any more on a peer that lives. */
+  /** Completes when no live peer has an Initializing replica of these shards. */
   CompletionStage<Void> made(Group group, Duration limit) {
     return catalog.await(state -> !group.isStarting(state, peers.alive()), limit);
   }
 
-  /** Completes when those of this peer are open. */
+  /** Completes when the local replicas of these shards are open. */
   CompletionStage<Void> opened(Group group) {
     var opened = new CompletableFuture<Void>();
     host.tell(new ReplicaHost.Command.Await(group.replicas(catalog.state(), self), opened));
     return opened;
   }
 
-  /** Completes when all living peers know what this one knows. */
+  /** Completes when all live peers have applied this peer's current catalog index. */
   CompletionStage<Void> known(Duration limit) {
     return peers.awaitCatalog(catalog.state().index(), limit);
   }

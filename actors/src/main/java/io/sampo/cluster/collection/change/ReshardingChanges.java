@@ -33,10 +33,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the number of shards of a collection changed. A resharding goes through its stages by itself;
- * who asks for one of them waits for it.
+ * Handles resharding requests. Resharding advances automatically, so a request for a later stage
+ * only waits for that stage.
  *
- * @param isAllowed whether clients may begin one
+ * @param isAllowed true if resharding is enabled
  */
 public record ReshardingChanges(
     Catalog catalog,
@@ -99,7 +99,8 @@ public record ReshardingChanges(
       if (entry.ring() == 0) {
         throw new RefusedException(ReshardingRules.notInProgress(entry));
       }
-      return CompletableFuture.completedFuture(true); // it was faster than who asks
+      // resharding finished before the request arrived
+      return CompletableFuture.completedFuture(true);
     }
     if (step == ReshardingChange.Step.POINTS_MIGRATED && !running.up() && shard == null) {
       throw refused("shard ID must be specified when resharding down");
@@ -122,11 +123,14 @@ public record ReshardingChanges(
         .thenCompose(this::whenKnown);
   }
 
-  /** So that whoever asks another peer next is not told of what is over. */
+  /**
+   * Waits briefly until the other peers have the same catalog, so that the client does not see an
+   * older stage there.
+   */
   private <T> CompletionStage<T> whenKnown(T answer) {
     return peers
         .awaitCatalog(catalog.state().index(), LONGEST_NEWS)
-        .handle((_, _) -> answer); // a peer that hears it later does no harm
+        .handle((_, _) -> answer); // a lagging peer is harmless
   }
 
   private static Optional<ReshardingEntry> running(
@@ -173,10 +177,10 @@ public record ReshardingChanges(
   }
 
   /**
-   * Has a shard of this peer forget points that belong to others. A resharding that goes on does so
-   * at its end, which is waited for.
+   * Deletes the points of a local shard that belong to other shards. A running resharding does this
+   * at its end, so the call then waits for it.
    *
-   * @param wait whether the answer says that it is done
+   * @param wait true to respond only after the cleanup has finished
    */
   CompletionStage<UpdateResult> clean(
       CollectionEntry entry, ShardId shard, boolean wait, @Nullable Duration timeout) {

@@ -14,18 +14,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 
-/** What is asked of the coordinator for another number of shards, purely. */
+/** Builds the coordinator command that starts resharding. Has no side effects. */
 final class ReshardingPlan {
   private ReshardingPlan() {}
 
   /**
-   * The command, with peers for the new shard: those that hold the fewest of the collection. Where
-   * too few live, the others get their replicas when they are back.
+   * Validates the request and places the new shard on the peers with the fewest replicas of the
+   * collection. If too few peers are alive, offline peers get their replicas when they return.
    *
    * @param known all peers of the cluster
-   * @param alive those that were heard of lately
-   * @param draining those that are being emptied
-   * @throws RefusedException where it would be refused anyway
+   * @param alive the peers that are currently reachable
+   * @param draining the peers that are being drained
+   * @throws RefusedException if the coordinator would reject the command
    */
   static StartResharding command(
       CollectionEntry entry,
@@ -77,7 +77,7 @@ final class ReshardingPlan {
         .count();
   }
 
-  /** Any that has the shard which is removed. */
+  /** Returns the requested peer, or else one with an Active replica of the shard being removed. */
   private static List<PeerId> holder(CollectionEntry entry, ReshardingChange.Start start) {
     var asked = start.peer();
     if (asked != null) {

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes and removes shard keys. A key whose replicas are not active in time is there nevertheless,
- * and whoever asked for it is told so. Any thread.
+ * Creates and deletes shard keys. If the replicas do not become Active in time, the caller gets a
+ * timeout but the key still exists. Thread-safe.
  */
 record ShardKeyChanges(
     Catalog catalog,
@@ -87,7 +87,10 @@ record ShardKeyChanges(
                         new Refusal.Timeout("wait for replica set state", limit))));
   }
 
-  /** What is not finished in time is finished later by itself. */
+  /**
+   * Waits until the key's replicas are open, indexed and known to all peers. A timeout is only
+   * logged, because these steps finish in the background.
+   */
   private CompletionStage<Void> finished(
       UUID collection, NewShardKey wanted, NewShards.Group group, Supplier<Duration> left) {
     return shards
@@ -107,7 +110,7 @@ record ShardKeyChanges(
             });
   }
 
-  /** Gives the new shards the payload indexes of the collection, where they take writes already. */
+  /** Creates the collection's payload indexes on the new shards that already accept writes. */
   private CompletionStage<Void> index(UUID collection, ShardKey key, Duration limit) {
     var answers = new ArrayList<CompletableFuture<UpdateResult>>();
     var found = catalog.state().collection(collection);

@@ -1,4 +1,4 @@
-/** Collections, shards and shard keys made, changed and removed. */
+/** Creates, updates and deletes collections, shards and shard keys. */
 @NullMarked
 package io.sampo.cluster.collection.change;
 

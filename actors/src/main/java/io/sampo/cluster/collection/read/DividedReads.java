@@ -12,30 +12,35 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Reads again when points have changed their shards during a read. The shards that it asked may
- * have forgotten them, or got others.
+ * Retries a read if resharding changed the hash ring while it ran, because the shards that it
+ * queried may have lost or gained points.
  */
 public record DividedReads(RoutingTable routes, PeerView peers, Scheduler scheduler) {
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** Three seconds; a peer that learns nothing in them answers by what it knows. */
+  /**
+   * Waits at most three seconds for missed metadata; the peer then responds based on its own
+   * catalog.
+   */
   private static final int MOST_POLLS = 150;
 
-  /** Reshardings that follow each other do not keep a slow read going for ever. */
+  /**
+   * Bounds the retries, so that consecutive reshardings cannot keep a slow read running forever.
+   */
   private static final int MOST_ATTEMPTS = 4;
 
   /**
-   * The answer of a read that asked the right shards.
+   * Runs a read and retries it if the hash ring changed meanwhile.
    *
-   * @param read finds its shards each time that it is called; may throw a refusal
+   * @param read resolves its shards on each call; may throw a rejection
    */
   public <T> CompletionStage<T> read(String collection, Supplier<CompletionStage<T>> read) {
     return read(collection, read, MOST_ATTEMPTS);
   }
 
   /**
-   * The same for the first page of a result. Later pages cannot begin again, so they fail if points
-   * have changed their shards.
+   * Runs a paged read. Only the first page is retried; later pages fail if the hash ring has
+   * changed.
    */
   public <T> CompletionStage<ResultPage<T>> pages(
       String collection, Supplier<CompletionStage<ResultPage<T>>> read) {
@@ -87,7 +92,10 @@ public record DividedReads(RoutingTable routes, PeerView peers, Scheduler schedu
                     : read(collection, read, attempts - 1));
   }
 
-  /** A resharding waits for living peers alone, so not for one that was paused or down. */
+  /**
+   * Waits while this peer may have missed metadata. Resharding does not wait for peers that are
+   * paused or down.
+   */
   private CompletionStage<Void> informed(int polls) {
     return polls > 0 && peers.mayHaveMissedMetadata()
         ? scheduler.pause(POLL).thenCompose(_ -> informed(polls - 1))

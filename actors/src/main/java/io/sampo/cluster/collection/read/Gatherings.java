@@ -24,17 +24,17 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers about many points at once: counts of values, and distances. Never blocks. */
+/** Runs facet and distance matrix requests across shards. Never blocks. */
 public final class Gatherings {
   private final RoutingTable routes;
   private final LongSupplier seeds;
   private final Executor reads;
 
   /**
-   * Over these routes.
+   * Creates the executor over a routing table.
    *
-   * @param seeds of random samples
-   * @param reads where vectors are compared
+   * @param seeds supplies seeds for random sampling
+   * @param reads the executor for distance computations
    */
   public Gatherings(RoutingTable routes, LongSupplier seeds, Executor reads) {
     this.routes = routes;
@@ -45,7 +45,7 @@ public final class Gatherings {
   public CompletionStage<List<FacetHit>> facet(
       String collection, FacetRequest request, ReadOptions options, Deadline deadline) {
     var shards = Scatter.over(routes.of(collection).readers(request.shardKey()), options);
-    // What is rare in one shard may be frequent in others.
+    // A value that is rare in one shard may be frequent overall, so fetch all values.
     int limit = shards.sources().size() == 1 ? request.limit() : Integer.MAX_VALUE;
     var read = new ShardRead.Facet(request.key(), filter(request.filter()), limit);
     return shards

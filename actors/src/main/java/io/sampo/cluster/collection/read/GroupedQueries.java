@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Queries whose hits are put into groups. Never blocks. */
+/** Runs queries that group their hits by a payload field. Never blocks. */
 public final class GroupedQueries {
   private final QueryExecutor queries;
   private final RecordReads records;
@@ -57,7 +57,7 @@ public final class GroupedQueries {
 
   private CompletionStage<List<PointGroup>> gather(
       Grouping grouping, Prepared prepared, GroupRequest request, Deadline deadline) {
-    // The whole member: what a path of it selects may look different.
+    // Load the whole top-level field, because selecting a nested path can change its shape.
     var key =
         new JsonPath(request.groupBy().root(), List.of(new Step.Key(request.groupBy().root())));
     var grouped = new Selection(new PayloadSelector.Include(List.of(key)), VectorSelector.NONE);
@@ -83,7 +83,7 @@ public final class GroupedQueries {
                     : gather(grouping, prepared, request, deadline));
   }
 
-  /** Loads the hits of each group, followed by the point that is looked up for it. */
+  /** Loads each group's hits, followed by its lookup point. */
   private CompletionStage<ResultPage<PageItems<PointGroup>>> pages(
       List<PointGroup> groups,
       Prepared prepared,
@@ -122,7 +122,10 @@ public final class GroupedQueries {
     return records.lookUp(lookup.collection(), request, options, deadline);
   }
 
-  /** The groups of a page, in which ranking 2n has the hits of group n and 2n + 1 its lookup. */
+  /**
+   * Converts a page of rankings to groups. Ranking 2n holds the hits of group n, and 2n + 1 its
+   * lookup point.
+   */
   private static PageItems<PointGroup> parts(List<PointGroup> groups, HitLoader.Slices slices) {
     var lists = slices.lists().items();
     int first = slices.first();

@@ -24,12 +24,15 @@ import java.util.function.Supplier;
  * always loaded, so every page makes progress. One page at a time.
  */
 final class HitLoader {
-  /** The heap that the hits of one page take; the last hit may exceed it. */
+  /** Heap budget for the hits of one page; the last hit may exceed it. */
   static final long PAGE_BYTES = 1 << 20;
 
   private static final int MAX_WINDOW = 4096;
 
-  /** Peers of older releases ignore the byte limit, and then send this many points at most. */
+  /**
+   * Size of the first window. It also bounds responses from older peers, which ignore the byte
+   * limit.
+   */
   private static final int FIRST_WINDOW = 1024;
 
   /** The factor by which a window shrinks if even its first hit was not loaded. */
@@ -38,7 +41,9 @@ final class HitLoader {
   private final List<Ranking> rankings;
   private final Supplier<Deadline> deadlines;
 
-  /** The next hit is number {@link #position} of ranking number {@link #ranking}. */
+  /**
+   * The cursor: the next hit is at {@link #position} in the ranking with index {@link #ranking}.
+   */
   private int ranking;
 
   private int position;
@@ -46,7 +51,7 @@ final class HitLoader {
   private long reservedBytes;
 
   /**
-   * The hits of consecutive rankings; hits that were deleted meanwhile are left out.
+   * One page of hits from consecutive rankings, without points that were deleted meanwhile.
    *
    * @param first the index of the ranking that the first list belongs to
    */
@@ -58,23 +63,23 @@ final class HitLoader {
   }
 
   /**
-   * The first page of several rankings.
+   * Loads the first page of several rankings.
    *
-   * @param deadlines is asked once for each page
+   * @param deadlines called once per page
    */
   static CompletionStage<ResultPage<Slices>> pages(
       List<Ranking> rankings, Supplier<Deadline> deadlines) {
     return new HitLoader(rankings, deadlines).nextPage();
   }
 
-  /** The first page of one ranking. */
+  /** Loads the first page of one ranking. */
   static CompletionStage<ResultPage<List<ScoredPoint>>> pages(
       Ranking ranking, Supplier<Deadline> deadlines) {
     return pages(List.of(ranking), deadlines)
         .thenApply(page -> page.map(slices -> slices.lists().items().getFirst()));
   }
 
-  /** All hits of a ranking at once. */
+  /** Loads all hits of a ranking into one list. */
   static CompletionStage<List<ScoredPoint>> all(Ranking ranking, Deadline deadline) {
     return pages(ranking, () -> deadline)
         .thenCompose(page -> WholeResults.hits(page, deadline.memory()));
@@ -123,7 +128,7 @@ final class HitLoader {
         .thenCompose(_ -> page(spans, loaded, deadline));
   }
 
-  /** The next {@link #window} hits, with one entry for each ranking that they belong to. */
+  /** Returns the next {@link #window} hits, grouped by ranking. */
   private List<Ranking> window() {
     var spans = new ArrayList<Ranking>();
     int left = window;
@@ -174,7 +179,7 @@ final class HitLoader {
       return load(deadline);
     }
     if (taken > 0) {
-      // A window for three quarters of a page, since sizes vary.
+      // Size the next window for three quarters of a page, since point sizes vary.
       window = Math.clamp(taken * PAGE_BYTES * 3 / 4 / bytes, 1, MAX_WINDOW);
     }
     deadline.memory().grow(bytes);

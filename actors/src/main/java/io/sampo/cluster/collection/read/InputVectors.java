@@ -25,20 +25,23 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Looks up the vectors of points that a query names. */
+/** Resolves the point ids that a query uses as input to their stored vectors. */
 final class InputVectors {
   private final RoutingTable routes;
   private final CollectionRoutes asked;
   private final Deadline deadline;
 
-  /** For a query of that collection. */
+  /** Creates a resolver for one query on the collection {@code asked}. */
   InputVectors(RoutingTable routes, CollectionRoutes asked, Deadline deadline) {
     this.routes = routes;
     this.asked = asked;
     this.deadline = deadline;
   }
 
-  /** The same query by vectors alone; fails where a point or its vector is not there. */
+  /**
+   * Returns the query with point ids replaced by their vectors. Fails if a point or vector does not
+   * exist.
+   */
   CompletionStage<QueryRequest> resolve(QueryRequest request, Map<Place, Set<PointId>> points) {
     if (points.isEmpty()) {
       return CompletableFuture.completedFuture(request);
@@ -55,7 +58,7 @@ final class InputVectors {
             });
   }
 
-  /** Whether that is the collection that is asked. */
+  /** Returns true if the lookup targets the queried collection itself. */
   boolean isOwn(Place place) {
     return holder(place).entry().name().equals(asked.entry().name());
   }
@@ -112,7 +115,7 @@ final class InputVectors {
     return lookup == null ? asked : lookedUp(routes, lookup.collection());
   }
 
-  /** The routes of a collection that is named inside of a request. */
+  /** Returns the routes of a collection named in {@code lookup_from} or {@code with_lookup}. */
   static CollectionRoutes lookedUp(RoutingTable routes, String collection) {
     try {
       return routes.of(collection);

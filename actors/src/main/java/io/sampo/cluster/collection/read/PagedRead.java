@@ -8,11 +8,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * The timeout and the memory of one read whose result is consumed page by page. The timeout counts
- * the time in which the node works on the read, and stops while a page waits for the client.
+ * Tracks the timeout and memory of a streamed read. The timeout runs only while the node works on
+ * the read, and pauses while a page waits for the client.
  */
 public final class PagedRead {
-  /** Reserved before the status is sent, so that later pages rarely wait for memory. */
+  /** Memory reserved before the response starts, so that later pages rarely wait for memory. */
   private static final long HEADROOM_BYTES = 2 * HitLoader.PAGE_BYTES;
 
   private volatile Deadline deadline;
@@ -22,12 +22,12 @@ public final class PagedRead {
     this.deadline = deadline.reserving(ReservationScope.buffered(deadline.memory()));
   }
 
-  /** The deadline for work that begins now. */
+  /** Returns the deadline for work that starts now. */
   public Deadline deadline() {
     return deadline;
   }
 
-  /** Prepares the pages for a consumer that takes them at its own pace. */
+  /** Reserves headroom and makes the timeout pause between pages, for a consumer of any speed. */
   public <T> CompletionStage<ResultPage<T>> stream(ResultPage<T> first) {
     if (first.next() == null) {
       return CompletableFuture.completedFuture(first);

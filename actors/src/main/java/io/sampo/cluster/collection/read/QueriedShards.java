@@ -25,22 +25,25 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The shards that one query asks, those of this peer as they were when it began. Told apart by
- * identity: two are never equal, and to look into them for a hash takes long.
+ * The shards that one query reads, with local shards pinned as of its start. Use identity
+ * comparison: instances are never equal and are expensive to hash.
  */
 record QueriedShards(CollectionRoutes collection, Scatter all, Deadline deadline) {
 
-  /** The same shards for another step of the read. */
+  /** Returns the same shards with another deadline, for a later step of the read. */
   QueriedShards with(Deadline other) {
     return new QueriedShards(collection, all, other);
   }
 
-  /** What all shards answer together, with as much of the selection as costs no second message. */
+  /**
+   * Runs a query on all shards and merges the hits. Payloads and vectors are included if that saves
+   * a round trip.
+   */
   CompletionStage<List<ScoredPoint>> find(Question question, int limit, Selection selection) {
     return ask(all, _ -> question.filter(), question, limit, selection);
   }
 
-  /** The same of nothing but these hits; only the shards that have them are asked. */
+  /** Rescores the given hits, querying only the shards that own them. */
   CompletionStage<List<ScoredPoint>> rescore(
       List<List<ScoredPoint>> lists, Question question, int limit, Selection selection) {
     var byShard = new IdentityHashMap<Scatter.Source, Set<PointId>>();
@@ -111,7 +114,7 @@ record QueriedShards(CollectionRoutes collection, Scatter all, Deadline deadline
           shards
               .ask(
                   source -> {
-                    // Hits of other peers come with all: to ask again would take another message.
+                    // Remote shards return payloads and vectors right away, to save a round trip.
                     var wanted = source.view().isRemote() ? selection : Selection.NONE;
                     return nearest.read(
                         filters.apply(source), limit, wanted.payload(), wanted.vectors());
@@ -122,7 +125,7 @@ record QueriedShards(CollectionRoutes collection, Scatter all, Deadline deadline
     };
   }
 
-  /** What a formula makes of what inner stages have found. */
+  /** Rescores the prefetch results with a formula, on the shards that own the points. */
   CompletionStage<List<ScoredPoint>> compute(List<List<ScoredPoint>> lists, Stage.Compute stage) {
     var byShard = new IdentityHashMap<Scatter.Source, List<ShardRead.Candidate>>();
     Candidates.of(lists, deadline)
@@ -146,10 +149,10 @@ record QueriedShards(CollectionRoutes collection, Scatter all, Deadline deadline
   }
 
   /**
-   * Loads the payloads and vectors of hits, as far as {@link Deadline#maxContentBytes} allows.
+   * Loads the payloads and vectors of hits, up to {@link Deadline#maxContentBytes}.
    *
-   * @param found is given each hit that still exists and its copy, which lacks the content if the
-   *     limit was reached; on any thread
+   * @param found called on any thread with each hit that still exists and its loaded copy, which
+   *     lacks the content if the limit was reached
    */
   CompletionStage<Void> load(
       List<ScoredPoint> hits, Selection selection, BiConsumer<ScoredPoint, ScoredPoint> found) {
@@ -189,7 +192,7 @@ record QueriedShards(CollectionRoutes collection, Scatter all, Deadline deadline
     }
   }
 
-  /** Which of the hits are in which shard. */
+  /** Groups the positions of the hits by owning shard. */
   private IdentityHashMap<Scatter.Source, List<Integer>> owners(List<ScoredPoint> hits) {
     var byShard = new IdentityHashMap<Scatter.Source, List<Integer>>();
     for (int i = 0; i < hits.size(); i++) {

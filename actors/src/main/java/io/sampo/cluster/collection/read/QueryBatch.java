@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * the pages of those hits have been consumed. Never blocks.
  */
 final class QueryBatch {
-  /** Queries run at the same time as long as their shards cannot return more hits than this. */
+  /** A wave runs queries concurrently as long as their shards cannot return more hits than this. */
   private static final long MAX_WAVE_HITS = 50_000;
 
   /** No further wave starts while this many ranked hits wait to be loaded. */
@@ -56,9 +56,9 @@ final class QueryBatch {
   }
 
   /**
-   * The first page of the results.
+   * Starts the batch and returns its first page.
    *
-   * @param reads starts later waves
+   * @param reads the executor that starts later waves
    */
   static CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> run(
       QueryExecutor queries,
@@ -124,7 +124,10 @@ final class QueryBatch {
             });
   }
 
-  /** Adds the rankings of further waves to {@code rankings}, which has {@code hits} hits. */
+  /**
+   * Runs further waves and appends their results to {@code rankings}, which holds {@code hits} hits
+   * so far.
+   */
   private CompletionStage<List<Ranking>> rank(
       List<Ranking> rankings, long hits, Deadline deadline) {
     var share = deadline.loadingAtMost(HitLoader.PAGE_BYTES / Math.max(1, planned.size()));

@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Goes through the stages of a query: asks the shards, has what they answer merged, and reads
- * payload and vectors of the winners. Never blocks.
+ * Executes the stages of a query: scatters to the shards, merges their results, and loads the
+ * payloads and vectors of the top hits. Never blocks.
  */
 public final class QueryExecutor {
   private final RoutingTable routes;
@@ -41,10 +41,10 @@ public final class QueryExecutor {
   private final Executor reads;
 
   /**
-   * Over these routes.
+   * Creates the executor over a routing table.
    *
-   * @param seeds of random samples
-   * @param reads where vectors are compared outside of shards
+   * @param seeds supplies seeds for random sampling
+   * @param reads the executor for vector scoring outside of shards
    */
   public QueryExecutor(RoutingTable routes, LongSupplier seeds, Executor reads) {
     this.reads = reads;
@@ -53,13 +53,13 @@ public final class QueryExecutor {
   }
 
   /**
-   * A query whose inputs are all vectors, on shards as they were when it began.
+   * A query with its input ids resolved to vectors and its shards pinned.
    *
-   * @param without what no answer may be
+   * @param without a filter that excludes the input points from the results
    */
   record Prepared(
       QueryRequest request, QueriedShards shards, VectorQueries vectors, Filter without) {
-    /** Another one of the same shards. */
+    /** Returns a prepared query for another request on the same shards. */
     Prepared of(QueryRequest other) {
       return new Prepared(other, shards, vectors, without);
     }
@@ -82,13 +82,13 @@ public final class QueryExecutor {
         .thenCompose(ranking -> HitLoader.pages(ranking, read::deadline));
   }
 
-  /** Several queries; the first that fails fails all. */
+  /** Runs several queries. If one fails, the whole batch fails. */
   public CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> batch(
       String collection, List<QueryRequest> requests, ReadOptions options, PagedRead read) {
     return QueryBatch.run(this, routes.of(collection), requests, options, read, reads);
   }
 
-  /** Refuses to group by a vector that is not there. */
+  /** Rejects a grouped nearest-neighbor query on a vector that does not exist. */
   void checkGrouped(String collection, QueryRequest request) {
     if (request.query() instanceof Query.Nearest) {
       VectorChecks.configured(routes.of(collection).entry().config().params(), request.using());
@@ -108,7 +108,7 @@ public final class QueryExecutor {
                 target, Scatter.over(target.readers(request.shardKey()), options), deadline));
   }
 
-  /** The same on given shards, which are resolved after the request has been checked. */
+  /** Prepares a query on the supplied shards, which are resolved only after validation. */
   CompletionStage<Prepared> prepare(
       CollectionRoutes target,
       QueryRequest request,
@@ -134,14 +134,14 @@ public final class QueryExecutor {
                     without(inputs, points)));
   }
 
-  /** The stages of a query; fails if its vectors do not fit the collection. */
+  /** Plans the stages of a query. Fails if its vectors do not match the collection. */
   Stage plan(Prepared prepared) {
     return QueryPlan.of(prepared.request(), prepared.vectors(), prepared.without(), seeds);
   }
 
   /**
-   * Runs the stages. The hits have as much of the selection as costs no further message, and stay
-   * reserved; the scratch space of the stages is released.
+   * Runs the stages and returns the ranked hits, with any content that needed no extra round trip.
+   * The hits' memory stays reserved; the stages' scratch memory is released.
    */
   CompletionStage<Ranking> rank(Stage stage, int offset, Ranking.Source source, Deadline deadline) {
     var scratch = ReservationScope.within(deadline.memory());
@@ -157,7 +157,9 @@ public final class QueryExecutor {
             });
   }
 
-  /** A point is no answer to a question about it, unless it lives elsewhere. */
+  /**
+   * Builds a filter that excludes the query's input points, except those from other collections.
+   */
   private static Filter without(InputVectors inputs, Map<QueryInputs.Place, Set<PointId>> points) {
     var own =
         points.entrySet().stream()
@@ -193,7 +195,7 @@ public final class QueryExecutor {
     };
   }
 
-  /** Of inner stages only ids and scores matter. */
+  /** Runs prefetch stages, which need only ids and scores. */
   private CompletionStage<List<List<ScoredPoint>>> runAll(
       List<Stage> stages, QueriedShards shards) {
     var deadline = shards.deadline();
@@ -209,7 +211,7 @@ public final class QueryExecutor {
             });
   }
 
-  /** All answers, in the order of the stages; the first that fails fails all. */
+  /** Collects the results of all stages in order. Fails if any stage fails. */
   static <T> CompletionStage<List<T>> all(List<CompletionStage<T>> stages) {
     var futures = stages.stream().map(CompletionStage::toCompletableFuture).toList();
     return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))

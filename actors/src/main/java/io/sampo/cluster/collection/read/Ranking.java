@@ -7,7 +7,10 @@ import java.util.List;
 
 /** Hits in their final order, some of which may still lack their payload and vectors. */
 record Ranking(List<ScoredPoint> hits, Source source) {
-  /** Where missing content is loaded from. Rankings that share an instance load it together. */
+  /**
+   * The shards and selection for loading missing content. Rankings that share an instance load
+   * together.
+   */
   record Source(QueriedShards shards, Selection selection) {}
 
   static Ranking ofRecords(List<PointRecord> points, Source source) {

@@ -25,7 +25,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Reads points by id, or in the order of their ids or of a payload value. Never blocks. */
+/** Runs retrieve and scroll requests across shards. Never blocks. */
 public record RecordReads(RoutingTable routes, DividedReads divided) {
   public CompletionStage<ResultPage<List<PointRecord>>> retrieve(
       String collection, ReadRequest.Retrieve request, ReadOptions options, PagedRead read) {
@@ -36,7 +36,7 @@ public record RecordReads(RoutingTable routes, DividedReads divided) {
                 .thenCompose(found -> pages(found, read::deadline)));
   }
 
-  /** Finds points in a collection that a request for another one names. */
+  /** Retrieves points from the lookup collection of a grouped query. */
   CompletionStage<Ranking> lookUp(
       String collection, ReadRequest.Retrieve request, ReadOptions options, Deadline deadline) {
     return divided.read(
@@ -79,9 +79,10 @@ public record RecordReads(RoutingTable routes, DividedReads divided) {
   }
 
   /**
-   * The first page of a scroll.
+   * Returns the first page of a scroll.
    *
-   * @param step how many points a scroll by id finds at a time; each step reads the shards anew
+   * @param step points fetched per step of a scroll in id order; each step resolves the shards
+   *     again
    */
   public CompletionStage<ResultPage<ScrollPage>> scroll(
       String collection,

@@ -13,29 +13,34 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** The shards that a read asks, those of this peer as they are when it begins. */
+/**
+ * Sends a read to several shards in parallel. Local shards are pinned as of the start of the read.
+ */
 public record Scatter(List<Source> sources) {
 
-  /** The request, task and futures of one shard's read. */
+  /** Estimated heap for the request, task and futures of one shard's read. */
   private static final long PENDING_READ_BYTES = 512;
 
   /** Points are spread unevenly, so a shard may load this many times its even share. */
   private static final int SHARE_SLACK = 4;
 
-  /** One of them. */
+  /** A shard and the view through which it is read. */
   public record Source(ReadShard shard, ShardView view) {}
 
   public Scatter {
     sources = List.copyOf(sources);
   }
 
-  /** Refused while one of them cannot be asked. */
+  /** Opens a view of each shard. Fails if a shard has no available replica. */
   public static Scatter over(Collection<ReadShard> shards, ReadOptions options) {
     return new Scatter(
         shards.stream().map(shard -> new Source(shard, shard.router().patient(options))).toList());
   }
 
-  /** The deadline of a shard that is expected to hold {@code part} of {@code whole} points. */
+  /**
+   * Scales the deadline's byte limit for a shard that is expected to hold {@code part} of {@code
+   * whole} points.
+   */
   static Deadline share(Deadline deadline, int part, int whole) {
     long bytes = deadline.maxContentBytes();
     return bytes == Deadline.ALL_CONTENT || (long) SHARE_SLACK * part >= whole
@@ -44,10 +49,10 @@ public record Scatter(List<Source> sources) {
   }
 
   /**
-   * Asks all at the same time, those on other peers first: their questions travel while this peer
-   * reads. The answers are in the order of the shards.
+   * Reads all shards concurrently and returns the results in shard order. Remote requests are sent
+   * first, so that they overlap with local reads.
    *
-   * @param named puts the shard's key on what comes from it
+   * @param named attaches the shard key to a shard's result
    */
   public <A> CompletionStage<List<A>> ask(
       Function<Source, ShardRead<A>> request,

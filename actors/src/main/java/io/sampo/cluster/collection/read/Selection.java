@@ -4,11 +4,11 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
 
-/** What is wanted of a point beside its id and score. */
+/** The payload fields and vectors to return with each point. */
 record Selection(PayloadSelector payload, VectorSelector vectors) {
   static final Selection NONE = new Selection(PayloadSelector.NONE, VectorSelector.NONE);
 
-  /** Whether a hit lacks some of it. */
+  /** Returns true if the hit's selected payload or vectors are not loaded yet. */
   boolean isMissingIn(ScoredPoint hit) {
     return (hit.payload() == null && !(payload instanceof PayloadSelector.None))
         || (hit.vectors() == null && !(vectors instanceof VectorSelector.None));

@@ -9,8 +9,8 @@ import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.segment.VectorWrites;
 
 /**
- * What is checked of vectors before anything is logged: all that a shard would refuse when it
- * applies the operation, so that what is acknowledged is also stored.
+ * Validates the vectors of a request against the collection. Updates are checked before they reach
+ * the WAL, so that an acknowledged write cannot fail when a shard applies it.
  */
 public final class VectorChecks {
   private VectorChecks() {}
@@ -38,7 +38,7 @@ public final class VectorChecks {
     }
   }
 
-  /** That the vector exists by which points are compared with each other. */
+  /** Checks that the vector named by {@code using} exists. */
   static void configured(CollectionParams params, String using) {
     if (!exists(params, using)) {
       throw new RefusedException(
@@ -51,7 +51,7 @@ public final class VectorChecks {
     return params.vectors().byName().containsKey(name) || params.sparseVectors().containsKey(name);
   }
 
-  /** That every vector asked for exists. */
+  /** Checks that every selected vector exists. */
   public static void selected(CollectionParams params, VectorSelector selector) {
     if (selector instanceof VectorSelector.Named(var names)) {
       for (var name : names) {

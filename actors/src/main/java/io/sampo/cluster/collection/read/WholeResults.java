@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * Joins the pages of a result for a caller that needs all of it at once, such as a gRPC response.
- * The joined result stays reserved; a result of one page is reserved already.
+ * Joins the pages of a result for a caller that needs it whole, such as a gRPC response. The joined
+ * result is charged to the request's memory; a single page is already charged.
  */
 public final class WholeResults {
   private WholeResults() {}

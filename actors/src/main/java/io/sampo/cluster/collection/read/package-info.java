@@ -1,4 +1,4 @@
-/** A read of many shards: asked at the same time, and one answer made of theirs. */
+/** The distributed read path: scatters a read to the shards and merges their results. */
 @NullMarked
 package io.sampo.cluster.collection.read;
 

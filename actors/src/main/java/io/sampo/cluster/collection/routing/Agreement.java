@@ -22,11 +22,14 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What several replicas say, as one answer: that on which enough of them agree. */
+/**
+ * Resolves the responses of several replicas for read consistency, keeping the results that enough
+ * replicas agree on.
+ */
 final class Agreement {
   private Agreement() {}
 
-  /** Of answers to the same request. */
+  /** Merges the replicas' responses to one request. */
   static <A> A of(ShardRead<A> request, List<A> answers, ReadNeed need) {
     if (answers.size() == 1) {
       return answers.getFirst();
@@ -48,7 +51,7 @@ final class Agreement {
         });
   }
 
-  @SuppressWarnings("unchecked") // the kind of the request says what they are
+  @SuppressWarnings("unchecked") // the request type determines the response type
   private static <T> List<T> as(List<?> answers) {
     return (List<T>) answers;
   }
@@ -121,7 +124,10 @@ final class Agreement {
         .toList();
   }
 
-  /** The ids that were kept; where some were not, in the order that most lists have. */
+  /**
+   * Orders the retained ids. If the first response does not hold exactly these, the order is
+   * decided by majority.
+   */
   private static <T> List<PointId> order(
       List<List<T>> answers, Function<T, PointId> id, Set<PointId> kept) {
     var first = answers.getFirst().stream().map(id).toList();

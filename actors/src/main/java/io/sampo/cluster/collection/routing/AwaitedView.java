@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A replica of this peer that is to serve, as all have agreed, and did not a moment ago. Reads wait
- * until a new one knows it; any other refuses them as long as it does not serve.
+ * A view of a local replica that serves reads according to the catalog but is not ready yet. Reads
+ * wait for a new replica to learn its state; otherwise they fail until the replica serves.
  */
 record AwaitedView(ReplicaHandle replica) implements ShardView {
   @Override

@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Which shard of a collection a request goes to. Immutable but for the routers it holds. */
+/**
+ * Maps the shard keys and point ids of one collection to shards. Immutable, except for the routers
+ * that it holds.
+ */
 public final class CollectionRoutes {
   private final CollectionEntry entry;
   private final Function<ReplicaId, ReplicaSet> sets;
@@ -31,9 +34,9 @@ public final class CollectionRoutes {
   private final Map<ShardId, ShardRouter> routers = new LinkedHashMap<>();
 
   /**
-   * The routes of that collection.
+   * Builds the routes for a catalog entry.
    *
-   * @param sets the replicas of a shard as they are when it is asked
+   * @param sets returns the current replica set of a shard
    */
   CollectionRoutes(
       CollectionEntry entry,
@@ -85,7 +88,7 @@ public final class CollectionRoutes {
     return entry;
   }
 
-  /** All shards. */
+  /** Returns the routers of all shards. */
   public Collection<ShardRouter> all() {
     return routers.values();
   }
@@ -98,7 +101,7 @@ public final class CollectionRoutes {
     return router;
   }
 
-  /** The shard of a point that has that key, {@code null} where there are no keys. */
+  /** Returns the shard that owns a point; {@code key} is {@code null} with automatic sharding. */
   public ShardId owner(@Nullable ShardKey key, PointId id) {
     return ring(key).owner(id);
   }
@@ -111,7 +114,7 @@ public final class CollectionRoutes {
     return ring;
   }
 
-  /** Shards that a read of this selector asks. */
+  /** Returns the shards that a read with this shard key selector must query. */
   public List<ReadShard> readers(@Nullable ShardKeySelector selector) {
     return selected(selector).stream()
         .flatMap(ring -> ring.shards().stream().map(shard -> reader(ring, shard)))
@@ -119,7 +122,7 @@ public final class CollectionRoutes {
         .toList();
   }
 
-  /** Where a read of this selector finds these points, if they are there: one shard of each key. */
+  /** Groups point ids by the shard that owns them, once for each selected shard key. */
   public Map<ReadShard, List<PointId>> holders(
       @Nullable ShardKeySelector selector, Collection<PointId> ids) {
     var byShard = new LinkedHashMap<ReadShard, List<PointId>>();
@@ -144,12 +147,15 @@ public final class CollectionRoutes {
         : KeySelection.readers(selector, this::replicas).stream().map(this::ring).toList();
   }
 
-  /** Who names no key is not kept waiting by one that is only being made. */
+  /**
+   * Returns false for a shard key without an Active replica if the read names no key, so that a key
+   * being created does not block such reads.
+   */
   private boolean isAsked(@Nullable ShardKeySelector selector, ShardId shard) {
     return selector != null || !entry.isKeyed() || entry.hasActive(shard);
   }
 
-  /** Among whose shards a write of this selector is divided, for each key anew; at least one. */
+  /** Returns the hash ring of each shard key that a write selects; never empty. */
   public List<KeyRing> writers(@Nullable ShardKeySelector selector) {
     if (selector != null) {
       return KeySelection.writers(selector, this::replicas).stream().map(this::writer).toList();
@@ -160,7 +166,10 @@ public final class CollectionRoutes {
     return writing;
   }
 
-  /** Among whose shards a write for that key is divided; {@code null} where there are no keys. */
+  /**
+   * Returns the write hash ring of a shard key; {@code key} is {@code null} with automatic
+   * sharding.
+   */
   public KeyRing writer(@Nullable ShardKey key) {
     return writing.stream()
         .filter(ring -> Objects.equals(ring.key(), key))

@@ -26,16 +26,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request means for one shard. Where it depends on what the shard holds (a filter, a mode of
- * upsert, a path into payload values) the draft says how to find out.
+ * Translates an update request into a draft operation for one shard. If the operation depends on
+ * stored data (a filter, an upsert mode or a nested payload path), the draft resolves it later
+ * against the replica.
  */
 final class Drafts {
-  /** Resolving scans at most one shard; a filter that takes longer is refused, not half-applied. */
+  /**
+   * Timeout for resolving a filter on one shard. A slower update is rejected rather than partly
+   * applied.
+   */
   private static final Duration RESOLVE_LIMIT = Duration.ofSeconds(60);
 
   private Drafts() {}
 
-  /** The draft of a request of which {@code request} holds only what belongs to the shard. */
+  /** Returns the draft for a request that contains only this shard's points. */
   static Draft of(UpdateRequest request) {
     return switch (request) {
       case UpdateRequest.Upsert(var points, var mode, var filter, _) ->
@@ -108,7 +112,10 @@ final class Drafts {
     return new UpdateOperation.Upsert(taken);
   }
 
-  /** Existing points that do not match are skipped; missing ones stay, to be refused later. */
+  /**
+   * Skips existing points that do not match the filter. Missing points are retained, so that the
+   * update reports them.
+   */
   private static UpdateOperation updateVectors(
       LocalView view, List<PointVectors> points, Filter filter) {
     var existing = existing(view, points.stream().map(PointVectors::id).toList());

@@ -3,11 +3,10 @@ package io.sampo.cluster.collection.routing;
 import io.sampo.storage.model.PeerId;
 
 /**
- * Until when a write may begin where it was handed to: who handed it on gives it to another peer
- * afterwards, and whoever still finds it in its queue, as after standing still, must not begin it
- * then. It would come after writes that were acknowledged since.
+ * The deadline by which a forwarded write must start. After it, the sender retries on another peer,
+ * so a stalled receiver must drop the write rather than apply it after newer acknowledged writes.
  *
- * @param giver the peer on whose clock the end is
- * @param endMillis since the epoch
+ * @param giver the forwarding peer, whose clock defines the deadline
+ * @param endMillis the deadline in epoch milliseconds
  */
 public record Handover(PeerId giver, long endMillis) {}

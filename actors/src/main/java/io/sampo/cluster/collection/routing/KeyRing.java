@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shards among which one group of points is divided: those of a shard key, or all of a
- * collection that has automatic sharding.
+ * The hash ring over the shards of one shard key, or of a whole collection with automatic sharding.
  *
  * @param key {@code null} with automatic sharding
- * @param ring empty where there is one shard only, as of most of many keys
- * @param own by shard, which points belong to it; empty where shards hold no others
+ * @param ring empty if there is only one shard, which is common with many keys
+ * @param own a filter per shard for the points that it owns; empty unless resharding has left
+ *     points in other shards
  */
 public record KeyRing(
     @Nullable ShardKey key, List<ShardId> shards, HashRing ring, Map<ShardId, Filter> own) {
@@ -25,7 +25,10 @@ public record KeyRing(
         key, List.copyOf(shards), new HashRing(shards.size() == 1 ? List.of() : shards), Map.of());
   }
 
-  /** The same of shards that hold points of others, which nobody is to see there. */
+  /**
+   * Builds a ring with ownership filters, for shards that also store other shards' points during
+   * resharding.
+   */
   static KeyRing hiding(@Nullable ShardKey key, List<ShardId> shards) {
     var ring = new HashRing(shards);
     return new KeyRing(
@@ -38,12 +41,12 @@ public record KeyRing(
                     shard -> shard, shard -> Filter.must(ring.owns(shard)))));
   }
 
-  /** The shard of a point; there must be one. */
+  /** Returns the shard that owns a point. The ring must not be empty. */
   public ShardId owner(PointId id) {
     return shards.size() == 1 ? shards.getFirst() : ring.owner(id);
   }
 
-  /** What of the points that match belongs to that shard. */
+  /** Restricts a filter to the points that the shard owns. */
   public Filter among(ShardId shard, Filter filter) {
     var belonging = own.get(shard);
     return belonging == null ? filter : filter.and(belonging);

@@ -12,19 +12,19 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The shard keys that a selector stands for, as pure functions of the replicas that each key has.
- * Who names a key that is not there is refused.
+ * Resolves a shard key selector, including its fallback, from the replica states of each key.
+ * Unknown keys are rejected. Has no side effects.
  */
 final class KeySelection {
   private KeySelection() {}
 
-  /** The replicas of each shard of a key; empty = there is no such key. */
+  /** Looks up the replica sets of a key's shards, or empty if the key does not exist. */
   @FunctionalInterface
   interface Keys {
     Optional<List<ReplicaSet>> of(ShardKey key);
   }
 
-  /** The keys that a read asks, each once; none where the selector names none. */
+  /** Returns the distinct keys that a read must query; empty if the selector is empty. */
   static List<ShardKey> readers(ShardKeySelector selector, Keys keys) {
     var fallback = fallback(selector);
     if (fallback.isEmpty()) {
@@ -36,7 +36,7 @@ final class KeySelection {
         : List.of(insteadOf(target, fallback.get(), keys));
   }
 
-  /** The keys that take a write, each once, at least one. */
+  /** Returns the distinct keys that receive a write; never empty. */
   static List<ShardKey> writers(ShardKeySelector selector, Keys keys) {
     var fallback = fallback(selector);
     if (fallback.isEmpty()) {
@@ -73,7 +73,7 @@ final class KeySelection {
     return selector.keys().stream().distinct().toList();
   }
 
-  /** Whether each shard has a replica that is good for it and that this peer uses. */
+  /** Returns true if every shard has an enabled replica in an acceptable state. */
   private static boolean isUsable(Optional<List<ReplicaSet>> shards, Predicate<ReplicaState> good) {
     return shards
         .filter(sets -> !sets.isEmpty())
@@ -87,15 +87,15 @@ final class KeySelection {
   }
 
   /**
-   * Whether a key gets the last points of its fallback: a write waits at its shard until that takes
-   * writes, since it would come too late at the fallback.
+   * Returns true if the key is receiving the last points from its fallback. A write must then wait
+   * at the target, because a write to the fallback would miss the copy.
    */
   private static boolean isAboutToLead(Optional<List<ReplicaSet>> shards) {
     return shards.orElse(List.of()).stream()
         .anyMatch(set -> List.copyOf(set.states().values()).equals(List.of(ReplicaState.RECOVERY)));
   }
 
-  /** Whether a shard is read already and does not count as complete yet. */
+  /** Returns true if all replicas are ActiveRead: they serve reads but are not Active yet. */
   private static boolean isRead(ReplicaSet set) {
     return !set.states().isEmpty()
         && set.states().values().stream().allMatch(ReplicaState.ACTIVE_READ::equals);

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The peers that are still to be asked to lead a write. One that is not ready gets a second turn
- * after all others, who may be gone.
+ * The remaining candidates to lead a write, in order. A peer that is not ready is retried once
+ * after all others, since those may be down.
  *
- * @param waiting at least one
- * @param deferred those that were given their second turn
+ * @param waiting the candidates; never empty
+ * @param deferred the peers that were already moved to the end
  */
 record LeaderQueue(List<PeerId> waiting, Set<PeerId> deferred) {
   LeaderQueue {
@@ -23,7 +23,7 @@ record LeaderQueue(List<PeerId> waiting, Set<PeerId> deferred) {
     return new LeaderQueue(leaders, Set.of());
   }
 
-  /** Whose turn it is. */
+  /** Returns the next candidate. */
   PeerId first() {
     return waiting.getFirst();
   }
@@ -32,12 +32,12 @@ record LeaderQueue(List<PeerId> waiting, Set<PeerId> deferred) {
     return waiting.size() > 1;
   }
 
-  /** Without the first, which has failed. */
+  /** Returns the queue without its first candidate, which has failed. */
   LeaderQueue skip() {
     return new LeaderQueue(waiting.subList(1, waiting.size()), deferred);
   }
 
-  /** With the first at the end, unless this was its second turn. */
+  /** Moves the first candidate to the end, or drops it if it was already deferred once. */
   LeaderQueue defer() {
     if (deferred.contains(first())) {
       return skip();

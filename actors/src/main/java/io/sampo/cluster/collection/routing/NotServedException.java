@@ -4,7 +4,7 @@ import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 
-/** A request has failed, and would not have if the replicas that were asked did serve. */
+/** A retryable failure: the replicas that received the request are not serving at the moment. */
 public final class NotServedException extends RefusedException {
   private static final long serialVersionUID = 1;
 
@@ -12,7 +12,7 @@ public final class NotServedException extends RefusedException {
     super(refusal);
   }
 
-  /** Of a replica that has no view to give. */
+  /** Returns the failure for a replica that cannot serve reads. */
   public static NotServedException of(ReplicaHandle replica) {
     var state = replica.state();
     return new NotServedException(
@@ -22,7 +22,9 @@ public final class NotServedException extends RefusedException {
                 : "the replica is " + state.label()));
   }
 
-  /** Whether replicas say that they do not serve: others do, or they will in a moment. */
+  /**
+   * Returns true if the failure only means that a replica is not serving, so a retry may succeed.
+   */
   static boolean isOne(Throwable why) {
     return why instanceof NotServedException
         || (why instanceof RefusedException refused

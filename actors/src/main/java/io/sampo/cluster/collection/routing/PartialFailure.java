@@ -2,11 +2,11 @@ package io.sampo.cluster.collection.routing;
 
 import io.sampo.storage.model.Refusal;
 
-/** A refusal by some shards while others took their part. */
+/** Builds the error for an update that failed on some shards and succeeded on others. */
 final class PartialFailure {
   private PartialFailure() {}
 
-  /** Of the class of the first refusal, telling how many there were. */
+  /** Returns an error of the same kind as the first failure, with the number of failed shards. */
   static Refusal of(int failed, int total, Refusal first) {
     var text =
         failed

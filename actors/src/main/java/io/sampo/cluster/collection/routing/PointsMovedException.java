@@ -1,8 +1,8 @@
 package io.sampo.cluster.collection.routing;
 
 /**
- * A write has come to a shard whose points change places: nothing was done, and the write is to be
- * divided among shards anew, maybe a little later.
+ * Signals that a write reached a shard whose points are being resharded. Nothing was written; the
+ * caller must route the write again, possibly after a delay.
  */
 public final class PointsMovedException extends RuntimeException {
   private static final long serialVersionUID = 1;

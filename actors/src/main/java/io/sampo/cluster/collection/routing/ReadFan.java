@@ -12,10 +12,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * One read that is asked of several replicas: as many as have to agree, the next one when one fails
- * or hesitates. The first answers count, the others are dropped.
+ * Fans one read out to as many replicas as its consistency level requires. Tries the next replica
+ * when one fails, or as a hedged request when one is slow. Surplus responses are dropped.
  *
- * @param <T> the answer
+ * @param <T> the response type
  */
 public final class ReadFan<T> {
   private final List<Supplier<CompletionStage<T>>> candidates;
@@ -26,7 +26,7 @@ public final class ReadFan<T> {
   private final List<String> failures = new ArrayList<>();
   private int started;
 
-  /** Failures of replicas that may serve in a moment, or have given way to others. */
+  /** The number of failures from replicas that were temporarily not serving. */
   private int notServing;
 
   private ReadFan(List<Supplier<CompletionStage<T>>> candidates, int needed, ReadSpread spread) {
@@ -36,10 +36,10 @@ public final class ReadFan<T> {
   }
 
   /**
-   * Asks.
+   * Starts the read and completes with the first {@code needed} responses.
    *
-   * @param candidates ways to ask a replica, in the order in which they are to be asked
-   * @param needed answers that are wanted; no more than there are candidates
+   * @param candidates one call per replica, in order of preference
+   * @param needed the number of responses required; at most the number of candidates
    */
   public static <T> CompletionStage<List<T>> ask(
       List<Supplier<CompletionStage<T>>> candidates, int needed, ReadSpread spread) {
@@ -144,7 +144,7 @@ public final class ReadFan<T> {
         : new RefusedException(all);
   }
 
-  /** Another replica may do what this one cannot now. */
+  /** Returns true if another replica might succeed after this error. */
   private static boolean passes(Refusal refusal) {
     return switch (refusal) {
       case Refusal.Timeout _,

@@ -4,16 +4,18 @@ import io.sampo.storage.model.ReadOptions.Consistency;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many replicas have to answer a read, and when they agree.
+ * The replica responses that a read consistency level requires.
  *
- * @param answers how many are wanted
- * @param majority whether what most of them say counts; else what all of them say
+ * @param answers the number of responses to wait for
+ * @param majority true if a majority of the responses must match; false if all must
  */
 public record ReadNeed(int answers, boolean majority) {
-  /** One answer, which nobody has to confirm. */
+  /** The default: a single response. */
   public static final ReadNeed ONE = new ReadNeed(1, false);
 
-  /** Of that consistency, with so many replicas in whatever state. */
+  /**
+   * Returns the requirement for a consistency level; {@code replicas} counts replicas in any state.
+   */
   public static ReadNeed of(@Nullable Consistency consistency, int replicas) {
     return switch (consistency) {
       case null -> ONE;
@@ -28,7 +30,7 @@ public record ReadNeed(int answers, boolean majority) {
     };
   }
 
-  /** So many equal answers are enough of those that came. */
+  /** Returns how many of {@code came} responses must match. */
   public int threshold(int came) {
     return majority ? came / 2 + 1 : came;
   }

@@ -9,36 +9,42 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Reads again where replicas say that they do not serve. Peers hear one after the other that one is
- * gone and another serves, and one that has just started first makes sure that it has all.
+ * Retries a read with backoff while replicas report that they are not serving. This happens briefly
+ * while a failover propagates, or while a restarted replica verifies that it is in sync.
  *
- * @param endNanos no attempt begins later, on the clock of the scheduler
+ * @param endNanos the latest start of an attempt, on the scheduler's clock
  */
 public record ReadRetries(Scheduler scheduler, long endNanos) {
-  /** Far longer than it takes until all have heard, and short for who waits in vain. */
+  /**
+   * The retry window: much longer than a failover takes to propagate, but short for a waiting
+   * client.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /** Pauses double, because replicas that do serve do their work again in each attempt. */
+  /** Initial backoff. It doubles, because every retry repeats the work on healthy replicas. */
   private static final long FIRST_PAUSE_NANOS = Duration.ofMillis(10).toNanos();
 
   private static final long LONGEST_PAUSE_NANOS = Duration.ofMillis(160).toNanos();
 
-  /** Of a read that begins now. */
+  /** Starts the retry window for a read. */
   public static ReadRetries begin(Scheduler scheduler) {
     return new ReadRetries(scheduler, scheduler.nanoTime() + PATIENCE.toNanos());
   }
 
-  /** The same, ending then at the latest. */
+  /** Returns a copy whose retry window ends no later than {@code nanos}. */
   ReadRetries until(long nanos) {
     return nanos - endNanos < 0 ? new ReadRetries(scheduler, nanos) : this;
   }
 
-  /** The first answer, or the last failure. An attempt may throw its refusal. */
+  /**
+   * Returns the first successful result or the last failure. An attempt may also throw its
+   * rejection.
+   */
   public <A> CompletionStage<A> of(Supplier<CompletionStage<A>> attempt) {
     return of(attempt, attempt);
   }
 
-  /** The same where the first attempt is another one than those that follow. */
+  /** Runs {@code first}, and uses {@code next} for the retries. */
   <A> CompletionStage<A> of(Supplier<CompletionStage<A>> first, Supplier<CompletionStage<A>> next) {
     return attempt(first, next, FIRST_PAUSE_NANOS);
   }

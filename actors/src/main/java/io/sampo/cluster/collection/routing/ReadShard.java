@@ -10,16 +10,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard that a read asks. Replicas know nothing of shard keys: what they answer gets its key
- * here.
+ * A shard targeted by a read. Replicas do not know their shard key, so it is attached to their
+ * results here.
  *
  * @param key {@code null} with automatic sharding
- * @param own which points belong to it; {@code null} where it holds no others
+ * @param own a filter for the points that the shard owns; {@code null} if it stores no others
  */
 public record ReadShard(
     @Nullable ShardKey key, ShardId shard, ShardRouter router, @Nullable Filter own) {
-  /** The same question about no other points than its own. */
-  @SuppressWarnings("unchecked") // each kind gives way to the same kind
+  /** Restricts a read to the points that this shard owns. */
+  @SuppressWarnings("unchecked") // each case returns the same request type
   public <A> ShardRead<A> ofOwn(ShardRead<A> read) {
     return own == null ? read : (ShardRead<A>) ofOwn(read, own);
   }
@@ -40,7 +40,7 @@ public record ReadShard(
           new ShardRead.Search(search.among(own), payload, vectors);
       case ShardRead.ByExamples(var search) -> new ShardRead.ByExamples(search.among(own));
       case ShardRead.Ranked(var search) -> new ShardRead.Ranked(search.among(own));
-      // Ids lead to the shard that they belong to.
+      // Reads by id are already routed to the owning shard.
       case ShardRead.Retrieve _,
           ShardRead.Evaluate _,
           ShardRead.Complete _,

@@ -14,31 +14,36 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Replicas on other peers. Any thread; stages fail with a {@code RefusedException}. */
+/**
+ * The client for replicas on other peers. Thread-safe; stages fail with a {@code RefusedException}.
+ */
 public interface RemoteReplicas {
-  /** Figures of that peer's replica. */
+  /** Fetches the statistics of a peer's replica. */
   CompletionStage<ShardFigures> figures(PeerId peer, ReplicaId replica);
 
-  /** How far clients can read that replica. Figures tell only whether any point is deferred. */
+  /**
+   * Fetches which of a replica's writes are visible. The default uses its statistics, which only
+   * show whether any point is deferred.
+   */
   default CompletionStage<Visibility> visibility(PeerId peer, ReplicaId replica) {
     return figures(peer, replica)
         .thenApply(figures -> figures.deferred() == 0 ? Visibility.ALL : Visibility.UNKNOWN);
   }
 
-  /** The form in which peers tell each other a filter. */
+  /** Encodes a filter in the peer wire format. */
   default String form(Filter filter) {
     throw new IllegalStateException("there are no other peers");
   }
 
-  /** Its data. */
+  /** Returns a view for reading a peer's replica. */
   ShardView view(PeerId peer, ReplicaId replica);
 
   /**
-   * Has it lead a write.
+   * Forwards a write to a peer that is to lead it.
    *
-   * @param hops how often that peer may hand it on
-   * @param handover until when it may begin there
-   * @param limit within which there is an answer, if the peer lives
+   * @param hops how many more times the write may be forwarded
+   * @param handover the deadline by which the peer must start the write
+   * @param limit the request timeout
    */
   CompletionStage<UpdateResult> write(
       PeerId peer,
@@ -49,7 +54,7 @@ public interface RemoteReplicas {
       Optional<Handover> handover,
       Duration limit);
 
-  /** Of a server without a cluster: there are none. */
+  /** Returns the implementation for a single node, on which every call fails. */
   static RemoteReplicas none() {
     return new RemoteReplicas() {
       @Override

@@ -11,10 +11,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * A shard through several of its replicas, each read of which is answered by as many as have to
- * agree, and by another one where one fails.
+ * Reads a shard through several replicas, enforcing read consistency and failing over on errors.
  *
- * @param replicas in the order in which they are to be asked; at least as many as have to agree
+ * @param replicas in order of preference; at least as many as the consistency level requires
  */
 record ReplicaSetView(List<ShardView> replicas, ReadNeed need, ReadSpread spread)
     implements ShardView {
@@ -34,7 +33,7 @@ record ReplicaSetView(List<ShardView> replicas, ReadNeed need, ReadSpread spread
         .thenApply(answers -> Agreement.of(request, answers, need));
   }
 
-  /** Peers that were still working at the deadline have not failed: the read has timed out. */
+  /** Reports a timeout instead of a replica failure if the deadline has passed. */
   private static <T> CompletionStage<T> failed(Throwable failure, Deadline deadline) {
     if (!NotServedException.isOne(Failures.cause(failure))) {
       deadline.check();

@@ -8,11 +8,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * A shard whose replicas may be about to change places: a read that fails because some do not serve
- * looks for its way again, see {@link ReadRetries}.
+ * A shard view that survives failover: if replicas are not serving, it resolves the replicas again
+ * and retries with {@link ReadRetries}.
  *
- * @param first the way that was found at the beginning
- * @param next the way as it is at any later time; both refuse while no replica can be asked
+ * @param first supplies the view for the first attempt
+ * @param next supplies a fresh view for each retry; both suppliers throw if no replica is available
  */
 record RetryingView(Supplier<ShardView> first, Supplier<ShardView> next, Scheduler scheduler)
     implements ShardView {

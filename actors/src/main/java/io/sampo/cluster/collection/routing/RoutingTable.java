@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The routes of all collections as the catalog has them now, made anew when it changes. */
+/** Caches the routes of all collections and rebuilds them when the catalog changes. */
 public final class RoutingTable {
   private final Catalog catalog;
   private final ShardRouter.Dependencies dependencies;
   private final Map<ReplicaId, ShardRouter> routers = new ConcurrentHashMap<>();
   private final Map<String, Known> routes = new ConcurrentHashMap<>();
 
-  /** Routes, and the number of the metadata they were made of. */
+  /** Cached routes and the catalog index at which they were valid. */
   private record Known(long index, CollectionRoutes routes) {}
 
   public RoutingTable(Catalog catalog, ShardRouter.Dependencies dependencies) {
@@ -27,7 +27,7 @@ public final class RoutingTable {
     catalog.listenToCollections(this::forgetGone);
   }
 
-  /** The routes of the collection of that name or alias; refused where there is none. */
+  /** Returns the routes of a collection or alias, or fails with a not-found error. */
   public CollectionRoutes of(String nameOrAlias) {
     var state = catalog.state();
     var entry =
@@ -45,8 +45,8 @@ public final class RoutingTable {
   }
 
   /**
-   * A number that changes at least when reads of that collection have to ask other shards, or to
-   * leave out other points.
+   * Returns a version that changes whenever resharding changes which shard serves reads for a
+   * point.
    */
   public long readVersion(String nameOrAlias) {
     return catalog.state().resolve(nameOrAlias).map(RoutingTable::readVersion).orElse(0L);
@@ -62,7 +62,7 @@ public final class RoutingTable {
         entry, shard -> router(entry.replica(shard)), dependencies.sets()::of);
   }
 
-  /** The way to that shard, which is always the same one. */
+  /** Returns the shard's router. There is one instance per shard. */
   public ShardRouter router(ReplicaId replica) {
     return routers.computeIfAbsent(replica, id -> new ShardRouter(id, dependencies));
   }

@@ -8,14 +8,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a collection's report adds up, of one shard.
+ * The statistics of one shard, which collection info aggregates.
  *
- * @param optimizerError why the last optimisation failed, {@code null} if it did not
+ * @param optimizerError the error of the last optimization, or {@code null}
  * @param pending updates that are not visible yet
- * @param indexedPoints by the path of the payload index
- * @param deferred points that clients do not see as they are before they are indexed
- * @param vectorBytes of points that are there, 0 from peers of earlier builds
- * @param payloadBytes likewise
+ * @param indexedPoints indexed points per payload index path
+ * @param deferred points whose latest version is hidden until it is indexed
+ * @param vectorBytes the vector size of live points; 0 from older peers
+ * @param payloadBytes the payload size of live points; 0 from older peers
  */
 public record ShardFigures(
     Status status,
@@ -29,7 +29,7 @@ public record ShardFigures(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) long vectorBytes,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) long payloadBytes) {
 
-  /** Of a replica on this peer. */
+  /** Returns the statistics of a local replica. */
   public static ShardFigures of(ReplicaHandle replica) {
     var info = replica.info();
     var indexed = new TreeMap<String, Long>();

@@ -32,15 +32,15 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The way of this peer to one shard: to the replica here, or to those on other peers. */
+/** Routes reads and writes for one shard to its local or remote replicas. */
 public final class ShardRouter {
-  /** A write is handed on by peers that see the replicas differently, and not for ever. */
+  /** Limits forwarding, which could loop while peers disagree about the replica states. */
   private static final int MOST_HOPS = 3;
 
   /**
-   * What all routers of a peer work with.
+   * The collaborators shared by all routers of a peer.
    *
-   * @param here this peer's replicas, those that are left out among them
+   * @param here looks up a local replica, including damaged ones
    */
   public record Dependencies(
       Function<ReplicaId, Optional<ReplicaHandle>> here,
@@ -52,7 +52,7 @@ public final class ShardRouter {
       WriteGate gate,
       Scheduler scheduler) {}
 
-  /** What others agreed on since cannot be known any more. */
+  /** The error on a removed peer, whose catalog receives no more updates. */
   static final Refusal REMOVED = new Refusal.Internal("this peer was removed from its cluster");
 
   private final ReplicaId id;
@@ -64,14 +64,14 @@ public final class ShardRouter {
     this.dependencies = dependencies;
   }
 
-  /** The data as they are now, of one replica; refused while none may answer. */
+  /** Returns a current view of one replica. Fails if no replica can serve reads. */
   public ShardView view() {
     return view(ReadOptions.DEFAULT);
   }
 
   /**
-   * The data as they are now, on which so many replicas agree; refused while so many cannot be
-   * asked.
+   * Returns a current view with the requested read consistency. Fails if too few replicas are
+   * available.
    */
   public ShardView view(ReadOptions options) {
     if (dependencies.peers().isRemoved()) {
@@ -124,7 +124,7 @@ public final class ShardRouter {
         views, new ReadNeed(Math.min(need.answers(), views.size()), need.majority()), spread);
   }
 
-  /** The data for a client's read, which waits for moments where replicas change places. */
+  /** Returns a view for a client's read, which retries briefly during failover. */
   public ShardView patient(ReadOptions options) {
     var serving =
         dependencies.sets().of(id).states().values().stream().anyMatch(ReplicaState::servesReads);
@@ -147,8 +147,8 @@ public final class ShardRouter {
   }
 
   /**
-   * Whether all agreed that this peer's replica answers. It may not know yet that they do not: a
-   * full disk keeps it from taking note.
+   * Returns true if the catalog lets the local replica serve reads. The replica's own state can be
+   * stale, for example if a full disk prevents it from persisting a change.
    */
   private static boolean mayServe(ReplicaSet set) {
     var own = set.states().get(set.self());
@@ -156,8 +156,8 @@ public final class ShardRouter {
   }
 
   /**
-   * Other peers take turns, and those come last that are busy with a recovery. Reads of the same
-   * affinity find the same order.
+   * Orders replicas round-robin, with peers that are busy with recovery last. Reads with the same
+   * affinity key always get the same order.
    */
   private List<PeerId> order(ReplicaSet set, @Nullable String affinity) {
     var peers = new ArrayList<>(set.states().keySet());
@@ -170,7 +170,7 @@ public final class ShardRouter {
     return peers;
   }
 
-  /** The live peers whose replicas serve reads. */
+  /** Returns the live peers whose replicas serve reads. */
   public List<PeerId> readers() {
     var set = dependencies.sets().of(id);
     return set.states().entrySet().stream()
@@ -181,7 +181,7 @@ public final class ShardRouter {
         .toList();
   }
 
-  /** How far clients can read the replica of that peer. */
+  /** Fetches which writes are visible on a peer's replica. */
   public CompletionStage<Visibility> visibility(PeerId peer) {
     if (!peer.equals(dependencies.sets().self())) {
       return dependencies.others().visibility(peer, id);
@@ -190,12 +190,12 @@ public final class ShardRouter {
         dependencies.here().apply(id).map(own -> own.data().visibility()).orElse(Visibility.ALL));
   }
 
-  /** Has all replicas take it. */
+  /** Routes a write to a leader replica, which replicates it to the others. */
   public CompletableFuture<UpdateResult> write(ShardWrite write, WriteOptions options) {
     return write(write, options, MOST_HOPS, Optional.empty());
   }
 
-  /** The same for what another peer has handed on. */
+  /** Routes a write that another peer has forwarded. */
   public CompletableFuture<UpdateResult> write(
       ShardWrite write, WriteOptions options, int hops, Optional<Handover> handover) {
     return new WritePath(id, dependencies, write, options, hops, handover)

@@ -7,13 +7,13 @@ import io.sampo.storage.model.UpdateRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What is to be written to one shard. */
+/** A write addressed to one shard. */
 public sealed interface ShardWrite {
   /**
-   * The part of a request that is for the shard.
+   * The part of a client's update that belongs to the shard.
    *
-   * @param ring among which shards the request was divided, see {@link
-   *     io.sampo.cluster.catalog.CollectionEntry#ring}; {@code null} = 0
+   * @param ring the hash ring version used to split the update, see {@link
+   *     io.sampo.cluster.catalog.CollectionEntry#ring}; {@code null} means 0
    */
   record Points(UpdateRequest part, @Nullable Long ring) implements ShardWrite {
     public Points(UpdateRequest part) {
@@ -25,17 +25,17 @@ public sealed interface ShardWrite {
     }
   }
 
-  /** A change of the schema, for every shard. */
+  /** A schema change, which every shard receives. */
   record Schema(UpdateOperation operation) implements ShardWrite {}
 
   /**
-   * What is known of points that change their shard.
+   * Points that resharding migrates to the shard, with their versions.
    *
-   * @param resharding number of the one for which they do
+   * @param resharding the number of the resharding operation
    */
   record Moved(long resharding, List<PointState> points) implements ShardWrite {}
 
-  /** The same as a replica takes it. */
+  /** Converts the write to the draft that a replica accepts. */
   default Draft draft() {
     return switch (this) {
       case Points(var part, _) -> Drafts.of(part);

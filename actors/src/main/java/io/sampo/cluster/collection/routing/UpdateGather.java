@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One answer from those of all shards, at the level that was asked for; where there are none,
- * nothing was done and nothing failed.
+ * Merges the per-shard results of an update into one result. An update that reached no shard counts
+ * as acknowledged.
  */
 public final class UpdateGather {
   private UpdateGather() {}

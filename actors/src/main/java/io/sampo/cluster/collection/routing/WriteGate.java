@@ -19,14 +19,14 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Whether writes may begin at a shard, as this peer knows the metadata: not where others own its
- * points by now, and not to points that are just handed over. Any thread.
+ * Fences writes during resharding, based on the local catalog. It rejects writes routed with an
+ * outdated hash ring and writes to points whose ownership is being switched. Thread-safe.
  */
 public final class WriteGate {
   private final Catalog catalog;
   private volatile Known known = new Known(-1, Map.of());
 
-  /** Collections of which the number of shards changes or has changed, as of some metadata. */
+  /** The collections that are or were resharded, cached for one catalog index. */
   private record Known(long index, Map<UUID, Divided> collections) {}
 
   private record Divided(long ring, Optional<Division> division) {}
@@ -75,14 +75,14 @@ public final class WriteGate {
     return state.stamps().alive();
   }
 
-  /** Whether it has to wait until its points are handed over. */
+  /** Returns true if the write must wait until its points have switched shards. */
   private static boolean holds(Division now, ReplicaId shard, UpdateRequest part) {
     return now.change().stage().holdsWrites()
         && now.concerns(shard.shard())
         && ids(part).map(ids -> ids.stream().anyMatch(now::moves)).orElse(true);
   }
 
-  /** The points that a request names; empty where it says only what they are like. */
+  /** Returns the point ids of a request, or empty if it selects points by filter. */
   private static Optional<List<PointId>> ids(UpdateRequest request) {
     return switch (request) {
       case UpdateRequest.Upsert(var points, _, _, _) ->

@@ -21,24 +21,27 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * One write on its way to the replica at which it begins. Where no order is asked for, every
- * replica that has all will do, and the next one is tried when one is gone or not ready; the write
- * may then have been done twice, which clients cannot tell from once.
+ * Routes one write to the replica that leads it. With weak ordering any in-sync replica can lead,
+ * and the next is tried if one is down or not ready. A retry may apply the write twice, which is
+ * safe because writes are idempotent.
  */
 final class WritePath {
-  /** As long as a request between peers may take. */
+  /** Timeout of a forwarded write. */
   private static final Duration LONGEST_UPDATE = Duration.ofSeconds(60);
 
   /**
-   * A write that was handed on begins in this time, or not at all if another peer can be asked: it
-   * is short, as the client waits for it when a peer is gone, and longer than usual pauses.
+   * A forwarded write must start within this time if another peer could take over. It is longer
+   * than typical pauses, but short because the client waits it out when a peer is down.
    */
   private static final Duration LONGEST_HANDOVER = Duration.ofMillis(300);
 
-  /** Right after a start replicas make sure that they have all; a write waits for it so long. */
+  /**
+   * How long a write waits for a leader, for example while restarted replicas verify that they are
+   * in sync.
+   */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
 
-  /** Peers that work hear of an agreement within so long of each other. */
+  /** The time within which healthy peers learn of a committed catalog change. */
   private static final Duration LONGEST_NEWS = Duration.ofSeconds(1);
 
   private static final Duration POLL = Duration.ofMillis(20);
@@ -51,14 +54,15 @@ final class WritePath {
   private final Optional<Handover> handover;
   private final long begunNanos;
 
-  /** Why another peer has failed it, since the leaders were last looked up. */
+  /** The error from another peer since the leader candidates were last resolved. */
   private volatile Optional<Refusal> failedElsewhere = Optional.empty();
 
   /**
-   * Has not begun yet.
+   * Prepares a write without starting it.
    *
-   * @param hops how often it may still be handed on
-   * @param handover until when it may begin here; empty if nobody else will be asked
+   * @param hops how many more times the write may be forwarded
+   * @param handover the deadline for starting it here; empty if the sender will not try another
+   *     peer
    */
   WritePath(
       ReplicaId id,
@@ -76,7 +80,7 @@ final class WritePath {
     this.begunNanos = dependencies.scheduler().nanoTime();
   }
 
-  /** Takes it there; the answer is the client's. */
+  /** Routes the write to its leader replica and returns the result for the client. */
   CompletionStage<UpdateResult> go() {
     if (dependencies.peers().isRemoved()) {
       return refuse(ShardRouter.REMOVED);
@@ -108,7 +112,7 @@ final class WritePath {
           new Refusal.ShardUnavailable("the replica of shard " + id.shard() + " has moved away"));
     }
     if (hops == 0) {
-      return later( // one of them is just about to hear what was agreed on, or to begin with it
+      return later( // one of the peers is about to apply the latest catalog change
           new Refusal.Internal("the peers do not agree on who leads shard " + id.shard()));
     }
     var next = handover.or(() -> leaders.hasNext() ? Optional.of(handover()) : Optional.empty());
@@ -118,7 +122,7 @@ final class WritePath {
         .exceptionallyCompose(failure -> lost(leaders, next, Failures.cause(failure)));
   }
 
-  /** It is the turn of this peer's replica. */
+  /** Tries to lead the write on the local replica. */
   private CompletionStage<UpdateResult> here(LeaderQueue leaders) {
     var local = dependencies.here().apply(id);
     if (local.filter(ReplicaHandle::leads).isPresent() && mayLead()) {
@@ -131,7 +135,7 @@ final class WritePath {
     if (leaders.hasNext()) {
       return go(damage.isEmpty() ? leaders.defer() : leaders.skip());
     }
-    // Those that have failed are not asked again while this one is waited for.
+    // Do not retry failed peers while waiting for the local replica.
     return failedElsewhere
         .filter(_ -> mayLead())
         .map(why -> later(why, () -> go(leaders)))
@@ -139,9 +143,9 @@ final class WritePath {
   }
 
   /**
-   * Whether to give a write back to a peer that had not heard of the move, and looks for its way
-   * anew then. One in an order is held until that peer has heard, which would else take this one
-   * for failed.
+   * Returns true if the replica has moved away and the sender should route the write again. An
+   * ordered write is held until the sender has learned of the move, or it would mark this peer as
+   * failed.
    */
   private boolean hasMovedAway() {
     var sets = dependencies.sets();
@@ -150,8 +154,8 @@ final class WritePath {
   }
 
   /**
-   * The replica hears a little later than its peer that it is Dead. Meanwhile it would check
-   * conditions against old points.
+   * Checks the catalog, because a replica learns slightly later that it is Dead and would evaluate
+   * conditions on stale points.
    */
   private boolean mayLead() {
     return !hasRetired(dependencies.sets().self());
@@ -161,7 +165,10 @@ final class WritePath {
     return dependencies.scheduler().nanoTime() - begunNanos > time.toNanos();
   }
 
-  /** A large write begins once, and then goes on in pieces, unless its points have moved. */
+  /**
+   * Decides whether the next chunk of a write may start. The forwarding deadline applies only to
+   * the first chunk; the resharding fence applies to all.
+   */
   private final class Beginning implements BooleanSupplier {
     private boolean begun;
 
@@ -172,12 +179,12 @@ final class WritePath {
     }
   }
 
-  /** This peer is to lead, and its replica does not. */
+  /** Handles the case that this peer should lead the write but its replica cannot. */
   private CompletionStage<UpdateResult> notHere(Optional<String> damage) {
     var sets = dependencies.sets();
     var state = sets.of(id).states().get(sets.self());
     if (options.ordering() == Ordering.STRONG && state != null && !state.isUpdateTruth()) {
-      // All of them come by here, so that whoever is given them has them in one order too.
+      // All strong writes pass through this peer, so the next leader receives them in one order.
       var handed = new WriteOptions(options.await(), Ordering.MEDIUM, options.timeout());
       return new WritePath(id, dependencies, write, handed, hops, handover).go();
     }
@@ -202,14 +209,14 @@ final class WritePath {
     return dependencies.peers().hasPassed(Instant.ofEpochMilli(of.endMillis()), of.giver());
   }
 
-  /** Nobody begins the write any more when this is complete. */
+  /** Completes once the forwarding deadline has passed, so the peer cannot start the write late. */
   private CompletionStage<Void> over(Handover of) {
     return isOver(of)
         ? CompletableFuture.completedFuture(null)
         : dependencies.scheduler().pause(POLL).thenCompose(_ -> over(of));
   }
 
-  /** A replica that was deactivated or moved away, and did not know it, hands the write on. */
+  /** Tries the next leader if the local replica turns out to be deactivated or moved. */
   private CompletionStage<UpdateResult> outdated(LeaderQueue leaders, Throwable why) {
     if (!NotServedException.isOne(why)) {
       return CompletableFuture.failedFuture(why);
@@ -223,16 +230,16 @@ final class WritePath {
         : CompletableFuture.failedFuture(why);
   }
 
-  /** Whether all have agreed meanwhile that this peer's replica leads no writes. */
+  /** Returns true if, according to the catalog, the peer's replica cannot lead writes. */
   private boolean hasRetired(PeerId leader) {
     var state = dependencies.sets().of(id).states().get(leader);
     return state == null || !state.isUpdateTruth();
   }
 
-  /** That peer could not do it, or did not say. */
+  /** Handles an error or a missing response from the peer that the write was forwarded to. */
   private CompletionStage<UpdateResult> lost(
       LeaderQueue leaders, Optional<Handover> given, Throwable why) {
-    // An overloaded leader is healthy, and its peers would only send it the same write.
+    // An overloaded leader is healthy, and another leader would replicate the write to it anyway.
     if (why instanceof PointsMovedException
         || (why instanceof RefusedException busy && busy.refusal() instanceof Refusal.Overloaded)) {
       return CompletableFuture.failedFuture(why);

@@ -1,4 +1,4 @@
-/** The way of one request to a shard and to the replicas of it that are to answer. */
+/** Routes a request to a shard and selects the replicas that serve it. */
 @NullMarked
 package io.sampo.cluster.collection.routing;
 

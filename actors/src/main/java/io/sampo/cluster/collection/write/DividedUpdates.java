@@ -22,17 +22,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Divides updates among the shards of their points. A part that comes to a shard whose points
- * change places is divided anew until they have; others may then be written twice, which clients
- * cannot tell from once.
+ * Splits updates by shard and sends the parts. A part that is fenced by resharding is retried, and
+ * split again once the hash ring changes. Some points may then be written twice, which is safe
+ * because writes are idempotent.
  */
 public record DividedUpdates(RoutingTable routes, Scheduler scheduler) {
-  /** Some tenths of a second are usual, and a peer that dies meanwhile is noticed in seconds. */
+  /**
+   * How long a write waits at the resharding fence. The switch usually takes under a second, or a
+   * few seconds if a peer dies.
+   */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
   private static final Duration POLL = Duration.ofMillis(10);
 
-  /** Among the shards of these keys. */
+  /** Writes an update to the shards of the given hash rings. */
   public CompletionStage<UpdateResult> write(
       CollectionRoutes target, List<KeyRing> rings, UpdateRequest request, WriteOptions options) {
     var limit = Objects.requireNonNullElse(options.timeout(), LONGEST_WAIT);
@@ -41,7 +44,7 @@ public record DividedUpdates(RoutingTable routes, Scheduler scheduler) {
     return write(target, rings, request, new Way(options, untilNanos));
   }
 
-  /** How a request is written. */
+  /** The write options and the retry deadline of one update. */
   private record Way(WriteOptions options, long untilNanos) {}
 
   private CompletionStage<UpdateResult> write(
@@ -68,7 +71,10 @@ public record DividedUpdates(RoutingTable routes, Scheduler scheduler) {
                     : CompletableFuture.failedFuture(failure));
   }
 
-  /** Divided anew only where others own the points by now: each part of a filter goes to all. */
+  /**
+   * Retries a fenced part. It is split again only if the hash ring has changed, because a filter
+   * would be resent to every shard.
+   */
   private CompletionStage<UpdateResult> later(
       CollectionRoutes before, KeyRing ring, ShardId shard, UpdateRequest part, Way way) {
     if (scheduler.nanoTime() - way.untilNanos() > 0) {

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Writes that came by way of another peer, and those that are for this peer's replicas alone. */
+/**
+ * The entry point for internal writes: forwarded updates, resharding migration and local schema
+ * repair.
+ */
 public final class LocalUpdates {
   private final RoutingTable routes;
   private final ReplicaRegistry replicas;
@@ -26,7 +29,7 @@ public final class LocalUpdates {
     this.replicas = replicas;
   }
 
-  /** Goes on with a write that another peer has handed on. */
+  /** Continues a write that another peer has forwarded. */
   public CompletionStage<UpdateResult> write(
       ReplicaId id, ShardWrite write, WriteOptions options, int hops, Optional<Handover> handover) {
     if (!(write instanceof ShardWrite.Points)) {
@@ -39,9 +42,9 @@ public final class LocalUpdates {
   }
 
   /**
-   * Has all replicas of a shard take over what is known of points that change their shard.
+   * Merges migrated points into all replicas of their new shard.
    *
-   * @param resharding number of the one for which they do
+   * @param resharding the number of the resharding operation
    */
   public CompletionStage<Void> merge(ReplicaId id, long resharding, List<PointState> points) {
     return routes
@@ -50,7 +53,7 @@ public final class LocalUpdates {
         .thenApply(_ -> null);
   }
 
-  /** Has this peer's replica, and no other, take a change of the schema that it lacks. */
+  /** Applies a missed schema change to the local replica only. */
   public CompletionStage<Long> repair(ReplicaId id, UpdateOperation operation) {
     return replicas
         .find(id)

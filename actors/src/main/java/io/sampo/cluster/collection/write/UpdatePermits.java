@@ -10,11 +10,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Lets so many changes go on at one time, others wait for their turn, in order. Too many that wait
- * are refused with {@code ShardUnavailable}. Any thread; nobody is blocked.
+ * A non-blocking FIFO semaphore that limits concurrent updates. If its queue is full, updates fail
+ * with {@code ShardUnavailable}. Thread-safe.
  */
 public final class UpdatePermits {
-  /** Well-behaved clients wait for their answers; these are that many clients. */
+  /** Queue limit; enough for this many clients with one update in flight each. */
   static final int MOST_WAITING = 10_000;
 
   private final Executor executor;
@@ -22,16 +22,16 @@ public final class UpdatePermits {
   private int free;
 
   /**
-   * All are free.
+   * Creates a semaphore with all permits available.
    *
-   * @param executor begins changes that had to wait
+   * @param executor starts the updates that had to wait
    */
   public UpdatePermits(int permits, Executor executor) {
     this.free = permits;
     this.executor = executor;
   }
 
-  /** Begins the change when it is its turn; the next one may begin when it is complete. */
+  /** Runs an update once a permit is available, and releases the permit when it completes. */
   public <T> CompletionStage<T> run(Supplier<CompletionStage<T>> change) {
     var result = new CompletableFuture<T>();
     Runnable begin = () -> begin(change, result);

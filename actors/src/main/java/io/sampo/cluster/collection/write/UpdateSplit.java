@@ -16,8 +16,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * The part of an update that each shard of a ring gets: points and ids go to their owner, a filter
- * goes to all.
+ * Splits an update over the shards of a hash ring: points and ids go to their owner, and a filter
+ * goes to every shard.
  */
 final class UpdateSplit {
   private UpdateSplit() {}
@@ -102,7 +102,7 @@ final class UpdateSplit {
     return everywhere(ring, filter, (_, own) -> part.apply(own));
   }
 
-  /** Each shard changes its own points alone. */
+  /** Sends a filter to every shard, restricted to the points that the shard owns. */
   private static Map<ShardId, UpdateRequest> everywhere(
       KeyRing ring, Filter filter, BiFunction<ShardId, Filter, UpdateRequest> part) {
     var all = new LinkedHashMap<ShardId, UpdateRequest>();

@@ -14,14 +14,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Polls the replicas of a shard until clients can read what they have applied so far. Points that
- * are deferred later do not prolong the wait, so it ends under a steady stream of writes, too. A
- * replica that fails to respond is asked again for as long as it counts as a reader.
+ * Polls the replicas of a shard until everything that they had applied at the start is visible to
+ * clients. Points deferred later do not extend the wait, so it also ends under continuous writes.
+ * An unresponsive replica is polled for as long as it serves reads.
  */
 final class VisibilityPoll {
   private static final Duration MIN_BACKOFF = Duration.ofMillis(5);
 
-  /** Small against the index build that is being waited for. */
+  /** Maximum poll interval; short compared with the index build being awaited. */
   private static final Duration MAX_BACKOFF = Duration.ofMillis(200);
 
   private final Supplier<List<PeerId>> readers;
@@ -34,8 +34,10 @@ final class VisibilityPoll {
   private final CompletableFuture<Boolean> result = new CompletableFuture<>();
 
   /**
-   * @param readers the peers whose replicas serve reads at the moment
-   * @param visibility asks one of them
+   * Prepares a poll without starting it.
+   *
+   * @param readers returns the peers whose replicas currently serve reads
+   * @param visibility fetches the visibility of one peer's replica
    */
   VisibilityPoll(
       Supplier<List<PeerId>> readers,
@@ -49,7 +51,7 @@ final class VisibilityPoll {
     startNanos = scheduler.nanoTime();
   }
 
-  /** Completes with {@code false} if the timeout passes first. Asks at least once. */
+  /** Polls at least once, and completes with {@code false} on timeout. */
   CompletionStage<Boolean> start() {
     poll(MIN_BACKOFF);
     return result;

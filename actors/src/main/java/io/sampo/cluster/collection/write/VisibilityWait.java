@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * holds no thread, lock or update permit, so other writes go on.
  */
 public record VisibilityWait(RoutingTable routes, Scheduler scheduler) {
-  /** For requests without a {@code timeout}, as in Qdrant. */
+  /** Timeout for requests that set none, the same as in Qdrant. */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
   /** Runs the updates, and reports those that are not visible in time as {@code wait_timeout}. */
@@ -77,7 +77,7 @@ public record VisibilityWait(RoutingTable routes, Scheduler scheduler) {
     return new VisibilityPoll(shard::readers, shard::visibility, scheduler, timeout).start();
   }
 
-  /** The shards in which the update may have left deferred points. */
+  /** Returns the shards in which the update may have left deferred points. */
   private List<ReplicaId> shards(CollectionEntry entry, UpdateRequest update) {
     if (update instanceof UpdateRequest.Delete) {
       return List.of(); // deletions are visible at once

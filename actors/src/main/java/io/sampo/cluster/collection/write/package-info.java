@@ -1,4 +1,4 @@
-/** An update divided among the shards that its points belong to. */
+/** The distributed write path: splits an update by shard and collects the results. */
 @NullMarked
 package io.sampo.cluster.collection.write;
 
