@@ -32,20 +32,23 @@ import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
 import scala.concurrent.duration.Duration;
 
-/** The REST interface of a node. */
+/** The REST server of a node. */
 public final class RestServer {
-  /** Requests that a client may send on one connection before it has read the answers. */
+  /** Requests that a client may pipeline on one connection before it reads the responses. */
   private static final int PIPELINED_REQUESTS = 16;
 
-  /** Kept-alive ones of many clients; far below what a process may open, each costs some kB. */
+  /**
+   * Enough for the keep-alive connections of many clients, and far below the open-file limit. Each
+   * connection costs a few KiB.
+   */
   private static final int MAX_CONNECTIONS = 4096;
 
   private RestServer() {}
 
   /**
-   * Starts to listen.
+   * Starts the server.
    *
-   * @return completes once the port is bound, fails where it cannot be
+   * @return completes when the port is bound, and fails if it cannot be bound
    */
   public static CompletionStage<ServerBinding> start(
       ActorSystem<?> system, RestSettings settings, ServedApis apis, NodeTelemetry telemetry) {
@@ -53,7 +56,7 @@ public final class RestServer {
     return bind(system, settings, routes, telemetry.rest());
   }
 
-  /** All that there are. */
+  /** Returns all routes of the REST API. */
   static List<Route> routes(RestSettings settings, ServedApis apis, NodeTelemetry telemetry) {
     var routes = new ArrayList<Route>();
     routes.addAll(ServiceRoutes.of(settings.identity(), settings.serving(), apis.cluster()));
@@ -69,9 +72,9 @@ public final class RestServer {
   }
 
   /**
-   * Starts to listen for questions for metrics alone.
+   * Starts a server that serves only {@code /metrics}.
    *
-   * @return completes once the port is bound, fails where it cannot be
+   * @return completes when the port is bound, and fails if it cannot be bound
    */
   public static CompletionStage<ServerBinding> startMetrics(
       ActorSystem<?> system, RestSettings settings, NodeTelemetry telemetry) {
@@ -103,7 +106,9 @@ public final class RestServer {
                 .join(Flow.of(HttpRequest.class).mapAsync(PIPELINED_REQUESTS, handler::handle)));
   }
 
-  /** Ours are the limits on bodies and silence and the rules on paths, so Pekko's are opened. */
+  /**
+   * Disables Pekko's body limit, timeouts and strict path parsing, because Sampo enforces its own.
+   */
   private static ServerSettings serverSettings(ActorSystem<?> system, RestSettings settings) {
     var parser =
         ParserSettings.forServer(system)

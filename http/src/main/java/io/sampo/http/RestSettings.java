@@ -8,21 +8,21 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * How the REST server listens and what it bears.
+ * Settings and limits of the REST server.
  *
- * @param port 0 = any free one
- * @param maxBodyBytes largest body of a request, also after decompression
- * @param maxRequests requests served at a time; more are turned away with 503
+ * @param port 0 selects a free port
+ * @param maxBodyBytes maximum size of a request body, before and after decompression
+ * @param maxRequests maximum number of concurrent requests; further ones get 503
  * @param memory the budget that requests reserve from
- * @param keepAlive how long a connection may be silent while nothing is asked, and a body while it
- *     is sent
- * @param cors whether pages from elsewhere may call
- * @param identity what the server says it is
- * @param serving whether all servers of this node listen; while they do not, it is not ready, and a
- *     connection ends with its next answer
- * @param nanoClock a clock for durations, in nanoseconds
- * @param metricsPrefix of the names of metrics
- * @param entrance what clients pass before they are heard
+ * @param keepAlive idle timeout of a connection between requests, and while a body is being
+ *     received
+ * @param cors whether cross-origin requests are allowed
+ * @param identity the name and version that the server reports
+ * @param serving whether all servers of this node are listening; while false, the node is not ready
+ *     and each connection is closed after its next response
+ * @param nanoClock a monotonic clock, in nanoseconds
+ * @param metricsPrefix prefix of all metric names
+ * @param entrance TLS, authentication and audit logging for clients
  */
 public record RestSettings(
     String host,
@@ -38,15 +38,16 @@ public record RestSettings(
     String metricsPrefix,
     Entrance entrance) {
 
-  /** 32 MiB, as in the reference. */
+  /** 32 MiB, as in Qdrant. */
   public static final int DEFAULT_MAX_BODY_BYTES = 32 << 20;
 
   /**
-   * Far above what the pools behind can work on, far below what fills a heap with idle requests.
+   * Far more than the thread pools can run at once, but too few for waiting requests to fill the
+   * heap.
    */
   public static final int DEFAULT_MAX_REQUESTS = 1024;
 
-  /** Longer than clients keep connections for their next request. */
+  /** Longer than common clients keep idle connections in their pools. */
   public static final Duration DEFAULT_KEEP_ALIVE = Duration.ofMinutes(2);
 
   public RestSettings {
@@ -56,7 +57,7 @@ public record RestSettings(
     require(keepAlive.isPositive(), "keepAlive must be positive");
   }
 
-  /** Defaults for all but where, who and whether. */
+  /** Returns settings with the default limits. */
   public static RestSettings of(
       String host,
       int port,
@@ -79,7 +80,7 @@ public record RestSettings(
         Entrance.OPEN);
   }
 
-  /** The same with another limit for bodies, cut to what one array holds. */
+  /** Returns a copy with another body limit, capped at the maximum array size. */
   public RestSettings withMaxBodyBytes(long wanted) {
     int bytes = (int) Math.min(wanted, Integer.MAX_VALUE - 8);
     return new RestSettings(
@@ -97,7 +98,7 @@ public record RestSettings(
         entrance);
   }
 
-  /** The same with or without calls from other pages. */
+  /** Returns a copy with CORS enabled or disabled. */
   public RestSettings withCors(boolean enabled) {
     return new RestSettings(
         host,
@@ -114,7 +115,7 @@ public record RestSettings(
         entrance);
   }
 
-  /** The same with another prefix of the names of metrics. */
+  /** Returns a copy with another metric name prefix. */
   public RestSettings withMetricsPrefix(String prefix) {
     return new RestSettings(
         host,
@@ -131,7 +132,7 @@ public record RestSettings(
         entrance);
   }
 
-  /** The same for those alone who pass this. */
+  /** Returns a copy with other TLS, authentication and audit settings. */
   public RestSettings withEntrance(Entrance wanted) {
     return new RestSettings(
         host,

@@ -6,7 +6,7 @@ import io.sampo.cluster.membership.ClusterApi;
 import io.sampo.cluster.snapshot.SnapshotsApi;
 import io.sampo.cluster.upkeep.Upkeep;
 
-/** What REST makes of a node for clients and operators. */
+/** The node APIs that the REST server exposes. */
 public record ServedApis(
     CollectionsApi collections,
     PointsApi points,

@@ -1,5 +1,6 @@
 /**
- * The REST server: connections, limits, encodings, envelopes. Must not know what the endpoints do.
+ * The REST server: connections, limits, content encodings and response envelopes. Must not know
+ * what the endpoints do.
  */
 @NullMarked
 package io.sampo.http;

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A fault as HTTP tells it: the one place where faults meet status codes.
+ * An HTTP error response. All errors are mapped to status codes here.
  *
- * @param retryAfterSeconds when to come back, for 429 and 503 that know it
+ * @param retryAfterSeconds value of the {@code Retry-After} header of a 429 or 503, if known
  */
 public record ErrorAnswer(int status, String text, OptionalLong retryAfterSeconds) {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorAnswer.class);
@@ -28,7 +28,7 @@ public record ErrorAnswer(int status, String text, OptionalLong retryAfterSecond
     text = ClientText.abbreviate(text, MAX_TEXT_BYTES);
   }
 
-  /** Of whatever a handler failed with; what is not a refusal is a bug and is logged as one. */
+  /** Maps a handler's exception to a response. An unexpected exception is a bug and is logged. */
   public static ErrorAnswer of(Throwable failure) {
     return switch (failure) {
       case RefusedException refused -> of(refused.refusal());

@@ -3,15 +3,12 @@ package io.sampo.http.error;
 import io.sampo.cluster.access.Access;
 import io.sampo.cluster.collection.api.Violations;
 
-/**
- * Why a request is turned away before anything looks at the data. {@link #text()} is what clients
- * read.
- */
+/** An error in an HTTP request that is detected before any data is accessed. */
 public sealed interface RequestFault {
-  /** The text for the client, prefix included. */
+  /** Returns the error message for the client, including its prefix. */
   String text();
 
-  /** The part of a request that is at fault; its name stands in the text. */
+  /** The part of the request that contains the error, as named in the message. */
   enum Part {
     PATH("path parameters"),
     QUERY("query parameters"),
@@ -24,7 +21,7 @@ public sealed interface RequestFault {
     }
   }
 
-  /** It is not JSON, or not of the right shape. */
+  /** The request part cannot be parsed, or has the wrong structure. */
   record Malformed(Part part, String why) implements RequestFault {
     @Override
     public String text() {
@@ -35,7 +32,7 @@ public sealed interface RequestFault {
     }
   }
 
-  /** It is well-formed, but values break declared rules. */
+  /** The request part is well-formed, but fails validation. */
   record Invalid(Part part, Violations violations) implements RequestFault {
     @Override
     public String text() {
@@ -43,7 +40,7 @@ public sealed interface RequestFault {
     }
   }
 
-  /** The body is larger than the limit; its size is known from its header. */
+  /** The {@code Content-Length} header exceeds the body limit. */
   record BodyTooLarge(long bytes, long limit) implements RequestFault {
     @Override
     public String text() {
@@ -52,7 +49,7 @@ public sealed interface RequestFault {
     }
   }
 
-  /** The body went on beyond the limit. */
+  /** A body without a declared length exceeded the limit while it was being read. */
   record BodyOverflow(long limit) implements RequestFault {
     @Override
     public String text() {
@@ -68,7 +65,7 @@ public sealed interface RequestFault {
     }
   }
 
-  /** The body is encoded in a way that this server does not decode. */
+  /** The server does not support the body's {@code Content-Encoding}. */
   record UnknownEncoding(String encoding) implements RequestFault {
     @Override
     public String text() {
@@ -76,7 +73,7 @@ public sealed interface RequestFault {
     }
   }
 
-  /** The body is damaged, or not encoded at all. */
+  /** The body is corrupt, or is not compressed as its header declares. */
   record NotAsEncoded(String encoding) implements RequestFault {
     @Override
     public String text() {
@@ -84,7 +81,7 @@ public sealed interface RequestFault {
     }
   }
 
-  /** There is more work than the server takes at a time. */
+  /** The server has reached a concurrency limit. */
   record TooBusy(String what) implements RequestFault {
     @Override
     public String text() {

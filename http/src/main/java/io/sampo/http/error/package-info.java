@@ -1,6 +1,6 @@
 /**
- * What can be wrong with a REST request, and the one mapping of all faults to HTTP status and
- * envelope. Knows refusals, but neither routes nor JSON readers.
+ * Errors of REST requests, and the mapping of all errors to HTTP status codes. Must not know routes
+ * or JSON readers.
  */
 @NullMarked
 package io.sampo.http.error;

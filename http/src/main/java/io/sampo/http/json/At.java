@@ -6,9 +6,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place in a body as the texts of violations name it, which is not always the path of JSON.
- * Readers report broken rules here and go on, for a body of the wrong shape comes before a rule
- * that is broken. All places below one root share what was found.
+ * A path in a request body, as validation errors name it; this is not always the JSON path. Readers
+ * record violations here and continue, because a format error takes precedence over a validation
+ * error. All paths below one root share the recorded violations.
  */
 public final class At {
   private final Found found;
@@ -26,7 +26,7 @@ public final class At {
     this.step = step;
   }
 
-  /** The place of a whole body. */
+  /** Returns the path of the whole body. */
   public static At root() {
     return new At(new Found(), null, "");
   }
@@ -39,17 +39,17 @@ public final class At {
     return new At(found, this, "[" + index + "]");
   }
 
-  /** A rule of this place is broken. */
+  /** Records a validation error at this path. */
   void report(String text) {
     found.violations.add(path(), text);
   }
 
-  /** A rule of this place is broken for which the reference has a bare message. */
+  /** Records a validation error for which Qdrant returns a message without details. */
   void reportCustom(String message) {
     found.violations.custom(path(), message);
   }
 
-  /** Checks the value of a member. */
+  /** Validates the value of a field, if it is present, and returns it. */
   <T> @Nullable T check(@Nullable T value, String name, Rule<T> rule) {
     if (value != null) {
       rule.check(found.violations, member(name).path(), value);
@@ -57,19 +57,19 @@ public final class At {
     return value;
   }
 
-  /** Why the request will be refused if no rule is broken; the first counts. */
+  /** Records an error to return if the body passes validation. Only the first error is kept. */
   void refuse(Refusal refusal) {
     if (found.refusal == null) {
       found.refusal = refusal;
     }
   }
 
-  /** The broken rules. */
+  /** Returns the recorded validation errors. */
   public Violations violations() {
     return found.violations;
   }
 
-  /** Why the request is refused though no rule is broken. */
+  /** Returns the error to respond with although the body passed validation. */
   public Optional<Refusal> refusal() {
     return Optional.ofNullable(found.refusal);
   }
@@ -90,7 +90,7 @@ public final class At {
     path.append(step);
   }
 
-  /** What a value must fulfil. */
+  /** A validation rule for a value. */
   @FunctionalInterface
   interface Rule<T> {
     void check(Violations violations, String path, T value);
@@ -124,7 +124,7 @@ public final class At {
       return (violations, path, value) -> violations.between(path, value, min, max);
     }
 
-    /** With a text of its own. */
+    /** Forbids one value, with a custom message. */
     static <T> Rule<T> not(T bad, String text) {
       return (violations, path, value) -> {
         if (value.equals(bad)) {

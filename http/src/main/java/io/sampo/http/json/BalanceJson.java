@@ -8,11 +8,11 @@ import io.sampo.shard.model.ReplicaId;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Reads and writes what is done to spread replicas. */
+/** Reads the balancer's mode and writes its plan. */
 public final class BalanceJson {
   private BalanceJson() {}
 
-  /** How much is done without being asked; empty: as each peer is configured. */
+  /** Reads the balancer mode. Empty means that each peer's configuration applies. */
   public static Optional<Auto> auto(Json json, At at) {
     var fields = Fields.of(json, "Balance").only("auto");
     if (!fields.has("auto")) {
@@ -29,7 +29,7 @@ public final class BalanceJson {
                     "unknown variant `" + text + "`, expected one of `off`, `plan`, `on`"));
   }
 
-  /** Steps under the names of the commands by which operators can take them. */
+  /** Writes the plan. Each step is named after the cluster operation that would perform it. */
   public static void plan(BalanceReport report, JsonGenerator out) throws IOException {
     Members.object(
         out,

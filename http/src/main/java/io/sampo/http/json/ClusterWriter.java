@@ -17,14 +17,16 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what is known of the cluster and of replicas. */
+/** Writes the status of the cluster and of its replicas as JSON. */
 public final class ClusterWriter {
-  /** Below this level telemetry tells of collections no more than their names. */
+  /** Below this detail level, telemetry lists only the names of collections. */
   private static final int SHARDS_LEVEL = 3;
 
   private ClusterWriter() {}
 
-  /** The cluster as this peer sees it; empty = there is none. */
+  /**
+   * Writes this peer's view of the cluster. An empty status means that cluster mode is disabled.
+   */
   public static void status(Optional<ClusterStatus> status, JsonGenerator out) throws IOException {
     Members.object(
         out,
@@ -75,7 +77,9 @@ public final class ClusterWriter {
         .always("is_voter", raft.isVoter());
   }
 
-  /** Zero while none is known, nothing where consensus never ran. */
+  /**
+   * Returns the leader's id, 0 if no leader is known, or {@code null} if consensus never started.
+   */
   private static @Nullable Long leader(RaftInfo raft) {
     if (raft.leader().isPresent()) {
       return raft.leader().get().value();
@@ -98,7 +102,7 @@ public final class ClusterWriter {
     }
   }
 
-  /** Keys of the cluster's metadata. */
+  /** Writes the keys of the cluster metadata. */
   public static void keys(List<String> keys, JsonGenerator out) throws IOException {
     out.writeStartArray();
     for (var key : keys) {
@@ -107,7 +111,7 @@ public final class ClusterWriter {
     out.writeEndArray();
   }
 
-  /** Replicas of a collection. */
+  /** Writes the replicas, transfers and resharding of a collection. */
   public static void collection(CollectionCluster collection, JsonGenerator out)
       throws IOException {
     Members.object(
@@ -176,7 +180,7 @@ public final class ClusterWriter {
         .always("method", transfer.method().label());
   }
 
-  /** What replicas contain, by shard. */
+  /** Writes the content digest of each local replica. */
   public static void digests(Map<Integer, Digest> digests, JsonGenerator out) throws IOException {
     Members.object(
         out,
@@ -194,7 +198,7 @@ public final class ClusterWriter {
         });
   }
 
-  /** What all peers say. */
+  /** Writes the telemetry collected from all peers. */
   public static void telemetry(
       ClusterTelemetry telemetry, int level, Rights rights, JsonGenerator out) throws IOException {
     Members.object(

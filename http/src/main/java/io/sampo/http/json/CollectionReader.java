@@ -21,11 +21,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Readers of bodies that create and change collections and aliases. */
+/** Reads requests that create and change collections and aliases. */
 public final class CollectionReader {
   private CollectionReader() {}
 
-  /** The body of a creation. */
+  /** Reads a request to create a collection. */
   @SuppressWarnings("NullAway") // javac drops type annotations of compact constructors: metadata
   public static NewCollection create(Json json, At at) {
     var fields = withOldNames(Fields.of(json, "CreateCollection"));
@@ -55,7 +55,7 @@ public final class CollectionReader {
         idTracker(fields));
   }
 
-  /** The body of a PATCH. */
+  /** Reads a request to update a collection. */
   public static CollectionDiff diff(Json json, At at) {
     var fields = withOldNames(Fields.of(json, "UpdateCollection"));
     return new CollectionDiff(
@@ -75,12 +75,12 @@ public final class CollectionReader {
         fields.values("metadata"));
   }
 
-  /** A vector added to a collection that exists. */
+  /** Reads a named vector to add to an existing collection. */
   public static NewVector newVector(Json json, At at) {
     return VectorConfigs.added(json, at);
   }
 
-  /** Steps of a change of aliases. */
+  /** Reads the actions of an alias update. */
   public static List<AliasAction> aliasActions(Json json, At at) {
     return Fields.of(json, "ChangeAliasesOperation")
         .required("actions", actions -> Read.list(actions, CollectionReader::aliasAction));
@@ -246,7 +246,7 @@ public final class CollectionReader {
         fields.optional("max_resident_memory_percent", Read::count, at, Rule.within(1L, 100L)));
   }
 
-  /** One limit per vector name. */
+  /** Reads a map from vector name to limit. */
   private static Map<String, Long> limits(Json json, String member, At at) {
     var limits = new LinkedHashMap<String, Long>();
     int index = 0;

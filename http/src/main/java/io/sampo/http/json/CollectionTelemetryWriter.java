@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what a node tells of its collections. */
+/** Writes the per-collection part of the telemetry. */
 final class CollectionTelemetryWriter {
   private static final int CONFIG_LEVEL = 2;
   private static final int SHARDS_LEVEL = 3;
@@ -31,7 +31,7 @@ final class CollectionTelemetryWriter {
     this.anonymity = anonymity;
   }
 
-  /** One collection; at level 1 in a form of its own. */
+  /** Writes one collection; below detail level 2, only a summary. */
   void write(CollectionTelemetry collection, int level, JsonGenerator out) throws IOException {
     Members.object(
         out,
@@ -98,7 +98,7 @@ final class CollectionTelemetryWriter {
     out.writeEndArray();
   }
 
-  /** Without what its user called things, if so wanted. */
+  /** Returns the collection's configuration, without user-defined names if anonymization is on. */
   private CollectionConfig config(CollectionTelemetry collection) {
     var config = collection.config();
     if (anonymity == Anonymity.NONE) {
@@ -225,7 +225,7 @@ final class CollectionTelemetryWriter {
                 .some("deferred_points", info.deferred() == 0 ? null : info.deferred()));
   }
 
-  /** A count for each vector that the collection has. */
+  /** Writes one count for each named vector of the collection. */
   private void byName(CollectionTelemetry collection, Map<String, Long> counts, Members members)
       throws IOException {
     for (var name : collection.config().params().vectors().byName().keySet()) {
@@ -253,7 +253,7 @@ final class CollectionTelemetryWriter {
     }
   }
 
-  /** What replicas have read and written. */
+  /** Writes the hardware usage counters, summed over the replicas. */
   void usage(List<Local> replicas, Members members) throws IOException {
     members
         .always("cpu", sum(replicas, usage -> usage.vectorBytesCompared()))

@@ -12,11 +12,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** Writes what is known of collections and aliases. */
+/** Writes collection info, collection lists and aliases as JSON. */
 public final class CollectionWriter {
   private CollectionWriter() {}
 
-  /** Names of collections. */
   public static void names(List<String> names, JsonGenerator out) throws IOException {
     out.writeStartObject();
     out.writeArrayFieldStart("collections");
@@ -27,17 +26,16 @@ public final class CollectionWriter {
     out.writeEndObject();
   }
 
-  /** Whether a collection exists. */
   public static void exists(boolean exists, JsonGenerator out) throws IOException {
     Members.object(out, answer -> answer.always("exists", exists));
   }
 
-  /** How many points there are. */
+  /** Writes the result of a count request. */
   public static void count(long count, JsonGenerator out) throws IOException {
     Members.object(out, answer -> answer.always("count", count));
   }
 
-  /** Shard keys; empty = the collection has automatic sharding. */
+  /** Writes the shard keys. Empty means that the collection uses automatic sharding. */
   public static void shardKeys(Optional<List<ShardKey>> keys, JsonGenerator out)
       throws IOException {
     out.writeStartObject();

@@ -17,13 +17,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a collection's configuration: what the user gave is echoed, and some members are there
- * even when they are unset.
+ * Writes a collection's configuration as Qdrant does: values that the user set are echoed, and some
+ * fields are written even when unset.
  */
 public final class ConfigWriter {
   private ConfigWriter() {}
 
-  /** The configuration as one JSON object. */
+  /** Returns the configuration as a JSON object. */
   public static byte[] bytes(CollectionConfig config) {
     JsonBody body = out -> write(config, out);
     return body.toBytes();
@@ -176,7 +176,7 @@ public final class ConfigWriter {
         .always("prevent_unoptimized", config.preventUnoptimized());
   }
 
-  /** Automatic is not told from unset. */
+  /** Returns the fixed thread count, or {@code null} for both {@code auto} and unset. */
   private static @Nullable Long threads(@Nullable OptimizationThreads threads) {
     return threads instanceof OptimizationThreads.Fixed(var number) ? number : null;
   }

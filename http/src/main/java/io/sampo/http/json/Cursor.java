@@ -1,6 +1,6 @@
 package io.sampo.http.json;
 
-/** A place in the bytes of a JSON text, shared by those who read its parts. Used by one thread. */
+/** The read position in a JSON text, shared by the readers of its tokens. Not thread-safe. */
 final class Cursor {
   final byte[] bytes;
   final int end;
@@ -26,12 +26,12 @@ final class Cursor {
     return at == end;
   }
 
-  /** Whether that character is next. */
+  /** Returns true if the next byte is {@code c}. */
   boolean isAt(char c) {
     return at < end && bytes[at] == c;
   }
 
-  /** Steps over a comma and a space before a number, if just that is next: the shortest way. */
+  /** Fast path for number arrays: skips a comma and an optional space if a number follows them. */
   boolean skipToNumber() {
     int next = at + 1 < end && bytes[at + 1] == ' ' ? at + 2 : at + 1;
     if (next >= end || bytes[at] != ',' || !NumberReader.isBegunBy(bytes[next])) {
@@ -41,7 +41,7 @@ final class Cursor {
     return true;
   }
 
-  /** What is wrong, and where. */
+  /** Returns a syntax error with the current line and column. */
   FormatException wrong(String what) {
     int line = 1;
     int column = 0;

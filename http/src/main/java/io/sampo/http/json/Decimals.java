@@ -5,16 +5,16 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decimal numbers in ASCII, well-formed as JSON wants them, to binary ones; correctly rounded.
+ * Converts well-formed JSON numbers to correctly rounded binary numbers.
  *
  * <p>{@link #toFloat} takes the first 18 significant digits as an integer w and computes w × 10^e
- * in doubles, for |e| ≤ 22. The cut digits, the conversion of w, the table's power and the
- * multiplication are each off by at most half a unit in the last place of a double, or less, so the
- * result is off by less than four. Rounding it to a float is right unless a midpoint between two
- * floats lies within that distance: then, about once in 2^25, the JDK decides.
+ * in double precision, for |e| ≤ 22. The dropped digits, the conversion of w, the power from the
+ * table and the multiplication each add an error of at most half an ulp, so the total is below four
+ * ulps. Rounding this to a float is correct unless a midpoint between two floats is within that
+ * distance. In that case, about once in 2^25, the JDK's parser is used.
  */
 final class Decimals {
-  /** Digits that always fit a long. */
+  /** Any decimal number with this many digits fits in a long. */
   static final int MAX_DIGITS = 18;
 
   private static final int MAX_POWER = 22;
@@ -26,17 +26,17 @@ final class Decimals {
     }
   }
 
-  /** Bits of a double's fraction that a float does not have, and where its midpoints lie. */
+  /** The low mantissa bits that a double has and a float lacks. */
   private static final long EXTRA_BITS = (1L << 29) - 1;
 
   private static final long MIDPOINT = 1L << 28;
 
-  /** More than the error of the estimate, in units in the last place of a double. */
+  /** Exceeds the error of the estimate, in ulps of a double. */
   private static final long MARGIN = 8;
 
   private Decimals() {}
 
-  /** The nearest float to the number from {@code start} to before {@code end}. */
+  /** Parses the bytes from {@code start} to {@code end}, exclusive, as the nearest float. */
   static float toFloat(byte[] bytes, int start, int end) {
     int at = start;
     boolean negative = bytes[at] == '-';
@@ -76,7 +76,8 @@ final class Decimals {
   }
 
   /**
-   * The float nearest to {@code digits} × 10^{@code power}, or NaN where an estimate will not do.
+   * Returns the float nearest to {@code digits} × 10^{@code power}, or NaN if the fast path cannot
+   * guarantee correct rounding.
    */
   static float estimate(long digits, int power) {
     if (digits == 0) {
@@ -90,7 +91,7 @@ final class Decimals {
     return Math.abs(extra - MIDPOINT) > MARGIN ? (float) estimate : Float.NaN;
   }
 
-  /** The exponent after the letter, cut to what a float or double can tell apart. */
+  /** Parses the exponent after the {@code e}, clamped to ±1,000,000 to avoid overflow. */
   private static int exponent(byte[] bytes, int start, int end) {
     boolean negative = bytes[start] == '-';
     int value = 0;
@@ -100,12 +101,14 @@ final class Decimals {
     return negative ? -value : value;
   }
 
-  /** The nearest double. */
+  /** Parses the bytes as the nearest double. */
   static double toDouble(byte[] bytes, int start, int end) {
     return NumberInput.parseDouble(text(bytes, start, end), /* useFastParser= */ true);
   }
 
-  /** The integer, or {@code null} where neither a long nor 64 unsigned bits hold it. */
+  /**
+   * Parses an integer. Returns {@code null} if it fits in neither a signed nor an unsigned long.
+   */
   static @Nullable Json toInteger(byte[] bytes, int start, int end) {
     boolean negative = bytes[start] == '-';
     if (end - start <= MAX_DIGITS) {

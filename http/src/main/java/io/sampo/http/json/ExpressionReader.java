@@ -5,7 +5,7 @@ import io.sampo.storage.model.Expression.Function;
 import io.sampo.storage.model.Expression.Kind;
 import java.util.List;
 
-/** Reader of the terms of a formula. */
+/** Reads the expressions of a formula query. */
 final class ExpressionReader {
   private ExpressionReader() {}
 

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reader of tests on the values at a payload path. */
+/** Reads field conditions of a filter, such as match, range and geo conditions. */
 final class FieldConditionReader {
   private static final List<String> BOUNDS = List.of("lt", "gt", "gte", "lte");
 
@@ -125,7 +125,7 @@ final class FieldConditionReader {
     record Moments(DatetimeRange range) implements AnyRange {}
   }
 
-  /** One bound that is a string makes all of them moments. */
+  /** Reads a range. If any bound is a string, all bounds are read as datetimes. */
   private static AnyRange range(Json json) {
     var fields = Fields.of(json, "Range");
     Map<String, Json> members = Read.object(json);
@@ -149,7 +149,7 @@ final class FieldConditionReader {
                         fields.optional("lte", Read::f64))));
   }
 
-  /** Microseconds since 1970. */
+  /** Reads a datetime as microseconds since the Unix epoch. */
   static long moment(Json json) {
     var text = Read.text(json);
     return Datetimes.parseMicros(text)

@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reader of the body that creates a payload index. */
+/** Reads a request to create a payload index. */
 public final class FieldSchemaReader {
 
   /**
-   * An index to create.
+   * A payload index to create.
    *
-   * @param schema {@code null} where none is given
+   * @param schema {@code null} if the request has none
    */
   public record NewIndex(JsonPath field, @Nullable FieldSchema schema) {}
 

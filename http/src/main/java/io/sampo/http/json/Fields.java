@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The members of an object, as a reader asks for them. Members that nobody asks for are ignored.
- */
+/** Typed access to the fields of a JSON object. Unknown fields are ignored by default. */
 final class Fields {
   private final Map<String, Json> members;
 
@@ -16,9 +14,9 @@ final class Fields {
   }
 
   /**
-   * The members of an object.
+   * Returns the fields of an object.
    *
-   * @param struct what the object should be, for the error text
+   * @param struct name of the expected type, for the error message
    */
   static Fields of(Json json, String struct) {
     if (json instanceof Json.Obj(var members)) {
@@ -27,12 +25,12 @@ final class Fields {
     throw json.not("struct " + struct);
   }
 
-  /** Whether there is such a member, be it {@code null}. */
+  /** Returns true if the field is present, even if its value is {@code null}. */
   boolean has(String name) {
     return members.containsKey(name);
   }
 
-  /** Lets {@code old} stand in where {@code name} is not given. */
+  /** Uses the field {@code old} if {@code name} is absent. */
   Fields alias(String name, String old) {
     var value = members.get(old);
     if (value != null) {
@@ -41,14 +39,14 @@ final class Fields {
     return this;
   }
 
-  /** All members but these. */
+  /** Returns a copy without the given fields. */
   Fields without(String... names) {
     var rest = new LinkedHashMap<>(members);
     List.of(names).forEach(rest::remove);
     return new Fields(rest);
   }
 
-  /** A member that must be there. */
+  /** Reads a required field. */
   <T> T required(String name, Read.As<T> reader) {
     var value = members.get(name);
     if (value == null) {
@@ -57,24 +55,24 @@ final class Fields {
     return read(name, value, reader);
   }
 
-  /** A member that may be missing or {@code null}. */
+  /** Reads a field that may be absent or {@code null}. */
   <T> @Nullable T optional(String name, Read.As<T> reader) {
     var value = members.get(name);
     return value == null || value.isNull() ? null : read(name, value, reader);
   }
 
-  /** A member that may be missing or {@code null}, with a rule for its value. */
+  /** Reads and validates a field that may be absent or {@code null}. */
   <T> @Nullable T optional(String name, Read.As<T> reader, At at, At.Rule<T> rule) {
     return at.check(optional(name, reader), name, rule);
   }
 
-  /** A member that may be missing, but not {@code null}. */
+  /** Reads a field that may be absent, but must not be {@code null}. */
   <T> T or(String name, Read.As<T> reader, T fallback) {
     var value = members.get(name);
     return value == null ? fallback : read(name, value, reader);
   }
 
-  /** A member that may be missing or {@code null}, of whatever values. */
+  /** Reads an optional object field with arbitrary values. */
   @Nullable Map<String, @Nullable Object> values(String name) {
     var value = members.get(name);
     if (value == null || value.isNull()) {
@@ -86,7 +84,7 @@ final class Fields {
     throw value.not("a map").inMember(name);
   }
 
-  /** Refuses members other than these. */
+  /** Throws if the object has any field other than the given ones. */
   Fields only(String... names) {
     for (var member : members.keySet()) {
       if (!List.of(names).contains(member)) {

@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reader of filters and their conditions. */
+/** Reads filters and their conditions. */
 public final class FilterReader {
   private static final String NO_CONDITION =
       "Expected some form of condition, which can be a field condition (like {\"key\": ...,"
@@ -17,7 +17,7 @@ public final class FilterReader {
 
   private FilterReader() {}
 
-  /** A filter; unlike elsewhere, members that nobody knows are refused. */
+  /** Reads a filter. Unlike in other objects, unknown fields are an error. */
   public static Filter filter(Json json, At at) {
     var fields = Fields.of(json, "Filter").only("should", "min_should", "must", "must_not");
     return new Filter(
@@ -45,7 +45,7 @@ public final class FilterReader {
     return new Filter.MinShould(conditions, minCount);
   }
 
-  /** The first kind of condition that has its key. */
+  /** Reads a condition. Its type is the first one whose identifying field is present. */
   static Condition condition(Json json, At at) {
     var fields = Fields.of(json, "Condition");
     if (fields.has("key")) {

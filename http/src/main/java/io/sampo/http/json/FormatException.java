@@ -3,8 +3,8 @@ package io.sampo.http.json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body is not JSON, or not of the shape that is asked for. Collects where it happened on its way
- * out of the readers. Has no stack trace: one is thrown for every variant that does not fit.
+ * Thrown when a body is not valid JSON or has the wrong structure. Readers add the JSON path as it
+ * propagates. It has no stack trace, because one is thrown for each variant that does not match.
  */
 public final class FormatException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -22,12 +22,12 @@ public final class FormatException extends RuntimeException {
     this.path = path;
   }
 
-  /** The same, found inside this member. */
+  /** Returns a copy with the field name prepended to the path. */
   FormatException inMember(String name) {
     return in(name);
   }
 
-  /** The same, found inside this element of a list. */
+  /** Returns a copy with the array index prepended to the path. */
   FormatException inElement(int index) {
     return in("[" + index + "]");
   }
@@ -37,13 +37,12 @@ public final class FormatException extends RuntimeException {
     return new FormatException(what, joined);
   }
 
-  /** What is wrong, and where, if that is known. */
   @Override
   public @Nullable String getMessage() {
     return path.isEmpty() ? what : what + " at `" + path + "`";
   }
 
-  /** What is wrong, and where, if that is known. */
+  /** Returns the error message, with the JSON path if it is known. */
   public String text() {
     return path.isEmpty() ? what : what + " at `" + path + "`";
   }

@@ -11,7 +11,7 @@ import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.VectorSelector;
 import java.util.Objects;
 
-/** Readers of requests that gather over points: groups, facets, distance matrices. */
+/** Reads aggregation requests: groups, facets and distance matrices. */
 public final class GatherReader {
   private static final int DEFAULT_GROUP_SIZE = 3;
   private static final int DEFAULT_SAMPLE = 10;
@@ -19,7 +19,7 @@ public final class GatherReader {
 
   private GatherReader() {}
 
-  /** The values of a field. */
+  /** Reads a facet request. */
   public static FacetRequest facet(Json json, At at) {
     var fields = Fields.of(json, "FacetRequest");
     var place = at.member("facet_request");
@@ -30,7 +30,7 @@ public final class GatherReader {
     return new FacetRequest(key, limit, filter, QueryReader.shardKey(fields));
   }
 
-  /** A query whose hits are grouped; an offset is not looked at. */
+  /** Reads a grouped query. An offset in the request is ignored. */
   public static GroupRequest queryGroups(Json json, At at) {
     var fields = Fields.of(json, "QueryGroupsRequest");
     var place = at.member("search_group_request");
@@ -38,7 +38,7 @@ public final class GatherReader {
     return groups(fields, place.member("group_request"), false, query);
   }
 
-  /** The same of the older endpoints, which insist on both sizes. */
+  /** Reads a legacy grouped search, in which {@code limit} and {@code group_size} are required. */
   public static GroupRequest searchGroups(Json json, At at) {
     var fields = Fields.of(json, "SearchGroupsRequest");
     var place = at.member("search_group_request");
@@ -48,7 +48,7 @@ public final class GatherReader {
     return groups(fields, place.member("group_request"), true, query);
   }
 
-  /** The same by examples; here the reference takes any size. */
+  /** Reads a legacy grouped recommendation. As in Qdrant, its sizes are not validated. */
   public static GroupRequest recommendGroups(Json json, At at) {
     var fields = Fields.of(json, "RecommendGroupsRequest");
     var examples = LegacyReader.recommendation(fields, at, at);
@@ -89,7 +89,7 @@ public final class GatherReader {
         });
   }
 
-  /** Distances among some points. */
+  /** Reads a distance matrix request. */
   public static MatrixRequest matrix(Json json, At at) {
     var fields = Fields.of(json, "SearchMatrixRequest");
     var place = at.member("search_request");

@@ -9,7 +9,7 @@ import io.sampo.storage.model.PointId;
 import java.io.IOException;
 import java.util.List;
 
-/** Writes what was gathered over points. */
+/** Writes the results of aggregations: groups, facets and distance matrices. */
 final class GatherWriter {
   private GatherWriter() {}
 
@@ -30,7 +30,7 @@ final class GatherWriter {
     out.writeEndObject();
   }
 
-  /** A value and how many points have it. */
+  /** Writes a facet value and its point count. */
   static void facetHit(FacetHit hit, JsonGenerator out) throws IOException {
     out.writeStartObject();
     out.writeFieldName("value");
@@ -43,7 +43,7 @@ final class GatherWriter {
     out.writeEndObject();
   }
 
-  /** A distance with the ids of both points. */
+  /** Writes one distance with the ids of its two points. */
   static void pair(DistanceMatrix.Cell cell, List<PointId> ids, JsonGenerator out)
       throws IOException {
     out.writeStartObject();

@@ -7,7 +7,7 @@ import io.sampo.storage.model.GeoPoint;
 import java.util.List;
 import java.util.Objects;
 
-/** Readers of places and areas. */
+/** Reads geo points, boxes, circles and polygons. */
 final class GeoReader {
   private static final int MIN_RING = 4;
 

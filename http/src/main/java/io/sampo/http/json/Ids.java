@@ -5,7 +5,7 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
 import java.util.List;
 
-/** Readers of what names points and shards. */
+/** Reads point ids and shard keys. */
 final class Ids {
   private Ids() {}
 

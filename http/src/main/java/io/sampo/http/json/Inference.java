@@ -6,14 +6,14 @@ import io.sampo.storage.text.Models;
 import io.sampo.storage.text.Models.Use;
 import java.util.Map;
 
-/** Reader of the objects that stand where a vector could, for a model to make one of them. */
+/** Reads inference objects: documents, images or objects that a model converts to a vector. */
 final class Inference {
-  /** In place of a vector that cannot be made, when the request is refused anyway. */
+  /** Placeholder for a vector that could not be inferred. The request is rejected in that case. */
   private static final VectorValue NOTHING = new VectorValue.Dense(new float[0]);
 
   private Inference() {}
 
-  /** Reads one given to a query, where the name of the model is checked. */
+  /** Reads an inference object in a query, and validates the model name. */
   static VectorValue query(Json json, At at) {
     var fields = Fields.of(json, "VectorInput");
     var vector = vector(fields, at, Use.QUERY);
@@ -28,7 +28,7 @@ final class Inference {
     return vector;
   }
 
-  /** Reads one given to a point. */
+  /** Reads an inference object in a point. */
   static VectorValue point(Json json, At at) {
     return vector(Fields.of(json, "Document"), at, Use.POINT);
   }

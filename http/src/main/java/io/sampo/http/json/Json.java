@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A JSON value in memory, for everything but the points of an upload. */
+/** A parsed JSON tree. Used for all request bodies except upserts, which are streamed. */
 public sealed interface Json {
   /** {@code null}. */
   record Nothing() implements Json {
@@ -22,10 +22,10 @@ public sealed interface Json {
   /** An integer that fits a long. */
   record Int(long value) implements Json {}
 
-  /** An integer beyond a long that fits 64 unsigned bits, which {@code bits} holds. */
+  /** An integer above {@code Long.MAX_VALUE}; {@code bits} holds it as an unsigned long. */
   record Huge(long bits) implements Json {}
 
-  /** Any other number; finite. */
+  /** Any other finite number. */
   record Real(double value) implements Json {}
 
   /** A string. */
@@ -34,9 +34,9 @@ public sealed interface Json {
   /** An array. */
   record Arr(List<Json> elements) implements Json {}
 
-  /** An object; of members with the same name the last won. */
+  /** An object. If a key is repeated, the last value wins. */
   record Obj(Map<String, Json> members) implements Json {
-    /** As Java values. */
+    /** Converts the object to a map of plain Java values. */
     public Map<String, @Nullable Object> toMap() {
       var map = new LinkedHashMap<String, @Nullable Object>();
       members.forEach((name, value) -> map.put(name, value.toJava()));
@@ -49,7 +49,7 @@ public sealed interface Json {
     return parse(JsonReader.of(body));
   }
 
-  /** Parses the rest of a text as one value. */
+  /** Parses the remaining input as one value. */
   static Json parse(JsonReader reader) {
     var value = reader.value();
     reader.end();
@@ -76,7 +76,7 @@ public sealed interface Json {
     return new Arr(elements);
   }
 
-  /** As compact JSON text. */
+  /** Serializes the value as compact JSON. */
   default String text() {
     JsonBody body = out -> Payloads.valueToJson(toJava(), out);
     return new String(body.toBytes(), StandardCharsets.UTF_8);
@@ -86,7 +86,7 @@ public sealed interface Json {
     return this instanceof Nothing;
   }
 
-  /** How an error text names the value. */
+  /** Describes the value for an error message. */
   default String shown() {
     return switch (this) {
       case Nothing _ -> "null";
@@ -100,12 +100,12 @@ public sealed interface Json {
     };
   }
 
-  /** The error of a reader that wanted something else. */
+  /** Returns a type mismatch error for this value. */
   default FormatException not(String expected) {
     return new FormatException("invalid type: " + shown() + ", expected " + expected);
   }
 
-  /** As the Java values that payloads are made of. */
+  /** Converts the value to the plain Java types that payloads use. */
   default @Nullable Object toJava() {
     return switch (this) {
       case Nothing _ -> null;

@@ -5,12 +5,12 @@ import io.sampo.storage.payload.Payloads;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 
-/** Something that writes itself as one JSON value. */
+/** Writes one JSON value to a generator. */
 @FunctionalInterface
 public interface JsonBody {
   void write(JsonGenerator out) throws IOException;
 
-  /** Its bytes. */
+  /** Returns the value as UTF-8 bytes. */
   default byte[] toBytes() {
     var bytes = new ByteArrayOutputStream(1024);
     try (var out = Payloads.JSON.createGenerator(bytes)) {

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Estimates, in bytes, of the heap that the parts of a JSON body take until their request ends: the
- * parsed value, the request model made of it, and its copy in the WAL.
+ * Estimates of the heap, in bytes, that each part of a JSON body occupies until its request ends.
+ * They cover the parsed value, the request model and the WAL record.
  */
 final class JsonCost {
   static final int OBJECT = 256;

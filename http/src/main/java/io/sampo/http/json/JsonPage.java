@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /** One page of a JSON value that is written in several steps, all to the same generator. */
 @FunctionalInterface
 public interface JsonPage {
-  /** Writes this page, and returns what loads the next one, or {@code null} after the last. */
+  /** Writes this page. Returns a loader for the next page, or {@code null} after the last one. */
   @Nullable Supplier<CompletionStage<JsonPage>> write(JsonGenerator out) throws IOException;
 
-  /** A value of one page. */
+  /** Wraps a value that is written as a single page. */
   static JsonPage of(JsonBody body) {
     return out -> {
       body.write(out);
@@ -20,7 +20,10 @@ public interface JsonPage {
     };
   }
 
-  /** These pages, then those of {@code rest}, whose first page is joined to the last of these. */
+  /**
+   * Concatenates these pages with {@code rest}, whose first page is written together with the last
+   * one of these.
+   */
   default JsonPage then(JsonPage rest) {
     return out -> {
       var next = write(out);

@@ -8,19 +8,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pull reader of one JSON text in UTF-8 (RFC 8259, nothing more lenient). The caller asks for
- * what it expects and must consume every value it is led to; nothing is built that is not asked
- * for, and floats go straight from bytes to primitives. What is built is charged to the memory
- * budget. Used by one thread.
+ * A strict pull parser for one UTF-8 JSON text (RFC 8259). The caller must consume or skip every
+ * value. The parser builds only what the caller requests, parses floats directly from bytes, and
+ * charges its allocations to the memory budget. Not thread-safe.
  *
- * <p>Why not a library's parser: most of the bytes of an upload are digits of vectors, and a parser
- * that first finds tokens and then converts them costs twice as much (decision 0005).
+ * <p>Most bytes of an upsert are vector digits, and a library parser that tokenizes before it
+ * converts needs twice the CPU (decision 0005).
  */
 public final class JsonReader {
-  /** Containers in each other, as in the reference. */
+  /** Maximum nesting of arrays and objects, as in Qdrant. */
   private static final int MAX_DEPTH = 128;
 
-  /** What a value is. */
+  /** The type of a JSON value. */
   public enum Kind {
     OBJECT,
     ARRAY,
@@ -30,7 +29,7 @@ public final class JsonReader {
     NULL
   }
 
-  /** The arrays that a shorter vector outgrows are too small to count. */
+  /** Below this vector length, the arrays discarded while growing are too small to charge. */
   private static final int LONG_VECTOR = 1 << 14;
 
   private final Cursor text;
@@ -39,15 +38,18 @@ public final class JsonReader {
   private final TextReader strings;
   private int depth;
 
-  /** Whether the innermost container has been entered and nothing of it been read. */
+  /** True if the innermost array or object was entered and none of its values has been read. */
   private boolean fresh;
 
-  /** Reads a whole body, also one that was saved as UTF-16 or with a byte-order mark. */
+  /** Returns a reader for a body, which may be UTF-16 or start with a byte-order mark. */
   public static JsonReader of(byte[] body) {
     return of(body, Reservation.UNLIMITED);
   }
 
-  /** The same for a request; what {@code memory} holds beyond the body counts as prepaid. */
+  /**
+   * Returns a reader that charges a request's reservation. Bytes reserved beyond the body's size
+   * count as already charged.
+   */
   public static JsonReader of(byte[] body, Reservation memory) {
     var meter = new MemoryMeter(memory, Math.max(0, memory.bytes() - body.length));
     if (!Utf8.isPlain(body)) {
@@ -63,7 +65,7 @@ public final class JsonReader {
     this.strings = new TextReader(text, memory);
   }
 
-  /** What the next value is; does not move. */
+  /** Returns the type of the next value without consuming it. */
   public Kind peek() {
     text.skipSpace();
     if (text.isAtEnd()) {
@@ -85,12 +87,12 @@ public final class JsonReader {
     };
   }
 
-  /** Enters the object that is next; go on with {@link #nextName}. */
+  /** Enters the next object. Iterate over it with {@link #nextName}. */
   public void beginObject() {
     enter('{');
   }
 
-  /** Moves to the next member and gives its name, or leaves the object with {@code null}. */
+  /** Returns the name of the next field, or leaves the object and returns {@code null}. */
   public @Nullable String nextName() {
     if (!more('}')) {
       return null;
@@ -110,12 +112,12 @@ public final class JsonReader {
     return name;
   }
 
-  /** Enters the array that is next; go on with {@link #nextElement}. */
+  /** Enters the next array. Iterate over it with {@link #nextElement}. */
   public void beginArray() {
     enter('[');
   }
 
-  /** Moves to the next element, or leaves the array with {@code false}. */
+  /** Advances to the next element, or leaves the array and returns {@code false}. */
   public boolean nextElement() {
     if (!more(']')) {
       return false;
@@ -138,7 +140,9 @@ public final class JsonReader {
     fresh = true;
   }
 
-  /** Whether the container goes on; steps over the comma, or over its end. */
+  /**
+   * Consumes the next comma and returns true, or consumes the closing bracket and returns false.
+   */
   private boolean more(char closing) {
     text.skipSpace();
     if (text.isAtEnd()) {
@@ -202,16 +206,16 @@ public final class JsonReader {
   }
 
   /**
-   * Reads a number as the nearest float; beyond the floats' range it is infinite.
+   * Reads a number as the nearest float, or as infinity if it is outside the float range.
    *
-   * @throws FormatException where even a double cannot hold it
+   * @throws FormatException if it is also outside the double range
    */
   public float float32() {
     expectNumber();
     return numbers.float32();
   }
 
-  /** Reads a number as an integer where it is written as one and fits, else as a double. */
+  /** Reads a number as an integer if it is written as one and fits, otherwise as a double. */
   public Json number() {
     expectNumber();
     return numbers.number();
@@ -224,9 +228,9 @@ public final class JsonReader {
   }
 
   /**
-   * Reads the rest of an array of numbers, whose first element is next, and leaves it.
+   * Reads an array of numbers from its first element through its closing bracket.
    *
-   * @param expected how many there probably are
+   * @param expected the expected length, used as the initial capacity
    */
   float[] floats(int expected) {
     var values = new float[Math.max(expected, 1)];
@@ -244,7 +248,7 @@ public final class JsonReader {
     return count == values.length ? values : Arrays.copyOf(values, count);
   }
 
-  /** Reads whatever is next, whole. */
+  /** Reads the next value as a tree. */
   public Json value() {
     var kind = peek();
     memory.charge(
@@ -267,7 +271,10 @@ public final class JsonReader {
     };
   }
 
-  /** Reads the next value for a compact form of it, which keeps a quarter of the tree's charge. */
+  /**
+   * Reads the next value and converts it to a compact form. Three quarters of the memory charged
+   * for the tree are refunded.
+   */
   <T> T convert(Function<Json, T> conversion) {
     long before = memory.chargedBytes();
     var result = conversion.apply(value());
@@ -275,12 +282,12 @@ public final class JsonReader {
     return result;
   }
 
-  /** Accounts for what a caller builds of the text; see {@link JsonCost}. */
+  /** Charges memory that the caller allocates for parsed values; see {@link JsonCost}. */
   void charge(long bytes) {
     memory.charge(bytes);
   }
 
-  /** Steps over whatever is next, checking that it is well-formed. */
+  /** Skips the next value, checking that it is well-formed. */
   public void skip() {
     switch (peek()) {
       case OBJECT -> {
@@ -302,36 +309,38 @@ public final class JsonReader {
     }
   }
 
-  /** A place to come back to: before a value that {@link #peek} has looked at. */
+  /** A position to rewind to, at the start of a value found by {@link #peek}. */
   record Mark(int at, int depth) {}
 
   Mark mark() {
     return new Mark(text.at, depth);
   }
 
-  /** Goes back to before the value. */
+  /** Rewinds to the mark. */
   void reset(Mark mark) {
     text.at = mark.at;
     depth = mark.depth;
     fresh = false;
   }
 
-  /** The bytes this reads from. */
+  /** Returns the input bytes. */
   byte[] source() {
     return text.bytes;
   }
 
-  /** Before which byte this ends. */
+  /** Returns the end offset of the input, exclusive. */
   int limit() {
     return text.end;
   }
 
-  /** Goes on behind a value that somebody else has read, from where {@link #peek} had stopped. */
+  /**
+   * Continues at {@code position}, after another parser has read the value found by {@link #peek}.
+   */
   void jumpTo(int position) {
     text.at = position;
   }
 
-  /** Makes sure that nothing follows. */
+  /** Throws if anything but whitespace remains. */
   public void end() {
     text.skipSpace();
     if (!text.isAtEnd()) {

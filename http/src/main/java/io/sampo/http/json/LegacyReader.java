@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Readers of the older search endpoints, which the reference no longer documents and still answers:
- * other bodies for the same queries.
+ * Reads the legacy search, recommend and discover requests as universal queries. Qdrant still
+ * serves these endpoints but no longer documents them.
  */
 public final class LegacyReader {
   private LegacyReader() {}
 
-  /** Nearest points. */
+  /** Reads a nearest-neighbor search. */
   public static QueryRequest search(Json json, At at) {
     var fields = Fields.of(json, "SearchRequest");
     var place = at.member("search_request");
@@ -30,7 +30,7 @@ public final class LegacyReader {
     return QueryReader.searches(json, at, LegacyReader::search);
   }
 
-  /** Points like some and unlike others. */
+  /** Reads a recommendation request. */
   public static QueryRequest recommend(Json json, At at) {
     var fields = Fields.of(json, "RecommendRequest");
     var place = at.member("recommend_request");
@@ -38,7 +38,7 @@ public final class LegacyReader {
     return request(fields, place, query, QueryReader.using(fields));
   }
 
-  /** Which points are wanted, and which are not. */
+  /** Reads the positive and negative examples and the strategy. */
   static Query recommendation(Fields fields, At place, At at) {
     var positive = QueryVariantReader.inputs(fields, "positive", place);
     var negative = QueryVariantReader.inputs(fields, "negative", place);
@@ -55,7 +55,7 @@ public final class LegacyReader {
     return QueryReader.searches(json, at, LegacyReader::recommend);
   }
 
-  /** Points near a target, on the right side of pairs. */
+  /** Reads a discovery request: a target, context pairs, or both. */
   public static QueryRequest discover(Json json, At at) {
     var fields = Fields.of(json, "DiscoverRequest");
     var place = at.member("discover_request");
@@ -106,7 +106,7 @@ public final class LegacyReader {
 
   record NamedVector(String name, VectorInput input) {}
 
-  /** A dense vector, or a name with a dense or sparse one. */
+  /** Reads a plain dense vector, or an object with a name and a dense or sparse vector. */
   private static NamedVector namedVector(Json json, At at) {
     return Read.variant(
         Read.noVariantOf("NamedVectorStruct"),

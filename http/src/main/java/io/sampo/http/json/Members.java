@@ -5,7 +5,7 @@ import io.sampo.storage.model.ShardKey;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the members of an object; what is {@code null} is left out unless it must be there. */
+/** Writes the fields of a JSON object, either omitting or keeping {@code null} values. */
 final class Members {
   private final JsonGenerator out;
 
@@ -32,7 +32,7 @@ final class Members {
     return this;
   }
 
-  /** A member that is there even if it is {@code null}. */
+  /** Writes a field even if its value is {@code null}. */
   Members always(String name, @Nullable Object value) throws IOException {
     out.writeFieldName(name);
     switch (value) {

@@ -1,8 +1,8 @@
 package io.sampo.http.json;
 
-/** Reads the numbers of a JSON text, from bytes to primitives. Used by one thread. */
+/** Parses JSON numbers directly from bytes to primitives. Not thread-safe. */
 final class NumberReader {
-  /** Below this a number of {@link Decimals#MAX_DIGITS} digits can take one more. */
+  /** Below this value, one more digit can be appended within {@link Decimals#MAX_DIGITS} digits. */
   private static final long ROOM_FOR_ONE = 100_000_000_000_000_000L;
 
   private final Cursor text;
@@ -15,7 +15,7 @@ final class NumberReader {
     return c == '-' || isDigit(c);
   }
 
-  /** The nearest float. */
+  /** Reads a number as the nearest float. */
   float float32() {
     int start = text.at;
     skip();
@@ -28,8 +28,8 @@ final class NumberReader {
   }
 
   /**
-   * Reads a number as most are written, in one pass: no exponent, and not more digits than a long
-   * holds. NaN, without having moved, where the next value is anything else.
+   * Fast path: reads a number in one pass if it has no exponent and its digits fit in a long.
+   * Otherwise returns NaN and consumes nothing.
    */
   float plainFloat() {
     var bytes = text.bytes;
@@ -67,7 +67,7 @@ final class NumberReader {
     return negative ? -value : value;
   }
 
-  /** An integer where it is written as one and fits, else a double. */
+  /** Reads an integer if the number is written as one and fits, otherwise a double. */
   Json number() {
     int start = text.at;
     boolean integer = skip();
@@ -84,12 +84,12 @@ final class NumberReader {
     return new Json.Real(value);
   }
 
-  /** Only a float has it. */
+  /** Returns true for {@code -0}, which only a floating-point number can represent. */
   private boolean isMinusZero(int start) {
     return text.at - start == 2 && text.bytes[start] == '-' && text.bytes[start + 1] == '0';
   }
 
-  /** Steps over a number; whether it is written as an integer. */
+  /** Skips a number, and returns true if it is written as an integer. */
   boolean skip() {
     if (text.bytes[text.at] == '-') {
       text.at++;

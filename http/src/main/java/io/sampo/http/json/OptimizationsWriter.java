@@ -22,14 +22,14 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what optimizers do. */
+/** Writes the running, queued and completed segment optimizations of a collection. */
 public final class OptimizationsWriter {
   private final Optimizations all;
   private final Set<Part> parts;
   private final long mostCompleted;
 
   /**
-   * @param mostCompleted how many rewrites that are over are told, the latest first
+   * @param mostCompleted maximum number of completed optimizations to list, newest first
    */
   public OptimizationsWriter(Optimizations all, Set<Part> parts, long mostCompleted) {
     this.all = all;
@@ -37,13 +37,13 @@ public final class OptimizationsWriter {
     this.mostCompleted = mostCompleted;
   }
 
-  /** What is told only if it is asked for. */
+  /** Optional sections of the response, selected by the {@code with} parameter. */
   public enum Part {
     QUEUED,
     COMPLETED,
     IDLE_SEGMENTS;
 
-    /** The parts that a parameter names, divided by commas. */
+    /** Parses a comma-separated list of sections. */
     public static Set<Part> parse(@Nullable String list) {
       var parts = EnumSet.noneOf(Part.class);
       if (list == null || list.isBlank()) {
@@ -66,7 +66,7 @@ public final class OptimizationsWriter {
     }
   }
 
-  /** Something that a shard's report tells. */
+  /** An item of an optimizer report, with the shard that it belongs to. */
   private record Told<T>(int shard, T what) {}
 
   private <T> List<Told<T>> each(Function<OptimizerReport, List<T>> list) {
@@ -158,7 +158,7 @@ public final class OptimizationsWriter {
     out.writeEndArray();
   }
 
-  /** The same rewrites as telemetry tells them, the latest first. */
+  /** Writes a shard's optimizations in the telemetry format, newest first. */
   static void log(String collection, int shard, OptimizerReport report, JsonGenerator out)
       throws IOException {
     out.writeArrayFieldStart("log");

@@ -6,14 +6,14 @@ import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Readers of requests about parts of snapshots, and of those about backups. */
+/** Reads partial snapshot requests and backup requests. */
 public final class PartialReader {
   private PartialReader() {}
 
-  /** Another server, and the key for it. */
+  /** The URL and API key of the server to recover from. */
   public record Source(URI server, @Nullable String apiKey) {}
 
-  /** What a server says that it has of a shard. */
+  /** Reads the manifest of the shard files that the calling server already has. */
   public static ShardManifest manifest(Json json) {
     var fields = Fields.of(json, "SnapshotManifest");
     return new ShardManifest(
@@ -21,7 +21,7 @@ public final class PartialReader {
         fields.optional("indexes", Read::text));
   }
 
-  /** The server from which a shard is to be brought up to date. */
+  /** Reads the server from which a shard is to be updated. */
   public static Source source(Json json) {
     var fields = Fields.of(json, "PartialSnapshotRecoverFrom");
     return new Source(
@@ -29,7 +29,7 @@ public final class PartialReader {
         fields.optional("api_key", Read::text));
   }
 
-  /** The collections that a request about backups names; none = all. */
+  /** Reads the collection names of a backup request. An empty list means all collections. */
   public static List<String> collections(Json json) {
     return Fields.of(json, "BackupRequest")
         .only("collections")

@@ -2,7 +2,7 @@ package io.sampo.http.json;
 
 import io.sampo.storage.model.JsonPath;
 
-/** Reader of payload paths. */
+/** Reads payload paths. */
 final class Paths {
   private Paths() {}
 

@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reader of the vectors of points as they stream by: floats go into the array that is stored. Reads
- * one body; expects each dense vector to be as long as the one before.
+ * Streams the vectors of points directly into float arrays, without a JSON tree. One instance reads
+ * one body, and sizes each array like the previous dense vector.
  */
 final class PointVectorReader {
   private static final int FIRST_GUESS = 128;
@@ -21,7 +21,7 @@ final class PointVectorReader {
     this.in = in;
   }
 
-  /** The vectors of one point by name: one unnamed vector, or a map. */
+  /** Reads the vectors of one point: either one unnamed vector or a map of named ones. */
   Map<String, VectorValue> vectors(At at) {
     return switch (in.peek()) {
       case ARRAY -> Map.of(VectorsConfig.UNNAMED, array(at));
@@ -51,7 +51,7 @@ final class PointVectorReader {
     }
   }
 
-  /** A vector of any form. */
+  /** Reads a dense, sparse or multi-vector, or an inference object. */
   VectorValue vector(At at) {
     return switch (in.peek()) {
       case ARRAY -> array(at);
@@ -65,7 +65,7 @@ final class PointVectorReader {
     };
   }
 
-  /** A dense vector, or the rows of a multivector. */
+  /** Reads a dense vector or a multivector. */
   VectorValue array(At at) {
     in.beginArray();
     if (!in.nextElement()) {

@@ -17,11 +17,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes points, hits and results of writes. */
+/** Writes points, search hits and update results as JSON. */
 public final class PointWriter {
   private PointWriter() {}
 
-  /** Result of a write. */
   public static void result(UpdateResult result, JsonGenerator out) throws IOException {
     out.writeStartObject();
     if (result.operationId() != null) {
@@ -31,7 +30,7 @@ public final class PointWriter {
     out.writeEndObject();
   }
 
-  /** Results of a batch of writes. */
+  /** Writes the results of a batch update. */
   public static void results(List<UpdateResult> results, JsonGenerator out) throws IOException {
     out.writeStartArray();
     for (var result : results) {
@@ -40,7 +39,7 @@ public final class PointWriter {
     out.writeEndArray();
   }
 
-  /** Where the next page begins. */
+  /** Writes the offset of the next scroll page. */
   static void offset(@Nullable PointId next, JsonGenerator out) throws IOException {
     if (next == null) {
       out.writeNull();
@@ -49,7 +48,7 @@ public final class PointWriter {
     }
   }
 
-  /** One point. */
+  /** Writes a point with its payload and vectors. */
   public static void record(PointRecord point, JsonGenerator out) throws IOException {
     out.writeStartObject();
     out.writeFieldName("id");
@@ -100,7 +99,7 @@ public final class PointWriter {
     }
   }
 
-  /** One unnamed vector stands for itself, others by name. */
+  /** Writes a single unnamed vector directly, and any other vectors as a map by name. */
   private static void vectors(Map<String, VectorValue> vectors, JsonGenerator out)
       throws IOException {
     var unnamed = vectors.get(VectorsConfig.UNNAMED);
@@ -149,7 +148,7 @@ public final class PointWriter {
     out.writeEndArray();
   }
 
-  /** JSON has neither infinities nor NaN. */
+  /** Writes a float, or {@code null} for infinity and NaN, which JSON cannot represent. */
   static void number(float value, JsonGenerator out) throws IOException {
     if (Float.isFinite(value)) {
       out.writeNumber(value);

@@ -12,7 +12,7 @@ import io.sampo.storage.schema.QuantizationConfig.QueryEncoding;
 import io.sampo.storage.schema.QuantizationConfig.Scalar;
 import io.sampo.storage.schema.QuantizationConfig.Turbo;
 
-/** Readers of quantisation settings: an object with one of four keys. */
+/** Reads quantization settings: scalar, product, binary or turbo. */
 final class Quantizations {
   private enum ScalarType {
     INT8
@@ -39,7 +39,7 @@ final class Quantizations {
         });
   }
 
-  /** A new setting, or {@code "Disabled"}. */
+  /** Reads a quantization update: new settings, or {@code "Disabled"}. */
   static QuantizationDiff diff(Json json, At at) {
     return Read.variant(
         Read.noVariantOf("QuantizationConfigDiff"),

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Readers of the universal query. */
+/** Reads requests of the universal query API. */
 public final class QueryReader {
   static final int DEFAULT_LIMIT = 10;
 
@@ -24,12 +24,12 @@ public final class QueryReader {
 
   private QueryReader() {}
 
-  /** The body of a query. */
+  /** Reads one query request. */
   public static QueryRequest query(Json json, At at) {
     return request(Fields.of(json, "QueryRequest"), at.member("internal"));
   }
 
-  /** The body of a batch of queries. */
+  /** Reads a batch of query requests. */
   public static List<QueryRequest> batch(Json json, At at) {
     return searches(json, at, QueryReader::query);
   }
@@ -146,7 +146,10 @@ public final class QueryReader {
         fields.optional("max_selectivity", Read::f64, at, Rule.within(0.0, 1.0)));
   }
 
-  /** All points are the corpus unless a filter says which. */
+  /**
+   * Reads the filter that selects the corpus for IDF statistics; {@code "global"} selects all
+   * points.
+   */
   private static Filter idf(Json json, At at) {
     return Read.variant(
         Read.noVariantOf("IdfParams"),
@@ -160,7 +163,10 @@ public final class QueryReader {
         });
   }
 
-  /** A path, or a path with direction and start. */
+  /**
+   * Reads {@code order_by}: a payload path, or an object with a path, a direction and a start
+   * value.
+   */
   static OrderBy orderBy(Json json) {
     return Read.variant(
         NO_ORDER,

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reader of what a query scores by: a vector, an id, or one keyed object. */
+/**
+ * Reads the {@code query} field of a request: a vector, a point id, or an object that names the
+ * query type.
+ */
 final class QueryVariantReader {
   private static final String NO_QUERY = "Expected some form of vector, id, or a type of query";
   private static final long MAX_CANDIDATES = 16_384;
@@ -34,7 +37,7 @@ final class QueryVariantReader {
                 : new Query.Nearest(VectorReader.input(value, at), null));
   }
 
-  /** A sparse vector, or something to make a vector of. */
+  /** Returns true if the object is a sparse vector or an inference object. */
   private static boolean isVector(Map<String, Json> members) {
     return members.containsKey("indices") || members.containsKey("model");
   }
@@ -137,7 +140,7 @@ final class QueryVariantReader {
     return Objects.requireNonNullElse(inputs, List.of());
   }
 
-  /** The key {@code context} must be there, if only with {@code null}. */
+  /** Reads a discovery query. Its {@code context} field is required but may be {@code null}. */
   private static Query discover(Json json, At at) {
     var fields = Fields.of(json, "DiscoverInput");
     VectorInput target =
@@ -146,7 +149,7 @@ final class QueryVariantReader {
         target, fields.required("context", pairs -> context(pairs, at.member("context"))));
   }
 
-  /** Pairs, one pair, or {@code null} for none. */
+  /** Reads a list of context pairs, a single pair, or {@code null} for none. */
   static List<ContextPair> context(Json json, At at) {
     return json.isNull() ? List.of() : Read.oneOrMore(json, (pair, i) -> pair(pair, at.element(i)));
   }

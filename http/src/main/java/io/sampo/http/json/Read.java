@@ -5,17 +5,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Readers of plain values. A body of the wrong shape ends them with {@link FormatException}. */
+/**
+ * Converts JSON values to plain Java values. A value of the wrong type causes a {@link
+ * FormatException}.
+ */
 final class Read {
   private Read() {}
 
-  /** Makes something of a JSON value, or throws {@link FormatException}. */
+  /** Converts a JSON value, or throws {@link FormatException}. */
   @FunctionalInterface
   interface As<T> {
     T read(Json json);
   }
 
-  /** Makes something of one element of a list. */
+  /** Converts one element of a JSON array. */
   @FunctionalInterface
   interface Element<T> {
     T read(Json json, int index);
@@ -35,7 +38,7 @@ final class Read {
     throw json.not("a string");
   }
 
-  /** An unsigned integer; what is beyond a long is cut to its largest value. */
+  /** Reads an unsigned integer, clamped to {@code Long.MAX_VALUE}. */
   static long count(Json json) {
     long value = integer(json, "usize");
     if (value < 0) {
@@ -44,7 +47,7 @@ final class Read {
     return value;
   }
 
-  /** An integer; what is beyond a long is cut to its largest value. */
+  /** Reads an integer, clamped to {@code Long.MAX_VALUE}. */
   private static long integer(Json json, String expected) {
     if (json instanceof Json.Int(var value)) {
       return value;
@@ -55,12 +58,12 @@ final class Read {
     throw json.not(expected);
   }
 
-  /** An unsigned integer; what is beyond an int is cut to its largest value. */
+  /** Reads an unsigned integer, clamped to {@code Integer.MAX_VALUE}. */
   static int smallCount(Json json) {
     return (int) Math.min(count(json), Integer.MAX_VALUE);
   }
 
-  /** An unsigned integer of 32 bits; what is beyond an int is cut to its largest value. */
+  /** Reads an unsigned 32-bit integer, clamped to {@code Integer.MAX_VALUE}. */
   static int u32(Json json) {
     long value = integer(json, "u32");
     if (value < 0 || value > 0xFFFF_FFFFL) {
@@ -69,7 +72,7 @@ final class Read {
     return (int) Math.min(value, Integer.MAX_VALUE);
   }
 
-  /** A {@link #u32} that may not be zero: here zero counts as a wrong type. */
+  /** Reads a nonzero {@link #u32}. As in Qdrant, zero is a format error, not a validation error. */
   static int nonZeroU32(Json json) {
     int value = u32(json);
     if (value == 0) {
@@ -134,7 +137,7 @@ final class Read {
     return list;
   }
 
-  /** A list, or one element in place of a list of one. */
+  /** Reads an array, or a single object as a list of one element. */
   static <T> List<T> oneOrMore(Json json, Element<T> reader) {
     if (json instanceof Json.Arr) {
       return list(json, reader);
@@ -159,7 +162,7 @@ final class Read {
     return map;
   }
 
-  /** Floats; an empty array is an empty array. */
+  /** Reads an array of floats, which may be empty. */
   static float[] floats(Json json) {
     var elements = array(json);
     var floats = new float[elements.size()];
@@ -169,7 +172,7 @@ final class Read {
     return floats;
   }
 
-  /** One of several words. */
+  /** Reads an enum constant by its JSON name. */
   static <E extends Enum<E>> E word(Json json, Class<E> words) {
     var text = text(json);
     for (var word : words.getEnumConstants()) {
@@ -180,7 +183,7 @@ final class Read {
     throw new FormatException("unknown variant `" + text + "`, expected " + Words.listOf(words));
   }
 
-  /** What fits no variant of a choice is told with one text. */
+  /** Reads an untagged union, replacing any format error with the given message. */
   static <T> T variant(String text, Json json, As<T> reader) {
     try {
       return reader.read(json);
@@ -189,7 +192,7 @@ final class Read {
     }
   }
 
-  /** The text for a choice by its name. */
+  /** Returns Qdrant's error message for a value that matches no variant of an untagged union. */
   static String noVariantOf(String name) {
     return "data did not match any variant of untagged enum " + name;
   }

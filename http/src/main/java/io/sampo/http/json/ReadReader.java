@@ -4,11 +4,10 @@ import io.sampo.http.json.At.Rule;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ReadRequest;
 
-/** Readers of bodies that ask for points without a query. */
+/** Reads retrieve, scroll and count requests. */
 public final class ReadReader {
   private ReadReader() {}
 
-  /** Points by id. */
   public static ReadRequest.Retrieve retrieve(Json json, At at) {
     var fields = Fields.of(json, "PointRequest");
     return new ReadRequest.Retrieve(
@@ -18,7 +17,6 @@ public final class ReadReader {
         QueryReader.shardKey(fields));
   }
 
-  /** A page of points. */
   public static ReadRequest.Scroll scroll(Json json, At at) {
     var fields = Fields.of(json, "ScrollRequest");
     var place = at.member("scroll_request");
@@ -32,7 +30,6 @@ public final class ReadReader {
         QueryReader.shardKey(fields));
   }
 
-  /** How many points match. */
   public static ReadRequest.Count count(Json json, At at) {
     var fields = Fields.of(json, "CountRequest");
     return new ReadRequest.Count(

@@ -8,17 +8,17 @@ import java.net.URI;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Readers of requests to restore snapshots. */
+/** Reads requests to recover from a snapshot. */
 public final class RecoveryReader {
   private static final int SHA256_DIGITS = 64;
   private static final Pattern DIGITS = Pattern.compile("[0-9a-fA-F]*");
 
   private RecoveryReader() {}
 
-  /** What is to be restored, and how. */
+  /** The location of a snapshot and the options for recovering from it. */
   public record Request(SnapshotSource.Location source, Recovery recovery) {}
 
-  /** The body of {@code PUT …/snapshots/recover}. */
+  /** Reads the body of {@code PUT …/snapshots/recover}. */
   public static Request recover(Json json, At at) {
     var fields = Fields.of(json, "SnapshotRecover");
     var location = fields.required("location", RecoveryReader::location);
@@ -41,7 +41,7 @@ public final class RecoveryReader {
             () -> new FormatException(fault + ": \"" + SnapshotUrls.redacted(text) + "\""));
   }
 
-  /** One of the words for it. */
+  /** Parses the {@code priority} option. */
   public static Priority priority(String text) {
     for (var priority : Priority.values()) {
       if (priority.name().toLowerCase(Locale.ROOT).equals(text)) {
@@ -52,7 +52,7 @@ public final class RecoveryReader {
         "unknown variant `" + text + "`, expected one of `no_sync`, `snapshot`, `replica`");
   }
 
-  /** Reports what is no SHA-256. */
+  /** Records a validation error unless the text is a hexadecimal SHA-256 digest. */
   public static void checksum(String text, At at) {
     if (text.length() != SHA256_DIGITS) {
       at.report(

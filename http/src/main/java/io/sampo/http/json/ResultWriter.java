@@ -17,7 +17,7 @@ import java.util.function.Function;
 
 /** Writes the results of reads page by page. */
 public final class ResultWriter {
-  /** The heap that the facet values of one page take. */
+  /** Maximum heap size of the facet values in one page. */
   private static final long FACET_PAGE_BYTES = 1 << 20;
 
   private ResultWriter() {}
@@ -28,12 +28,12 @@ public final class ResultWriter {
     void write(T value, JsonGenerator out) throws IOException;
   }
 
-  /** Points in a list. */
+  /** Writes points as an array. */
   public static JsonPage records(ResultPage<List<PointRecord>> first) {
     return array(pages(first, each(PointWriter::record)));
   }
 
-  /** The points of a scroll; the next offset is always there. */
+  /** Writes a scroll result. {@code next_page_offset} is written even if it is {@code null}. */
   public static JsonPage scroll(ResultPage<ScrollPage> first) {
     var points =
         pages(
@@ -48,17 +48,16 @@ public final class ResultWriter {
     return JsonPage.of(out -> startList("points", out)).then(points);
   }
 
-  /** Hits as a bare list, as the legacy endpoints return them. */
+  /** Writes hits as a plain array, as the legacy endpoints return them. */
   public static JsonPage hits(ResultPage<List<ScoredPoint>> first) {
     return array(pages(first, each(PointWriter::hit)));
   }
 
-  /** The result of a query. */
   public static JsonPage query(ResultPage<List<ScoredPoint>> first) {
     return list("points", pages(first, each(PointWriter::hit)));
   }
 
-  /** Bare lists of hits in a list. */
+  /** Writes an array of hit arrays, as the legacy batch endpoints return them. */
   public static JsonPage hitLists(ResultPage<PageItems<List<ScoredPoint>>> first) {
     return array(
         pages(
@@ -67,7 +66,7 @@ public final class ResultWriter {
                 JsonGenerator::writeStartArray, hits -> hits, (_, out) -> out.writeEndArray())));
   }
 
-  /** The results of a batch of queries. */
+  /** Writes the results of a query batch. */
   public static JsonPage queries(ResultPage<PageItems<List<ScoredPoint>>> first) {
     return array(
         pages(
@@ -75,7 +74,6 @@ public final class ResultWriter {
             new Nested<>(out -> startList("points", out), hits -> hits, (_, out) -> endList(out))));
   }
 
-  /** Groups of hits. */
   public static JsonPage groups(ResultPage<PageItems<PointGroup>> first) {
     return list(
         "groups",
@@ -84,7 +82,7 @@ public final class ResultWriter {
             new Nested<>(out -> startList("hits", out), PointGroup::hits, GatherWriter::endGroup)));
   }
 
-  /** Values and how many points have them. */
+  /** Writes facet values with their point counts. */
   public static JsonPage facet(List<FacetHit> hits) {
     return list("hits", pages(facetPage(hits, 0), each(GatherWriter::facetHit)));
   }
@@ -100,13 +98,16 @@ public final class ResultWriter {
         to == hits.size() ? null : () -> CompletableFuture.completedFuture(facetPage(hits, next)));
   }
 
-  /** Distances with the ids of both points. */
+  /** Writes a distance matrix as a list of point pairs. */
   public static JsonPage pairs(ResultPage<DistanceMatrix> first) {
     var ids = first.content().ids();
     return list("pairs", cells(first, (cell, out) -> GatherWriter.pair(cell, ids, out)));
   }
 
-  /** Distances with the indexes of both points in a list of ids. Each list is one pass. */
+  /**
+   * Writes a distance matrix as parallel arrays of rows, columns and scores, with one pass over the
+   * pages per array.
+   */
   public static JsonPage offsets(ResultPage<DistanceMatrix> first) {
     return JsonPage.of(out -> startList("offsets_row", out))
         .then(cells(first, (cell, out) -> out.writeNumber(cell.row())))
@@ -153,7 +154,7 @@ public final class ResultWriter {
         .then(JsonPage.of(JsonGenerator::writeEndArray));
   }
 
-  /** An object whose only member is a list. */
+  /** Wraps the elements in an object with a single array field. */
   private static JsonPage list(String name, JsonPage elements) {
     return JsonPage.of(out -> startList(name, out))
         .then(elements)
@@ -178,7 +179,7 @@ public final class ResultWriter {
     out.writeEndObject();
   }
 
-  /** Writes items whose hits may span pages. One response. */
+  /** Writes items whose hits may span pages. An instance serves one response. */
   private static final class Nested<T> implements Part<PageItems<T>> {
     private final JsonBody beforeHits;
     private final Function<T, List<ScoredPoint>> hits;

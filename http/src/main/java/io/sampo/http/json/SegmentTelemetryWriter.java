@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what a node tells of segments. */
+/** Writes the per-segment part of the telemetry. */
 final class SegmentTelemetryWriter {
   private final Anonymity anonymity;
 
@@ -19,7 +19,7 @@ final class SegmentTelemetryWriter {
     this.anonymity = anonymity;
   }
 
-  /** One segment of a replica here. */
+  /** Writes one segment of a local replica. */
   void write(String collection, int shard, SegmentFigures segment, Members members)
       throws IOException {
     members
@@ -142,7 +142,7 @@ final class SegmentTelemetryWriter {
             });
   }
 
-  /** Segments have numbers; clients expect an id that no other segment has. */
+  /** Derives the unique UUID that clients expect from a segment's collection, shard and number. */
   static UUID id(String collection, int shard, int segment) {
     var name = collection + '/' + shard + '/' + segment;
     return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));

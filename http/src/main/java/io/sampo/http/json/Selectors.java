@@ -5,7 +5,7 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.VectorSelector;
 import java.util.List;
 
-/** Readers of which payload and which vectors are answered. */
+/** Reads the {@code with_payload} and {@code with_vector} selectors. */
 final class Selectors {
   private static final String NO_PAYLOAD_SELECTOR =
       "Expected a boolean, an array of strings, or an object with an include/exclude field";
@@ -41,7 +41,7 @@ final class Selectors {
     return Read.list(json, Paths::path);
   }
 
-  /** None unless asked for. */
+  /** Reads {@code with_vector}. The default is no vectors. */
   static VectorSelector vectors(Fields fields) {
     var selector =
         fields.alias("with_vector", "with_vectors").optional("with_vector", Selectors::vectors);

@@ -5,17 +5,17 @@ import io.sampo.cluster.collection.api.ReshardingChange;
 import io.sampo.cluster.collection.api.ShardChange;
 import io.sampo.storage.model.ShardKey;
 
-/** What a client wants done with the shards of a collection. */
+/** A cluster operation that a client requests on the shards of a collection. */
 public sealed interface ShardOperation {
-  /** Make a shard key. */
+  /** Creates a shard key. */
   record CreateKey(NewShardKey key) implements ShardOperation {}
 
-  /** Delete a shard key with its points. */
+  /** Deletes a shard key and its points. */
   record DropKey(ShardKey key) implements ShardOperation {}
 
-  /** Change the replicas of a shard. */
+  /** Moves, copies or drops replicas, or changes a transfer. */
   record Change(ShardChange change) implements ShardOperation {}
 
-  /** Change the number of shards. */
+  /** Starts, advances or aborts a resharding. */
   record Reshard(ReshardingChange change) implements ShardOperation {}
 }

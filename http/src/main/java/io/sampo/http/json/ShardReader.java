@@ -18,9 +18,9 @@ import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-/** Readers of requests about shards and shard keys. */
+/** Reads cluster operations on shards and shard keys. */
 public final class ShardReader {
-  /** Those without members, in the order in which the reference looks for them. */
+  /** Resharding operations without parameters, in the order in which Qdrant matches them. */
   private static final Map<String, ReshardingChange> STEPS = steps();
 
   private ShardReader() {}
@@ -44,7 +44,7 @@ public final class ShardReader {
         fields.optional("shard_key", ShardReader::key));
   }
 
-  /** Which way the number of shards goes. */
+  /** Whether resharding adds or removes a shard. */
   private enum Direction {
     UP,
     DOWN
@@ -66,7 +66,7 @@ public final class ShardReader {
         Step.POINTS_MIGRATED, shard == null ? null : new ShardId(shard));
   }
 
-  /** The body of {@code POST /collections/{c}/cluster}. */
+  /** Reads the body of {@code POST /collections/{c}/cluster}. */
   public static ShardOperation operation(Json json, At at) {
     return Read.variant(
         Read.noVariantOf("ClusterOperations"),
@@ -188,7 +188,7 @@ public final class ShardReader {
     return Read.word(json, TransferMethod.class);
   }
 
-  /** A shard key that is to be made. */
+  /** Reads a request to create a shard key. */
   public static NewShardKey newKey(Json json, At at) {
     var fields = Fields.of(json, "CreateShardingKey");
     return new NewShardKey(
@@ -199,7 +199,7 @@ public final class ShardReader {
         fields.optional("initial_state", ShardReader::state));
   }
 
-  /** A shard key that is to be removed. */
+  /** Reads a request to delete a shard key. */
   public static ShardKey dropped(Json json, At at) {
     return Fields.of(json, "DropShardingKey").required("shard_key", ShardReader::key);
   }

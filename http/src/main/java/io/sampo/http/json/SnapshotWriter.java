@@ -9,7 +9,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 
-/** Snapshots as answers describe them. */
+/** Writes descriptions of snapshots and backups as JSON. */
 public final class SnapshotWriter {
   private static final DateTimeFormatter SECOND =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss", Locale.ROOT);
@@ -24,7 +24,10 @@ public final class SnapshotWriter {
     out.writeEndArray();
   }
 
-  /** What a server has of a shard, for {@link PartialReader#manifest}. */
+  /**
+   * Writes the manifest of a shard's files, in the format that {@link PartialReader#manifest}
+   * reads.
+   */
   public static void manifest(ShardManifest manifest, JsonGenerator out) throws IOException {
     out.writeStartObject();
     out.writeArrayFieldStart("files");
@@ -44,7 +47,7 @@ public final class SnapshotWriter {
     out.writeEndArray();
   }
 
-  /** A backup with what it needs and what it added to those before, in bytes. */
+  /** Writes a backup with its total size and the bytes that it added to earlier backups. */
   public static void backup(Backup backup, JsonGenerator out) throws IOException {
     out.writeStartObject();
     out.writeStringField("name", backup.name());

@@ -15,9 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes what a node tells of itself. */
+/** Writes the response of {@code GET /telemetry}. */
 public final class TelemetryWriter {
-  /** From this level on there are collections, memory and more. */
+  /** The lowest detail level that includes collections, memory and hardware usage. */
   public static final int COLLECTIONS_LEVEL = 1;
 
   private static final int CONFIG_LEVEL = 2;
@@ -36,10 +36,10 @@ public final class TelemetryWriter {
   }
 
   /**
-   * Writes all of it.
+   * Writes the full telemetry.
    *
-   * @param level how much, from 0 to 4; higher ones tell no more
-   * @param perCollection whether answers are also told apart by the collection asked for
+   * @param level detail level from 0 to 4; higher values act like 4
+   * @param perCollection whether response statistics are also broken down by collection
    */
   public static void write(
       View view, int level, Anonymity anonymity, boolean perCollection, JsonGenerator out)
@@ -197,7 +197,7 @@ public final class TelemetryWriter {
         config ->
             config
                 .always("grpc_timeout_ms", facts.get().requestTimeout().toMillis())
-                // All that two peers send each other goes over one connection each way.
+                // Peers use one connection in each direction for all messages.
                 .object("p2p", p2p -> p2p.always("connection_pool_size", 1))
                 .object(
                     "consensus",
@@ -210,7 +210,10 @@ public final class TelemetryWriter {
                                 facts.get().bootstrapTimeout().toSeconds())));
   }
 
-  /** Addresses give away who runs the cluster, and so may what users keep in it. */
+  /**
+   * Writes peer addresses and cluster metadata. Anonymized telemetry omits both, because they can
+   * identify the operator.
+   */
   private void peers(ClusterStatus cluster, Members members) throws IOException {
     if (anonymity == Anonymity.FULL) {
       return;
@@ -275,7 +278,7 @@ public final class TelemetryWriter {
     }
   }
 
-  /** What never was leaves out all but its count. */
+  /** Writes duration statistics; only the count if there are no samples. */
   static void durations(Durations durations, int level, Members members) throws IOException {
     members.always("count", durations.count());
     if (durations.count() == 0) {
@@ -316,7 +319,7 @@ public final class TelemetryWriter {
         });
   }
 
-  /** {@code null} stands for what has no limit. */
+  /** Writes the quotas. A resource without a limit is reported as {@code null}. */
   private void quota(Members members) throws IOException {
     var quotas = view.quotas();
     members

@@ -6,7 +6,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
-/** Reads the strings of a JSON text. Used by one thread. */
+/** Parses JSON string literals. Not thread-safe. */
 final class TextReader {
   private static final String CUT_SHORT = "EOF while parsing a string";
 
@@ -18,7 +18,7 @@ final class TextReader {
     this.text = text;
   }
 
-  /** The string whose opening quote is next. */
+  /** Reads the string that starts at the current position. */
   String read() {
     int start = ++text.at;
     while (!text.isAtEnd()) {
@@ -35,7 +35,7 @@ final class TextReader {
     throw text.wrong(CUT_SHORT);
   }
 
-  /** A string that has escapes or is not all ASCII. */
+  /** Slow path for a string with escapes or non-ASCII characters. */
   private String readAny(int start) {
     memory.charge(JsonCost.STRING);
     var string = new StringBuilder();
@@ -60,7 +60,7 @@ final class TextReader {
   }
 
   private void decode(StringBuilder string, int from, int to) {
-    memory.charge(JsonCost.UTF8_BYTE * (to - from + 1L)); // with the escape that may follow
+    memory.charge(JsonCost.UTF8_BYTE * (to - from + 1L)); // includes the escape that may follow
     if (from == to) {
       return;
     }

@@ -12,17 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Readers of bodies that change points; each reads one value of a stream. */
+/** Reads point update requests. Each method consumes one JSON value from the stream. */
 public final class UpdateReader {
   private static final String NO_TARGET = "Either list of point ids or filter must be provided";
 
-  /** Reads one kind of body. */
+  /** Parses one type of update request. */
   @FunctionalInterface
   public interface Form {
     UpdateRequest read(JsonReader in, At at);
   }
 
-  /** The kinds of change that a batch may hold, by the key that names them. */
+  /** The operations of a batch update, named like their JSON keys. */
   private enum Operation {
     UPSERT(UpdateReader::upsert),
     DELETE(UpdateReader::delete),
@@ -51,29 +51,29 @@ public final class UpdateReader {
 
   private UpdateReader() {}
 
-  /** Whole points, as a list or in columns. */
+  /** Reads an upsert, given as a list of points or as a columnar batch. */
   public static UpdateRequest upsert(JsonReader in, At at) {
     return UpsertReader.upsert(in, at);
   }
 
-  /** New vectors for points that exist. */
+  /** Reads a request to update the vectors of existing points. */
   public static UpdateRequest updateVectors(JsonReader in, At at) {
     return UpsertReader.updateVectors(in, at);
   }
 
-  /** Points to delete. What is wrong inside the filter is not looked at, as in the reference. */
+  /** Reads a request to delete points. As in Qdrant, its filter is not validated. */
   public static UpdateRequest delete(JsonReader in, At at) {
     var fields = selector(in.value());
     return new UpdateRequest.Delete(points(fields, At.root()), shardKey(fields));
   }
 
-  /** Points whose payload is cleared; their filter is not looked at either. */
+  /** Reads a request to clear payloads. As in Qdrant, its filter is not validated. */
   public static UpdateRequest clearPayload(JsonReader in, At at) {
     var fields = selector(in.value());
     return new UpdateRequest.ClearPayload(points(fields, At.root()), shardKey(fields));
   }
 
-  /** Payload to merge in. */
+  /** Reads a request to merge fields into payloads. */
   public static UpdateRequest setPayload(JsonReader in, At at) {
     var fields = Fields.of(in.value(), "SetPayload");
     var payload = payload(fields);
@@ -81,7 +81,7 @@ public final class UpdateReader {
     return new UpdateRequest.SetPayload(payload, points(fields, at), key, shardKey(fields));
   }
 
-  /** Payload that replaces the old one. */
+  /** Reads a request to replace payloads. */
   public static UpdateRequest overwritePayload(JsonReader in, At at) {
     var fields = Fields.of(in.value(), "SetPayload");
     var payload = payload(fields);
@@ -89,14 +89,14 @@ public final class UpdateReader {
     return new UpdateRequest.OverwritePayload(payload, points(fields, at), shardKey(fields));
   }
 
-  /** Paths to remove. */
+  /** Reads a request to delete payload keys. */
   public static UpdateRequest deletePayload(JsonReader in, At at) {
     var fields = Fields.of(in.value(), "DeletePayload");
     var keys = fields.required("keys", list -> Read.list(list, Paths::path));
     return new UpdateRequest.DeletePayload(keys, points(fields, at), shardKey(fields));
   }
 
-  /** Vectors to remove. */
+  /** Reads a request to delete named vectors. */
   public static UpdateRequest deleteVectors(JsonReader in, At at) {
     var fields = Fields.of(in.value(), "DeleteVectors").alias("vector", "vectors");
     var names = fields.required("vector", list -> Read.list(list, Read::text));
@@ -111,7 +111,7 @@ public final class UpdateReader {
     return new UpdateRequest.DeleteVectors(ids, filter, names, shardKey(fields));
   }
 
-  /** Several changes, one after the other. */
+  /** Reads a batch of update operations, in order. */
   public static List<UpdateRequest> batch(JsonReader in, At at) {
     if (in.peek() != JsonReader.Kind.OBJECT) {
       throw in.value().not("struct UpdateOperations");
@@ -148,7 +148,7 @@ public final class UpdateReader {
     return operations;
   }
 
-  /** An object with one key that says what it is. */
+  /** Reads one batch operation: an object whose key names the operation type. */
   private static UpdateRequest operation(JsonReader in, At at) {
     UpdateRequest request = null;
     if (in.peek() == JsonReader.Kind.OBJECT) {
@@ -183,7 +183,7 @@ public final class UpdateReader {
         });
   }
 
-  /** The ids, if any are given, else what matches the filter. */
+  /** Reads the target points: the ids if present, otherwise the filter. */
   private static PointSelector points(Fields fields, At at) {
     List<PointId> ids = fields.optional("points", Ids::list);
     var filter = filter(fields, at);

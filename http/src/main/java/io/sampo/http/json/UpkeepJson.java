@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes quotas, and writes issues. */
+/** Reads and writes the JSON of the {@code /quotas} and {@code /issues} endpoints. */
 public final class UpkeepJson {
   private UpkeepJson() {}
 
-  /** Limits of all nodes. */
+  /** Reads the cluster-wide quota configuration. */
   public static QuotaConfig quotas(Json json, At at) {
     var fields = Fields.of(json, "QuotaConfig");
     return new QuotaConfig(
@@ -35,7 +35,7 @@ public final class UpkeepJson {
     return percent == null ? null : percent.intValue();
   }
 
-  /** Limits, and how this node stands. */
+  /** Writes the quota configuration and the current usage of this node and its peers. */
   public static void quotas(
       Quotas.Status status, Map<PeerId, PeerQuotas.Standing> peers, JsonGenerator out)
       throws IOException {
@@ -81,7 +81,7 @@ public final class UpkeepJson {
     return percent.isPresent() ? percent.getAsInt() : null;
   }
 
-  /** With what solves each. */
+  /** Writes the issues, each with a suggested solution. */
   public static void issues(List<Issue> issues, JsonGenerator out) throws IOException {
     out.writeStartObject();
     out.writeArrayFieldStart("issues");

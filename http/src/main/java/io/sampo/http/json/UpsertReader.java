@@ -21,8 +21,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reader of bodies that bring points. Streams: no tree is built, a payload is encoded as it is
- * read. One instance reads one object.
+ * Streams upsert and vector update requests without building a JSON tree. Payloads are encoded as
+ * they are read. One instance reads one request.
  */
 final class UpsertReader {
   /** A longer payload takes the slow path, which charges its memory before it allocates. */
@@ -44,7 +44,7 @@ final class UpsertReader {
     this.vectors = new PointVectorReader(in);
   }
 
-  /** A list of points, or columns of ids, vectors and payloads; these win where both are given. */
+  /** Reads a list of points or a columnar batch. If both are present, the batch is used. */
   static UpdateRequest.Upsert upsert(JsonReader in, At at) {
     return new UpsertReader(in, at).upsert();
   }
@@ -73,7 +73,7 @@ final class UpsertReader {
     return new UpdateRequest.Upsert(all, mode, filter, shardKey);
   }
 
-  /** New vectors for points that exist. */
+  /** Reads a request to update the vectors of existing points. */
   static UpdateRequest.UpdateVectors updateVectors(JsonReader in, At at) {
     return new UpsertReader(in, at).updateVectors();
   }
@@ -104,7 +104,7 @@ final class UpsertReader {
     in.beginObject();
   }
 
-  /** Members that both bodies have. */
+  /** Reads a field that upserts and vector updates have in common. */
   private void common(String name) {
     switch (name) {
       case "shard_key" -> {
@@ -171,7 +171,10 @@ final class UpsertReader {
     return new PointVectors(given(id, "id"), given(named, "vector"));
   }
 
-  /** Here an empty list of floats is no vector that is too short, but none at all. */
+  /**
+   * Reads the vectors of a vector update. An empty array or object is reported as missing vectors,
+   * not as an empty vector.
+   */
   private Map<String, VectorValue> newVectors(At place) {
     var start = in.mark();
     boolean none =
@@ -236,8 +239,9 @@ final class UpsertReader {
   }
 
   /**
-   * Whether there is a byte with which the library's parser fills up the names that it remembers:
-   * it takes a name that begins with some for the one without them. UTF-8 has no such byte.
+   * Returns true if the range contains the byte 0xFF, which is invalid in UTF-8. Jackson pads
+   * cached field names with that byte, so it would confuse a name that starts with it with another
+   * name.
    */
   private static boolean hasFillers(byte[] text, int from, int to) {
     for (int i = from; i < to; i++) {
@@ -249,9 +253,8 @@ final class UpsertReader {
   }
 
   /**
-   * The payload that the library's parser gave up on: it is long, or the parser does not join the
-   * two halves of a character beyond U+FFFF that are written as escapes in a name. What is really
-   * wrong is told here, with its place.
+   * Parses a payload that Jackson could not: one that is too long, or has an escaped surrogate pair
+   * in a field name. Real syntax errors are also reported here, with their position.
    */
   private Payload slowPayload() {
     try {
@@ -262,9 +265,9 @@ final class UpsertReader {
   }
 
   /**
-   * Points in columns.
+   * A columnar batch of points.
    *
-   * @param vectors one column per name, all as long as {@code ids} if the body is well
+   * @param vectors one column per vector name; in a valid request each is as long as {@code ids}
    */
   private record Columns(
       List<PointId> ids, Map<String, List<VectorValue>> vectors, @Nullable List<Payload> payloads) {

@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Readers of how vectors are kept. */
+/** Reads the configuration of dense and sparse vectors. */
 final class VectorConfigs {
   private enum Comparator {
     MAX_SIM
@@ -22,7 +22,7 @@ final class VectorConfigs {
 
   private VectorConfigs() {}
 
-  /** One unnamed vector, or a map of named ones. */
+  /** Reads the configuration of one unnamed vector, or a map of named ones. */
   static VectorsConfig vectors(Json json, At at) {
     return Read.variant(
         Read.noVariantOf("VectorsConfig"),
@@ -33,7 +33,10 @@ final class VectorConfigs {
                 : new VectorsConfig(false, Read.map(value, each -> params(each, at.member("?")))));
   }
 
-  /** A vector may be called {@code size}; its settings are an object then. */
+  /**
+   * Distinguishes a single vector's {@code size} field from a named vector called "size", whose
+   * value is an object.
+   */
   private static boolean isOneVector(Map<String, Json> members) {
     return members.containsKey("size") && !(members.get("size") instanceof Json.Obj);
   }
@@ -57,7 +60,7 @@ final class VectorConfigs {
         fields.optional("multivector_config", VectorConfigs::multivector) != null);
   }
 
-  /** Zero counts as a wrong type here. */
+  /** Reads the dimension. As in Qdrant, zero is a format error, not a validation error. */
   private static int size(Json json) {
     int size = Read.smallCount(json);
     if (size == 0) {
@@ -84,7 +87,7 @@ final class VectorConfigs {
     return Read.word(json, Memory.class);
   }
 
-  /** Graph settings; what is not given stays unset. */
+  /** Reads HNSW settings. Absent fields stay unset. */
   static HnswConfig hnsw(Json json, At at) {
     var fields =
         Fields.of(json, "HnswConfig").alias("full_scan_threshold", "full_scan_threshold_kb");
@@ -99,7 +102,7 @@ final class VectorConfigs {
         fields.optional("memory", VectorConfigs::memory));
   }
 
-  /** Sparse vectors by name. */
+  /** Reads the configuration of sparse vectors by name. */
   static Map<String, SparseVectorParams> sparse(Json json, At at) {
     var sparse = new LinkedHashMap<String, SparseVectorParams>();
     Read.map(json, params -> sparseParams(params, at.element(sparse.size()))).forEach(sparse::put);
@@ -135,7 +138,9 @@ final class VectorConfigs {
         });
   }
 
-  /** A vector added to a collection that exists; dense wins where both kinds are given. */
+  /**
+   * Reads a named vector to add to an existing collection. If both types are given, dense is used.
+   */
   static NewVector added(Json json, At at) {
     return Read.variant(
         Read.noVariantOf("VectorNameConfig"),

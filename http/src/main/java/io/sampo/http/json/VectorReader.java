@@ -6,13 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reader of vectors given to queries; vectors of points are read by {@link PointVectorReader} as
- * they stream by.
+ * Reads query vectors from a JSON tree. {@link PointVectorReader} streams the vectors of points.
  */
 final class VectorReader {
   private VectorReader() {}
 
-  /** A vector, or the id of a point that has it. */
+  /** Reads a vector, or the id of a point whose vector is to be used. */
   static VectorInput input(Json json, At at) {
     return switch (json) {
       case Json.Arr _ -> new VectorInput.Raw(array(json, at));
@@ -29,7 +28,7 @@ final class VectorReader {
     return Inference.query(json, at);
   }
 
-  /** A dense vector or the rows of a multivector. */
+  /** Reads a dense vector or a multivector. */
   static VectorValue array(Json json, At at) {
     var elements = Read.array(json);
     return !elements.isEmpty() && elements.getFirst() instanceof Json.Arr

@@ -4,19 +4,19 @@ import io.sampo.storage.model.VectorValue;
 import java.util.Arrays;
 import java.util.List;
 
-/** The declared rules of vectors. */
+/** Validates multivectors and sparse vectors. */
 final class VectorRules {
-  /** Elements of a multivector, all rows together. */
+  /** Limit on the total number of components in a multivector. */
   private static final int MAX_MULTI_SIZE = 1 << 20;
 
   private VectorRules() {}
 
   /**
-   * Makes a multivector of rows.
+   * Validates the rows and flattens them into a multivector.
    *
-   * @param maybeSparse whether there are two rows of which the first holds non-negative integers:
-   *     clients may mean a sparse vector by that. Where the lengths agree it is read as a
-   *     multivector all the same , else the text is the sparse one
+   * @param maybeSparse true if there are two rows and the first holds only non-negative integers,
+   *     so that the client may have meant a sparse vector. Rows of unequal length then get the
+   *     error message for sparse vectors.
    */
   static VectorValue.Multi multi(List<float[]> rows, boolean maybeSparse, At at) {
     int dimension = rows.getFirst().length;
@@ -50,7 +50,7 @@ final class VectorRules {
     return new VectorValue.Multi(flat, dimension);
   }
 
-  /** Checks a sparse vector; indices are unsigned. */
+  /** Validates a sparse vector. Its indices are unsigned. */
   static void sparse(int[] indices, int values, At at) {
     if (indices.length != values) {
       at.member("values").reportCustom("must be the same length as indices");

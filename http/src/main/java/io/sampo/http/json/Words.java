@@ -5,11 +5,11 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** The words of the wire for the constants of the model. */
+/** Maps enum constants to their names in JSON. */
 final class Words {
   private Words() {}
 
-  /** The word for a constant: its name in lower case, but for a few. */
+  /** Returns the JSON name of a constant: its name in lower case, except for distances. */
   static String of(Enum<?> constant) {
     return switch (constant) {
       case Distance distance ->
@@ -23,7 +23,7 @@ final class Words {
     };
   }
 
-  /** All words of a type, for an error text. */
+  /** Lists all JSON names of an enum, for an error message. */
   static String listOf(Class<? extends Enum<?>> type) {
     return Arrays.stream(type.getEnumConstants())
         .map(constant -> "`" + of(constant) + "`")

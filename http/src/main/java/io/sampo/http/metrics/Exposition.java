@@ -5,23 +5,21 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Prometheus' text format, version 0.0.4. A family is announced with its first sample, so that one
- * without any leaves no trace. Not for several threads.
+ * Builds Prometheus text format 0.0.4. A metric family's header is written with its first sample,
+ * so a family without samples is omitted. Not thread-safe.
  */
 final class Exposition {
   private final StringBuilder out = new StringBuilder(4096);
   private final String prefix;
 
   /**
-   * An empty one.
-   *
-   * @param prefix of all names
+   * @param prefix prefix of all metric names
    */
   Exposition(String prefix) {
     this.prefix = prefix;
   }
 
-  /** Metrics of one name. */
+  /** A metric family: all samples with the same name. */
   final class Family {
     private final String name;
     private final String type;
@@ -35,30 +33,29 @@ final class Exposition {
     }
 
     /**
-     * One value.
+     * Writes a sample.
      *
-     * @param labels names and values in turns
+     * @param labels alternating label names and values
      */
     Family sample(double value, String... labels) {
       return sample("", text(value), List.of(labels));
     }
 
-    /** The same of a whole number. */
+    /** Writes an integer sample. */
     Family sample(long value, String... labels) {
       return sample("", Long.toString(value), List.of(labels));
     }
 
-    /** One value, if it is known. */
+    /** Writes a sample if the value is present. */
     Family sample(OptionalLong value) {
       value.ifPresent(this::sample);
       return this;
     }
 
     /**
-     * One value of a name that is longer than the family's.
+     * Writes a sample whose name has a suffix, such as {@code _bucket}.
      *
-     * @param suffix of the name
-     * @param value as {@link #text(double)} writes it
+     * @param value formatted by {@link #text(double)}
      */
     Family sample(String suffix, String value, List<String> labels) {
       if (!announced) {
@@ -77,32 +74,29 @@ final class Exposition {
     }
   }
 
-  /** What goes up and down. */
   Family gauge(String name, String help) {
     return new Family(name, "gauge", help);
   }
 
-  /** What only goes up. */
   Family counter(String name, String help) {
     return new Family(name, "counter", help);
   }
 
-  /** How values are spread; the caller writes its buckets, its sum and its count. */
+  /** Starts a histogram. The caller writes its buckets, sum and count. */
   Family histogram(String name, String help) {
     return new Family(name, "histogram", help);
   }
 
-  /** Adds what stands in another one. */
+  /** Appends the text of another exposition. */
   void append(Exposition other) {
     out.append(other.out);
   }
 
-  /** All of it. */
   String text() {
     return out.toString();
   }
 
-  /** As people write numbers. */
+  /** Formats a number without an exponent, and without a fraction if it is whole. */
   static String text(double value) {
     return value == Math.rint(value) && Math.abs(value) < 1e15
         ? Long.toString((long) value)

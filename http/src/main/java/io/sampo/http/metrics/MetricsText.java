@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The metrics of a node under the reference's names. */
+/** Renders a node's metrics under Qdrant's metric names. */
 public final class MetricsText {
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -33,10 +33,10 @@ public final class MetricsText {
   }
 
   /**
-   * The text.
+   * Returns the metrics in Prometheus text format.
    *
-   * @param perCollection whether answers are told apart by the collection that was asked for
-   * @param prefix of all names
+   * @param perCollection whether response metrics are labelled by collection
+   * @param prefix prefix of all metric names
    */
   public static String of(View view, Anonymity anonymity, boolean perCollection, String prefix) {
     var metrics = new MetricsText(view, anonymity, prefix);
@@ -105,7 +105,7 @@ public final class MetricsText {
     ofEach("collection_points", "points on this peer", local -> local.info().points());
   }
 
-  /** A count for each vector that the collection has. */
+  /** Sums the counts of the local replicas for each named vector. */
   private static Map<String, Long> byName(
       CollectionTelemetry collection, Function<ShardFigures, SortedMap<String, Long>> counts) {
     var all = new TreeMap<String, Long>();
@@ -147,7 +147,10 @@ public final class MetricsText {
     states();
   }
 
-  /** Sampo's own, so without the prefix: what each shard has, and what it should have. */
+  /**
+   * Writes replica states and under-replicated shards. These are Sampo's own metrics, so the prefix
+   * does not apply.
+   */
   private void states() {
     var own = new Exposition("");
     var states = own.gauge("sampo_replica_state", "1 for the state that a replica has");
@@ -197,7 +200,6 @@ public final class MetricsText {
         local -> local.info().deferred());
   }
 
-  /** There are none yet. */
   private void snapshots() {
     ofSnapshots(
         out.gauge("snapshot_creation_running", "snapshots that are being made"), Counts::creating);
@@ -214,7 +216,7 @@ public final class MetricsText {
     }
   }
 
-  /** The sum over a collection's replicas here. */
+  /** Writes a gauge per collection, summed over its local replicas. */
   private void ofEach(String name, String help, ToLongFunction<Local> figure) {
     sums(out.gauge(name, help), figure);
   }

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** The metrics of one interface's answers. */
+/** Renders response counts and latencies of the REST or gRPC API. */
 final class ResponseMetrics {
   private static final double MICROS_PER_SECOND = 1e6;
 
-  /** One endpoint and status, with their labels. */
+  /** The statistics of one endpoint and status code, with their labels. */
   private record Row(List<String> labels, boolean wentWell, Durations durations) {}
 
   private final List<Row> rows = new ArrayList<>();
 
   /**
-   * Adds endpoints of the REST interface, with the collection they were asked for.
+   * Adds the statistics of REST endpoints.
    *
-   * @param more labels
+   * @param more additional labels
    */
   void addRest(SortedMap<String, SortedMap<Integer, Durations>> byEndpoint, List<String> more) {
     byEndpoint.forEach(
@@ -35,7 +35,7 @@ final class ResponseMetrics {
         });
   }
 
-  /** Adds methods of the gRPC interface. */
+  /** Adds the statistics of gRPC methods. */
   void addGrpc(SortedMap<String, SortedMap<Integer, Durations>> byEndpoint, List<String> more) {
     byEndpoint.forEach(
         (endpoint, byStatus) -> {
@@ -45,7 +45,10 @@ final class ResponseMetrics {
         });
   }
 
-  /** What is asked for rarely is for telemetry alone: each endpoint brings some twenty lines. */
+  /**
+   * Selects the endpoints that get metrics. Each adds about twenty lines, so rarely used ones
+   * appear only in telemetry.
+   */
   private static boolean isAboutPoints(String path) {
     var collection = "/collections/{collection_name}";
     return path.startsWith(collection + "/points")
@@ -65,9 +68,9 @@ final class ResponseMetrics {
   }
 
   /**
-   * Writes them.
+   * Writes the collected metrics.
    *
-   * @param interfaceName in the names of the metrics
+   * @param interfaceName {@code rest} or {@code grpc}, used in the metric names
    */
   void write(Exposition out, String interfaceName) {
     var name = interfaceName + "_responses_";

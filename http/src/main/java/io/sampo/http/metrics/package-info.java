@@ -1,4 +1,4 @@
-/** What a node measures, in the text form that Prometheus reads. */
+/** Renders node metrics in the Prometheus text format. */
 @NullMarked
 package io.sampo.http.metrics;
 

@@ -5,28 +5,28 @@ import io.sampo.http.json.JsonBody;
 import io.sampo.http.json.JsonPage;
 import io.sampo.storage.model.Reservation;
 
-/** What an endpoint answers when all went well. */
+/** The successful response of a REST endpoint. */
 public sealed interface Answer {
-  /** A result, to be put into the envelope. */
+  /** A result to wrap in the standard {@code result}, {@code status} and {@code time} envelope. */
   record Result(JsonBody body) implements Answer {}
 
   /**
-   * The result of a read, to be put into the envelope page by page.
+   * The result of a read, streamed into the standard envelope page by page.
    *
-   * @param memory the reservation of the request, for the text of one page
+   * @param memory the request's reservation, charged for the JSON of one page
    */
   record Pages(JsonPage first, Reservation memory) implements Answer {}
 
-  /** JSON without an envelope. */
+  /** JSON without the standard envelope. */
   record Bare(JsonBody body) implements Answer {}
 
-  /** Begun, and not waited for. */
+  /** The operation was started and the client does not wait for it. */
   record Accepted() implements Answer {}
 
-  /** A file, to be saved by the client. */
+  /** A file download. */
   record File(SnapshotsApi.Download download) implements Answer {}
 
-  /** Who asks has all of it already. */
+  /** The client already has all files of a partial snapshot. */
   record Unchanged() implements Answer {}
 
   /** Plain text. */

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Short forms for what endpoints answer. */
+/** Factory methods for endpoint responses. */
 final class Answers {
   private Answers() {}
 

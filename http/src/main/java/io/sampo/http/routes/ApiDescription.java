@@ -7,13 +7,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Objects;
 
-/** The interface as OpenAPI describes it: {@code openapi.json} beside this class. */
+/** Serves the OpenAPI description from the resource {@code openapi.json}. */
 final class ApiDescription {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private ApiDescription() {}
 
-  /** Read anew each time: who asks does so once, and it would take a megabyte for good. */
+  /**
+   * Parses the description. It is not cached, because it is rarely requested and takes a megabyte.
+   */
   static JsonNode read() throws IOException {
     try (var in = ApiDescription.class.getResourceAsStream("openapi.json")) {
       return JSON.readTree(Objects.requireNonNull(in));

@@ -7,7 +7,7 @@ import io.sampo.http.json.SnapshotWriter;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Endpoints of backups, which the reference does not have. */
+/** The backup endpoints, which Qdrant does not have. */
 public final class BackupRoutes {
   private static final String MANY = "/backups";
   private static final String ONE = MANY + "/{backup_name}";
@@ -47,7 +47,7 @@ public final class BackupRoutes {
     return SnapshotRoutes.awaited(call, () -> Answers.bool(snapshots.backups().delete(name(call))));
   }
 
-  /** Who sends no body means all. */
+  /** Reads the requested collections. An empty body means all collections. */
   private static List<String> collections(Call call) {
     return call.body().length == 0
         ? List.of()

@@ -9,17 +9,20 @@ import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonReader;
 import io.sampo.storage.model.RefusedException;
 
-/** Reads bodies: first their shape, then the declared rules, then what is refused anyway. */
+/**
+ * Parses request bodies. Format errors take precedence over validation errors, and those over other
+ * errors.
+ */
 final class Bodies {
   private Bodies() {}
 
-  /** Reads a body that is first parsed as a whole. */
+  /** Converts a body that was parsed into a JSON tree. */
   @FunctionalInterface
   interface Form<T> {
     T read(Json json, At at);
   }
 
-  /** Reads a body as it streams by. */
+  /** Converts a body directly from the parser, without a tree. */
   @FunctionalInterface
   interface StreamForm<T> {
     T read(JsonReader in, At at);

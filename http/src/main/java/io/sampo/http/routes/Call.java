@@ -9,16 +9,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request on its way through an endpoint.
+ * A REST request as an endpoint sees it.
  *
- * @param path values of the variables of the path template, decoded
- * @param query parameters, decoded; of those with the same name the last
- * @param contentType media type of the body without its parameters; empty where none was given
- * @param rights of the client
- * @param affinity of the replicas that a read asks; {@code null} = none given
- * @param body empty where the endpoint takes none, or a form
- * @param usage is told what it takes; {@code null} = nobody asks
- * @param memory the reservation of this request, which already holds its body
+ * @param path decoded values of the path variables
+ * @param query decoded query parameters; for a repeated name, the last value
+ * @param contentType media type of the body without parameters, or empty
+ * @param rights the client's permissions
+ * @param affinity routing key that selects the replicas for a read, or {@code null}
+ * @param body empty if the endpoint takes no body or a multipart form
+ * @param usage collects hardware usage, or {@code null} if it is not reported
+ * @param memory the request's reservation, which already covers the body
  */
 public record Call(
     Map<String, String> path,
@@ -30,7 +30,7 @@ public record Call(
     Upload upload,
     @Nullable UsageAccount usage,
     Reservation memory) {
-  /** One that sends no form, and may do everything. */
+  /** Creates a call with all permissions and no multipart form. */
   public Call(
       Map<String, String> path,
       Map<String, String> query,
@@ -49,12 +49,12 @@ public record Call(
         Reservation.UNLIMITED);
   }
 
-  /** A reader of the body that charges what it builds to this request. */
+  /** Returns a parser for the body that charges its allocations to this request. */
   JsonReader reader() {
     return JsonReader.of(body, memory);
   }
 
-  /** A variable of the path. */
+  /** Returns the value of a path variable. */
   String variable(String name) {
     return Objects.requireNonNull(path.get(name), name);
   }

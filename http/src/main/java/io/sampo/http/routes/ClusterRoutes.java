@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Endpoints of the cluster, its peers and its metadata. */
+/** The endpoints for the cluster, its peers and its metadata. */
 public final class ClusterRoutes {
   private static final String KEY = "/cluster/metadata/keys/{key}";
 
@@ -102,7 +102,7 @@ public final class ClusterRoutes {
     return Answers.now(out -> out.writeRawValue(value.orElse("null")));
   }
 
-  /** Bad bodies are told in plain text here, unlike everywhere else. */
+  /** Sets a metadata key. Unlike other endpoints, it reports a bad body in plain text. */
   private CompletionStage<Answer> putMetadata(Call call) {
     if (!isJson(call.contentType())) {
       return completedFuture(new Answer.Text(400, "Content type error"));
@@ -133,7 +133,7 @@ public final class ClusterRoutes {
         (answer, out) -> ClusterWriter.telemetry(answer, level, call.rights(), out));
   }
 
-  /** Sampo's own: what the replicas of the peer that is asked contain. */
+  /** Returns the content digests of this peer's replicas. Qdrant does not have this endpoint. */
   private CompletionStage<Answer> digests(Call call) {
     return Answers.later(cluster.digests(Params.collection(call)), ClusterWriter::digests);
   }

@@ -12,11 +12,11 @@ import io.sampo.storage.model.RefusedException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Endpoints of collections, aliases, payload indexes and vector names. */
+/** The endpoints for collections, aliases, payload indexes and vector names. */
 public final class CollectionRoutes {
   private static final String ONE = "/collections/{collection_name}";
 
-  /** Rewrites that are over and are told where nothing is said. */
+  /** Default number of completed optimizations to list. */
   private static final int COMPLETED = 16;
 
   private final CollectionsApi collections;

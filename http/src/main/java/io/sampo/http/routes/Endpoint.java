@@ -2,7 +2,10 @@ package io.sampo.http.routes;
 
 import java.util.concurrent.CompletionStage;
 
-/** Answers calls; throws or fails the stage with what {@code http.error} can map. */
+/**
+ * Handles a REST request. Errors are thrown or fail the stage; {@code http.error} maps them to
+ * responses.
+ */
 @FunctionalInterface
 public interface Endpoint {
   CompletionStage<Answer> answer(Call call);

@@ -19,16 +19,17 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Readers of path variables and query parameters. */
+/** Parses and validates path variables and query parameters. */
 final class Params {
   /**
-   * More seconds than any deadline needs, and no duration overflows; more levels than there are.
+   * Upper bound of numeric parameters. It exceeds any useful timeout or detail level, and cannot
+   * overflow a duration.
    */
   private static final long MOST = 1L << 32;
 
   private Params() {}
 
-  /** The collection that a path names. */
+  /** Returns the validated collection name from the path. */
   static String collection(Call call) {
     var name = call.variable("collection_name");
     var violations = new Violations();
@@ -37,7 +38,7 @@ final class Params {
     return name;
   }
 
-  /** The collection that is to be created. */
+  /** Returns the collection name from the path, validated by the rules for new collections. */
   static String newCollection(Call call) {
     var name = call.variable("collection_name");
     var violations = new Violations();
@@ -46,7 +47,7 @@ final class Params {
     return name;
   }
 
-  /** The vector that a path names. */
+  /** Returns the validated vector name from the path. */
   static String vectorName(Call call) {
     var name = call.variable("vector_name");
     var violations = new Violations();
@@ -55,7 +56,7 @@ final class Params {
     return name;
   }
 
-  /** The number of the shard that a path names. */
+  /** Returns the shard id from the path. */
   static int shard(Call call) {
     var text = call.variable("shard_id");
     try {
@@ -71,7 +72,7 @@ final class Params {
         .orElseThrow(() -> malformed(Part.PATH, "Invalid json path: '" + text + "'"));
   }
 
-  /** The peer that a path names; empty where that is no number. */
+  /** Returns the peer id from the path, or empty if it is not a number. */
   static Optional<PeerId> peer(Call call) {
     try {
       return Optional.of(new PeerId(Long.parseUnsignedLong(call.variable("peer_id"))));
@@ -80,18 +81,18 @@ final class Params {
     }
   }
 
-  /** How much is to be told; 0 where nothing is said. */
+  /** Returns the telemetry detail level, 0 by default. */
   static int detailsLevel(Call call) {
     return (int) Math.min(number(call, "details_level", 0), Integer.MAX_VALUE);
   }
 
-  /** A number that is not negative. */
+  /** Returns a non-negative integer query parameter, or the default. */
   static long number(Call call, String name, long otherwise) {
     var text = call.query().get(name);
     return text == null ? otherwise : whole(text);
   }
 
-  /** For operations on collections: at least a second, zero is a broken rule. */
+  /** Returns the timeout of a collection operation. Zero is a validation error. */
   static @Nullable Duration timeout(Call call) {
     var seconds = seconds(call);
     var violations = new Violations();
@@ -108,7 +109,7 @@ final class Params {
         .chargedTo(call.usage());
   }
 
-  /** For reads zero seconds are of a wrong type. */
+  /** Returns the read options. As in Qdrant, a timeout of zero is a format error here. */
   static ReadOptions readOptions(Call call) {
     var consistency = consistency(call);
     var seconds = seconds(call);
@@ -124,7 +125,7 @@ final class Params {
         .reserving(call.memory());
   }
 
-  /** A parameter that is off where nothing is said. */
+  /** Returns a boolean query parameter, false by default. */
   static boolean bool(Call call, String name) {
     return bool(call, name, false);
   }
@@ -137,7 +138,7 @@ final class Params {
     };
   }
 
-  /** How an uploaded snapshot is restored. */
+  /** Returns the recovery options of a snapshot upload. */
   static Recovery recovery(Call call) {
     var at = At.root();
     var checksum = call.query().get("checksum");
@@ -181,7 +182,7 @@ final class Params {
         return new Consistency.Factor(factor);
       }
     } catch (NumberFormatException _) {
-      // told below, like zero
+      // reported below, with the same error as zero
     }
     throw malformed(
         Part.QUERY, "failed to deserialize read consistency query parameter value '" + text + "'");
@@ -192,7 +193,7 @@ final class Params {
     return text == null ? null : whole(text);
   }
 
-  /** A number of 64 unsigned bits, cut to {@link #MOST}. */
+  /** Parses an unsigned 64-bit integer, clamped to {@link #MOST}. */
   private static long whole(String text) {
     try {
       long number = Long.parseUnsignedLong(text);
@@ -206,7 +207,7 @@ final class Params {
     }
   }
 
-  /** Ends the request where a rule is broken. */
+  /** Throws if there are validation errors. */
   static void refuse(Part part, Violations violations) {
     if (!violations.isEmpty()) {
       throw new RequestFaultException(new RequestFault.Invalid(part, violations));

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Endpoints that change and find points. */
+/** The endpoints that update, read and search points. */
 public final class PointRoutes {
   private static final String ONE = "/collections/{collection_name}";
   private static final String POINTS = ONE + "/points";
@@ -97,7 +97,7 @@ public final class PointRoutes {
     return Answers.later(points.updateBatch(collection, requests, options), PointWriter::results);
   }
 
-  /** Finds something in a collection. */
+  /** Runs a read request on a collection. */
   @FunctionalInterface
   private interface Finder<Q, A> {
     CompletionStage<A> find(String collection, Q request, ReadOptions options);

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An endpoint with its method and path template.
+ * An endpoint with its HTTP method and path template.
  *
- * @param access what a client must be allowed
- * @param segments of the template; those in braces match anything and give it a name
- * @param name method and template, as requests are counted
- * @param body what becomes of the request's body
+ * @param access the permission that a client needs
+ * @param segments path segments of the template; those in braces are variables
+ * @param name method and template, under which telemetry counts the requests
+ * @param body how the request body is read
  */
 public record Route(
     Access access,
@@ -29,21 +29,21 @@ public record Route(
   public enum Body {
     IGNORED,
     WHOLE,
-    /** By the endpoint, as a form. */
+    /** The endpoint streams the body as a multipart form. */
     STREAMED
   }
 
-  /** A route of which the body is not read. */
+  /** Creates a route that ignores the body. */
   static Route bare(Access access, String method, String template, Endpoint endpoint) {
     return of(access, method, template, Body.IGNORED, endpoint);
   }
 
-  /** A route of which the body is read. */
+  /** Creates a route that buffers the whole body. */
   static Route withBody(Access access, String method, String template, Endpoint endpoint) {
     return of(access, method, template, Body.WHOLE, endpoint);
   }
 
-  /** A route of which the body is a form, however large. */
+  /** Creates a route that streams a multipart form of any size. */
   static Route withForm(Access access, String method, String template, Endpoint endpoint) {
     return of(access, method, template, Body.STREAMED, endpoint);
   }
@@ -54,7 +54,7 @@ public record Route(
         access, method, Target.segments(template), method + ' ' + template, body, endpoint);
   }
 
-  /** Where a request goes, and the values of the variables. */
+  /** A matched route and the values of its path variables. */
   public record Match(Route route, Map<String, String> variables) {}
 
   Optional<Match> match(List<String> path) {
@@ -73,7 +73,7 @@ public record Route(
     return Optional.of(new Match(this, variables));
   }
 
-  /** How many segments match only themselves. */
+  /** Returns the number of literal segments in the template. */
   long words() {
     return segments.stream().filter(segment -> !isVariable(segment)).count();
   }

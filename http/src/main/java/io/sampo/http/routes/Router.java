@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the route of a request; where several templates match, the one with most words wins. */
+/**
+ * Finds the route of a request. If several templates match, the one with the most literal segments
+ * wins.
+ */
 public final class Router {
   private final Map<String, List<Route>> byMethod;
 

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
-/** Endpoints about the server itself. */
+/** The endpoints for the server's version, health and API description. */
 public final class ServiceRoutes {
-  /** How long a question for readiness waits for it. */
+  /** How long {@code /readyz} waits for the node to become ready. */
   private static final Duration READINESS_WAIT = Duration.ofMillis(500);
 
   /**
-   * What the server says it is; clients check the version.
+   * The title and version that {@code GET /} reports. Clients check the version for compatibility.
    *
    * @param commit 40 hexadecimal digits
    */
@@ -24,9 +24,9 @@ public final class ServiceRoutes {
   private ServiceRoutes() {}
 
   /**
-   * Routes of the service.
+   * Returns the routes.
    *
-   * @param serving whether all servers of this node listen; it is not ready before
+   * @param serving whether all servers of this node are listening; until then it is not ready
    */
   public static List<Route> of(Identity identity, BooleanSupplier serving, ClusterApi cluster) {
     Endpoint alive = _ -> text(200, "healthz check passed");

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Endpoints of shard keys and of what is done with the shards of a collection. A server without a
- * cluster refuses changes, whatever they say.
+ * The endpoints for shard keys and cluster operations on shards. A standalone server rejects all
+ * changes without reading their body.
  */
 public final class ShardRoutes {
   private static final String ONE = "/collections/{collection_name}";

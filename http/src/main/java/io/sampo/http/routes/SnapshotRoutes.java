@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Endpoints of snapshots, alike for collections, shards and the node. */
+/** The snapshot endpoints for collections, shards and the whole node. */
 public final class SnapshotRoutes {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotRoutes.class);
   private static final String COLLECTION = "/collections/{collection_name}";
@@ -103,7 +103,9 @@ public final class SnapshotRoutes {
         call, () -> Answers.bool(snapshots.recover(scope, request.source(), request.recovery())));
   }
 
-  /** The form is read to its end also for clients that do not wait for what comes then. */
+  /**
+   * Recovers from an uploaded snapshot. The form is read to its end even with {@code wait=false}.
+   */
   private CompletionStage<Answer> upload(SnapshotScope scope, Call call) {
     if (!call.contentType().startsWith("multipart/")) {
       return CompletableFuture.completedFuture(
@@ -118,7 +120,7 @@ public final class SnapshotRoutes {
     return awaited(call, () -> Answers.bool(snapshots.delete(scope, name(call))));
   }
 
-  /** Who fetches a file is told in plain text why there is none. */
+  /** Downloads a snapshot. Errors are returned as plain text. */
   private CompletionStage<Answer> file(SnapshotScope scope, Call call) {
     return snapshots
         .file(scope, name(call))
@@ -154,7 +156,10 @@ public final class SnapshotRoutes {
     return call.variable("snapshot_name");
   }
 
-  /** Who does not wait hears that it has begun, and nothing of how it ends. */
+  /**
+   * Runs the work. With {@code wait=false}, responds with "accepted" at once and only logs a
+   * failure.
+   */
   static CompletionStage<Answer> awaited(Call call, Supplier<CompletionStage<Answer>> work) {
     if (Params.bool(call, "wait", true)) {
       return work.get();

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A request target taken apart: repeated slashes are one, a slash at the end is none, segments are
- * split before they are decoded. What is no UTF-8 is replaced.
+ * A parsed request target. Repeated and trailing slashes are ignored, and the path is split before
+ * it is percent-decoded. Invalid UTF-8 becomes the replacement character.
  */
 public record Target(List<String> segments, Map<String, String> query) {
   private static final String SCHEME_END = "://";
@@ -19,7 +19,7 @@ public record Target(List<String> segments, Map<String, String> query) {
     query = Map.copyOf(query);
   }
 
-  /** Of the text between method and protocol of the request line. */
+  /** Parses the target of an HTTP request line. */
   public static Target parse(String text) {
     var target = originForm(text);
     int fragment = target.indexOf('#');
@@ -81,7 +81,7 @@ public record Target(List<String> segments, Map<String, String> query) {
     return bytes.toString(StandardCharsets.UTF_8);
   }
 
-  /** The byte written as two hex digits, or −1. */
+  /** Parses two hexadecimal digits as a byte, or returns −1. */
   private static int hexPair(String text, int at) {
     if (at + 2 > text.length()) {
       return -1;

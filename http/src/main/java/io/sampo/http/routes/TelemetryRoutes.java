@@ -8,7 +8,7 @@ import io.sampo.http.metrics.MetricsText;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** What the node tells of itself, to people and to Prometheus. */
+/** The {@code /telemetry} and {@code /metrics} endpoints. */
 public final class TelemetryRoutes {
   private final NodeTelemetry telemetry;
   private final String prefix;
@@ -19,9 +19,9 @@ public final class TelemetryRoutes {
   }
 
   /**
-   * Both.
+   * Returns both routes.
    *
-   * @param prefix of the names of metrics
+   * @param prefix prefix of all metric names
    */
   public static List<Route> of(NodeTelemetry telemetry, String prefix) {
     var routes = new TelemetryRoutes(telemetry, prefix);
@@ -30,7 +30,7 @@ public final class TelemetryRoutes {
         metricsOnly(telemetry, prefix));
   }
 
-  /** Metrics, for a port of their own. */
+  /** Returns only the metrics route, for the dedicated metrics port. */
   public static Route metricsOnly(NodeTelemetry telemetry, String prefix) {
     return Route.bare(
         Access.READ_ALL, "GET", "/metrics", new TelemetryRoutes(telemetry, prefix)::metrics);

@@ -8,7 +8,7 @@ import io.sampo.http.json.UpkeepJson;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Endpoints for what operators look after: issues and quotas. */
+/** The {@code /issues} and {@code /quotas} endpoints. */
 public final class UpkeepRoutes {
   private UpkeepRoutes() {}
 
@@ -50,7 +50,9 @@ public final class UpkeepRoutes {
     return collection == null ? rights.isGlobal() : rights.sees(collection);
   }
 
-  /** Waits anyway, until this peer has them. */
+  /**
+   * Updates the quotas. Always waits until this peer has applied them, whatever {@code wait} says.
+   */
   private static CompletionStage<Answer> change(Upkeep upkeep, Call call) {
     Params.bool(call, "wait");
     var config = Bodies.read(call, UpkeepJson::quotas);

@@ -3,15 +3,15 @@ package io.sampo.http.routes;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 
-/** A form that a client sends, and that is too large for memory. Can be read once. */
+/** A multipart upload that is streamed to disk. It can be read only once. */
 @FunctionalInterface
 public interface Upload {
-  /** Of requests that send none. */
+  /** The upload of a request without a multipart form. */
   Upload NONE =
       (_, _) -> {
         throw new IllegalStateException("this endpoint takes no form");
       };
 
-  /** Writes that field of the form to a new file; fails where the form lacks it. */
+  /** Saves a field of the form to a new file. Fails if the form lacks the field. */
   CompletionStage<?> save(String field, Path file);
 }

@@ -1,6 +1,6 @@
 /**
- * The endpoints of REST by path template: each reads its request, calls the collections or points
- * and says how the answer is written. Knows no bytes on the wire and no threads.
+ * The REST endpoints by path template. Each parses its request, calls a node API and selects a
+ * response writer. Must not know HTTP framing or threads.
  */
 @NullMarked
 package io.sampo.http.routes;
