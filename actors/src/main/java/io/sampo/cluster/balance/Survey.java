@@ -106,17 +106,10 @@ record Survey(
       return lost.contains(peer) ? Held.LOST : Held.BEHIND;
     }
     return switch (state) {
-      case ACTIVE -> Held.COMPLETE;
+      case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN -> Held.COMPLETE;
       case LISTENER -> Held.LISTENING;
       case DEAD -> Held.BEHIND;
-      case INITIALIZING,
-          PARTIAL,
-          RECOVERY,
-          PARTIAL_SNAPSHOT,
-          MANUAL_RECOVERY,
-          RESHARDING,
-          RESHARDING_SCALE_DOWN,
-          ACTIVE_READ ->
+      case INITIALIZING, PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, MANUAL_RECOVERY, ACTIVE_READ ->
           Held.ARRIVING;
     };
   }

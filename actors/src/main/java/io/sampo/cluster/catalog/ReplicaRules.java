@@ -32,7 +32,7 @@ final class ReplicaRules {
     var events = new ArrayList<CatalogEvent>();
     for (var shard : set.shards()) {
       if (set.from() == set.to()
-          || entry.stateAt(set.peer(), shard).filter(set.from()::equals).isEmpty()) {
+          || entry.stateAt(set.peer(), shard).filter(set.from()::isEquivalentTo).isEmpty()) {
         continue;
       }
       if (set.to() == ReplicaState.ACTIVE && entry.isFilled(shard, set.peer())) {

@@ -113,7 +113,11 @@ public final class ReshardingRules {
     return (entry.isKeyed() ? Math.max(last, entry.lastKeyed()) : last) + 1;
   }
 
-  /** Partial, as a replica may begin where one of the same number was before. */
+  /**
+   * The replicas of a new shard are Partial until their peers have opened them, because a peer may
+   * still hold an earlier shard of that number. {@link ReshardingStates} then makes them
+   * Resharding.
+   */
   private static Map<Long, ReplicaState> replicas(StartResharding start) {
     var replicas = new HashMap<Long, ReplicaState>();
     start.peers().forEach(peer -> replicas.put(peer.value(), ReplicaState.PARTIAL));

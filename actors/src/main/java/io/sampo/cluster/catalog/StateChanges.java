@@ -51,13 +51,16 @@ final class StateChanges {
     return Optional.empty();
   }
 
-  /** The collection in which a replica gets another state by that event. */
-  private static Optional<String> collection(CatalogEvent event) {
+  /** The collection in which the event may change replica states, or start or end a migration. */
+  static Optional<String> collection(CatalogEvent event) {
     return switch (event) {
       case ReplicaStateSet(_, var name, _, _, _) -> Optional.of(name);
       case TransferStarted(_, var name, _) -> Optional.of(name);
       case TransferFinished(_, var name, _) -> Optional.of(name);
       case TransferAborted(_, var name, _) -> Optional.of(name);
+      case CatalogEvent.ReshardingStarted(_, var name, _, _) -> Optional.of(name);
+      case CatalogEvent.ReshardingAdvanced(_, var name, _) -> Optional.of(name);
+      case CatalogEvent.ReshardingEnded(_, var name) -> Optional.of(name);
       case CatalogEvent.CollectionCreated _,
           CatalogEvent.CollectionReconfigured _,
           CatalogEvent.CollectionDeleted _,
@@ -67,9 +70,6 @@ final class StateChanges {
           CatalogEvent.ShardKeyDropped _,
           CatalogEvent.AliasSet _,
           CatalogEvent.AliasRemoved _,
-          CatalogEvent.ReshardingStarted _,
-          CatalogEvent.ReshardingAdvanced _,
-          CatalogEvent.ReshardingEnded _,
           CatalogEvent.PeerRemoved _,
           CatalogEvent.KeySet _,
           CatalogEvent.KeyRemoved _ ->

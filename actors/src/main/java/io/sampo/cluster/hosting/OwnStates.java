@@ -69,7 +69,7 @@ final class OwnStates {
       Predicate<ShardId> where) {
     List<ShardId> shards =
         entry.shardIds().stream()
-            .filter(shard -> entry.stateAt(self, shard).filter(from::equals).isPresent())
+            .filter(shard -> entry.stateAt(self, shard).filter(from::isEquivalentTo).isPresent())
             .filter(where)
             .toList();
     return shards.isEmpty()
@@ -79,7 +79,7 @@ final class OwnStates {
 
   private static long active(CollectionEntry entry, ShardId shard) {
     return entry.shards().getOrDefault(shard.value(), Map.of()).values().stream()
-        .filter(ReplicaState.ACTIVE::equals)
+        .filter(ReplicaState::isActive)
         .count();
   }
 }

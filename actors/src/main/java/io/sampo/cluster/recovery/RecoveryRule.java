@@ -39,10 +39,10 @@ final class RecoveryRule {
         .findFirst();
   }
 
-  /** In the order of their peers. */
+  /** The peers whose replica is in that state or an equivalent one, in ascending order. */
   static List<PeerId> inState(CollectionEntry entry, ShardId shard, ReplicaState wanted) {
     return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
-        .filter(replica -> replica.getValue() == wanted)
+        .filter(replica -> replica.getValue().isEquivalentTo(wanted))
         .map(replica -> new PeerId(replica.getKey()))
         .sorted(Comparator.comparingLong(PeerId::value))
         .toList();

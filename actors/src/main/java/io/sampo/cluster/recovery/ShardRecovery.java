@@ -42,8 +42,7 @@ final class ShardRecovery {
     return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
         .filter(
             replica ->
-                replica.getValue() != ReplicaState.ACTIVE
-                    && replica.getValue() != ReplicaState.LISTENER)
+                !replica.getValue().isActive() && replica.getValue() != ReplicaState.LISTENER)
         .map(replica -> new PeerId(replica.getKey()))
         .collect(Collectors.toUnmodifiableSet());
   }

@@ -102,23 +102,8 @@ public final class ReplicaSetRules {
         .anyMatch(
             entry ->
                 !entry.getKey().equals(peer)
-                    && isGood(entry.getValue())
+                    && entry.getValue().isActive()
                     && set.isEnabled(entry.getKey()));
-  }
-
-  private static boolean isGood(ReplicaState state) {
-    return switch (state) {
-      case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN -> true;
-      case DEAD,
-          INITIALIZING,
-          PARTIAL,
-          RECOVERY,
-          PARTIAL_SNAPSHOT,
-          MANUAL_RECOVERY,
-          LISTENER,
-          ACTIVE_READ ->
-          false;
-    };
   }
 
   /** Whether all copies would be lost without that replica, or the only one that has any. */
@@ -225,14 +210,9 @@ public final class ReplicaSetRules {
     return state != null
         && switch (state) {
           case DEAD, LISTENER, MANUAL_RECOVERY -> false;
-          case PARTIAL,
-              RECOVERY,
-              PARTIAL_SNAPSHOT,
-              RESHARDING,
-              RESHARDING_SCALE_DOWN,
-              ACTIVE_READ ->
+          case PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, ACTIVE_READ ->
               !(failed.why() instanceof Refusal.Precondition);
-          case ACTIVE, INITIALIZING -> true;
+          case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN, INITIALIZING -> true;
         };
   }
 

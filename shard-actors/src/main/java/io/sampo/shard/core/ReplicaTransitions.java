@@ -6,43 +6,42 @@ import static io.sampo.shard.model.ReplicaState.DEAD;
 import static io.sampo.shard.model.ReplicaState.LISTENER;
 import static io.sampo.shard.model.ReplicaState.PARTIAL;
 import static io.sampo.shard.model.ReplicaState.RECOVERY;
-import static io.sampo.shard.model.ReplicaState.RESHARDING;
 
 import io.sampo.shard.model.ReplicaState;
 import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Which state of a replica may follow which, as all peers agree on it.
+ * The replica state transitions that the cluster metadata allow.
  *
  * <table>
- * <caption>Changes</caption>
+ * <caption>Transitions; "complete" is Active, Resharding or ReshardingScaleDown</caption>
  * <tr><th>from</th><th>to</th><th>when</th></tr>
- * <tr><td>any</td><td>Dead</td><td>it lacks a write, its data are damaged, or its transfer is given up</td></tr>
- * <tr><td>any</td><td>Recovery, Partial, Resharding</td><td>a transfer to it begins, or a lost shard begins anew with it</td></tr>
+ * <tr><td>any</td><td>Dead</td><td>the replica missed a write, its data are damaged, or its transfer is aborted</td></tr>
+ * <tr><td>any</td><td>Recovery, Partial</td><td>a transfer to it starts, or a lost shard is recreated on it</td></tr>
  * <tr><td>Initializing</td><td>Active</td><td>its peer has opened it</td></tr>
- * <tr><td>Recovery</td><td>Partial</td><td>it has what its source had, and gets new writes</td></tr>
- * <tr><td>Recovery</td><td>ActiveRead</td><td>it has the points that were chosen for another shard key</td></tr>
- * <tr><td>Partial, ActiveRead, Resharding, ReshardingScaleDown</td><td>Active</td><td>it has all</td></tr>
- * <tr><td>Active</td><td>Listener</td><td>its peer only listens, and another replica is Active</td></tr>
- * <tr><td>Listener</td><td>Active</td><td>its peer does not only listen any more, and no replica has more</td></tr>
+ * <tr><td>Recovery</td><td>Partial</td><td>it has the source's data, and receives new writes</td></tr>
+ * <tr><td>Recovery</td><td>ActiveRead</td><td>it has the points selected for another shard key</td></tr>
+ * <tr><td>Partial, ActiveRead</td><td>Active</td><td>it has every write</td></tr>
+ * <tr><td>complete</td><td>complete</td><td>its shard starts or stops receiving the points of a resharding</td></tr>
+ * <tr><td>complete</td><td>Listener</td><td>its peer is a listener node, and another replica is complete</td></tr>
+ * <tr><td>Listener</td><td>Active</td><td>its peer is a normal node again, and no replica is complete</td></tr>
  * </table>
  *
- * <p>So what is Dead serves again only by way of a transfer.
+ * <p>A Dead replica therefore serves again only after a transfer.
  */
 public final class ReplicaTransitions {
-  private static final Set<ReplicaState> FROM_ANY = EnumSet.of(DEAD, RECOVERY, PARTIAL, RESHARDING);
+  private static final Set<ReplicaState> FROM_ANY = EnumSet.of(DEAD, RECOVERY, PARTIAL);
 
   private ReplicaTransitions() {}
 
-  /** Whether a replica may go from one state to the other; it may always stay as it is. */
+  /** Whether a replica may go from one state to the other. It may always keep its state. */
   public static boolean allows(ReplicaState from, ReplicaState to) {
     return from == to
         || FROM_ANY.contains(to)
         || switch (from) {
-          case INITIALIZING, PARTIAL, ACTIVE_READ, RESHARDING, RESHARDING_SCALE_DOWN, LISTENER ->
-              to == ACTIVE;
-          case ACTIVE -> to == LISTENER;
+          case INITIALIZING, PARTIAL, ACTIVE_READ, LISTENER -> to == ACTIVE;
+          case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN -> to.isActive() || to == LISTENER;
           case RECOVERY -> to == ACTIVE_READ;
           case DEAD, PARTIAL_SNAPSHOT, MANUAL_RECOVERY -> false;
         };

@@ -1,8 +1,8 @@
 package io.sampo.shard.model;
 
 /**
- * What a replica is good for, as all peers agree on it. The names appear in JSON. Each predicate
- * names every state.
+ * The state of a replica in the cluster metadata, with Qdrant's names. Each predicate lists every
+ * state, so that a new state has to be classified.
  */
 public enum ReplicaState {
   ACTIVE("Active", 1),
@@ -13,11 +13,13 @@ public enum ReplicaState {
   PARTIAL_SNAPSHOT("PartialSnapshot", 6),
   MANUAL_RECOVERY("ManualRecovery", 7),
   LISTENER("Listener", 8),
+  /** A complete replica of a new shard that receives migrating points. It serves no reads. */
   RESHARDING("Resharding", 9),
+  /** A complete replica that receives the points of a shard being removed. It serves reads. */
   RESHARDING_SCALE_DOWN("ReshardingScaleDown", 10),
   ACTIVE_READ("ActiveRead", 11);
 
-  /** Whether a replica takes a write that reached it. */
+  /** Whether a replica accepts a write that is delivered to it. */
   public enum Acceptance {
     ALWAYS,
     FORCED_BY_CALLER,
@@ -42,7 +44,7 @@ public enum ReplicaState {
     throw new IllegalArgumentException("no replica state has the code " + code);
   }
 
-  /** Its number in files and messages; never given to another state. */
+  /** The number of this state in files and messages. Numbers are never reused. */
   public byte code() {
     return code;
   }
@@ -52,7 +54,7 @@ public enum ReplicaState {
     return label;
   }
 
-  /** Whether new writes are sent to it. */
+  /** Whether new writes are replicated to the replica. */
   public boolean getsWrites() {
     return switch (this) {
       case ACTIVE,
@@ -67,7 +69,7 @@ public enum ReplicaState {
     };
   }
 
-  /** Which writes it takes when they reach it. */
+  /** Which delivered writes the replica accepts. */
   public Acceptance accepts() {
     return switch (this) {
       case ACTIVE,
@@ -83,7 +85,7 @@ public enum ReplicaState {
     };
   }
 
-  /** Whether it answers reads of clients. */
+  /** Whether the replica serves client reads. */
   public boolean servesReads() {
     return switch (this) {
       case ACTIVE, RESHARDING_SCALE_DOWN, ACTIVE_READ -> true;
@@ -99,10 +101,10 @@ public enum ReplicaState {
     };
   }
 
-  /** Whether it holds every acknowledged write (truth-A). */
+  /** Whether the replica is complete: it holds every acknowledged write of its shard. */
   public boolean isActive() {
     return switch (this) {
-      case ACTIVE, RESHARDING_SCALE_DOWN -> true;
+      case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN -> true;
       case DEAD,
           INITIALIZING,
           PARTIAL,
@@ -110,13 +112,20 @@ public enum ReplicaState {
           PARTIAL_SNAPSHOT,
           MANUAL_RECOVERY,
           LISTENER,
-          RESHARDING,
           ACTIVE_READ ->
           false;
     };
   }
 
-  /** Whether its success makes a write a success, and it may lead an order (truth-B). */
+  /**
+   * Whether the states are equal, or both complete. A resharding switches replicas between the
+   * complete states without repairing them, so a failure seen in one still counts in another.
+   */
+  public boolean isEquivalentTo(ReplicaState other) {
+    return this == other || (isActive() && other.isActive());
+  }
+
+  /** Whether the replica may lead writes, and counts towards the write consistency factor. */
   public boolean isUpdateTruth() {
     return switch (this) {
       case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN, ACTIVE_READ -> true;
@@ -125,12 +134,12 @@ public enum ReplicaState {
     };
   }
 
-  /** Whether another replica may be built from it. */
+  /** Whether the replica may be the source of a transfer. */
   public boolean mayBeSource() {
     return isActive();
   }
 
-  /** Whether a peer with it may call itself ready. */
+  /** Whether the state lets the replica's peer report ready. */
   public boolean isHealthy() {
     return switch (this) {
       case ACTIVE, MANUAL_RECOVERY, LISTENER, RESHARDING, RESHARDING_SCALE_DOWN -> true;
@@ -138,18 +147,11 @@ public enum ReplicaState {
     };
   }
 
-  /** Whether it is being built by a transfer. */
+  /** Whether a transfer is filling the replica. */
   public boolean isTransferLike() {
     return switch (this) {
-      case PARTIAL,
-          RECOVERY,
-          PARTIAL_SNAPSHOT,
-          MANUAL_RECOVERY,
-          RESHARDING,
-          RESHARDING_SCALE_DOWN,
-          ACTIVE_READ ->
-          true;
-      case ACTIVE, DEAD, INITIALIZING, LISTENER -> false;
+      case PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, MANUAL_RECOVERY, ACTIVE_READ -> true;
+      case ACTIVE, DEAD, INITIALIZING, LISTENER, RESHARDING, RESHARDING_SCALE_DOWN -> false;
     };
   }
 }

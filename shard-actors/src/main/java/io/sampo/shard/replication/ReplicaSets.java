@@ -182,7 +182,12 @@ public final class ReplicaSets {
     for (var id : Set.copyOf(disabled.keySet())) {
       var replicas = agreed.shard(id).map(AgreedShard::replicas).orElse(Map.of());
       var left = new HashMap<>(disabled.getOrDefault(id, Map.of()));
-      left.entrySet().removeIf(entry -> replicas.get(entry.getKey()) != entry.getValue());
+      left.entrySet()
+          .removeIf(
+              failed -> {
+                var now = replicas.get(failed.getKey());
+                return now == null || !now.isEquivalentTo(failed.getValue());
+              });
       var own = replicas.get(self);
       boolean noneLeft =
           replicas.entrySet().stream()

@@ -87,16 +87,8 @@ class CaughtUpRuleTest {
   void onlyWhoIsTakenForCompleteIsDeclaredDeadForWhatItLacks(ReplicaState own) {
     var takenForComplete =
         switch (own) {
-          case ACTIVE, LISTENER, INITIALIZING -> true;
-          case DEAD,
-              PARTIAL,
-              RECOVERY,
-              PARTIAL_SNAPSHOT,
-              MANUAL_RECOVERY,
-              ACTIVE_READ,
-              RESHARDING,
-              RESHARDING_SCALE_DOWN ->
-              false;
+          case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN, LISTENER, INITIALIZING -> true;
+          case DEAD, PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, MANUAL_RECOVERY, ACTIVE_READ -> false;
         };
     assertThat(CaughtUpRule.mayGiveUp(own)).isEqualTo(takenForComplete);
   }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,15 @@ class ReplicaSetsTest {
     assertThat(outsider.of(SHARD).isEnabled(OTHER)).isTrue();
   }
 
+  @Test
+  void aFailedReplicaStaysDisabledWhenAMigrationStartsOrEnds() {
+    sets.disable(SHARD, OTHER);
+    for (var state : List.of(ReplicaState.RESHARDING_SCALE_DOWN, ReplicaState.ACTIVE)) {
+      agreed.agree(state, state, state);
+      assertThat(sets.of(SHARD).isEnabled(OTHER)).as("%s", state).isFalse();
+    }
+  }
+
   /** A set that is made while a replica fails must not stay. */
   @Test
   void aReplicaThatFailsWhileItsSetIsReadStaysUnused() throws InterruptedException {
@@ -63,7 +73,7 @@ class ReplicaSetsTest {
     try {
       for (long index = 2; index < ROUNDS; index++) {
         // Another state than the one it failed in: it is used again, and its set is made anew.
-        var other = index % 2 == 0 ? ReplicaState.RESHARDING : ReplicaState.ACTIVE;
+        var other = index % 2 == 0 ? ReplicaState.ACTIVE_READ : ReplicaState.ACTIVE;
         agreed.agree(ReplicaState.ACTIVE, other, ReplicaState.ACTIVE);
         assertThat(sets.disable(SHARD, OTHER)).isTrue();
         long begun = reads.get() + 2; // what was read meanwhile is over then
