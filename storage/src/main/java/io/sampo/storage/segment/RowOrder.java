@@ -7,8 +7,8 @@ import java.lang.foreign.ValueLayout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment's rows ascending by id. Made when first asked for and extended when rows have come; a
- * segment that was written in this order needs nothing. Any thread.
+ * A segment's rows sorted by point id. Built lazily and extended as the segment grows; a segment
+ * written in id order needs no extra memory. Thread-safe.
  */
 final class RowOrder {
   private final RowFile rows;
@@ -16,22 +16,24 @@ final class RowOrder {
   private volatile Sorted known = new Sorted(0, null);
 
   /**
-   * @param sorted whether the rows lie in this order in the files
+   * Creates the order for a row file.
+   *
+   * @param sorted true if the file is already sorted by id
    */
   RowOrder(RowFile rows, boolean sorted) {
     this.rows = rows;
     this.sorted = sorted;
   }
 
-  /** Whether the rows lie in this order in the files. */
+  /** Returns true if the rows are stored in id order. */
   boolean isSorted() {
     return sorted;
   }
 
   /**
-   * The first {@code count} rows in order.
+   * The first {@code count} rows, sorted by id.
    *
-   * @param byId row numbers, {@code null} where each row is in its place
+   * @param byId the sorted row numbers, or {@code null} if the rows are already in order
    */
   record Sorted(int count, @Nullable MemorySegment byId) {
     int row(int place) {
@@ -39,7 +41,7 @@ final class RowOrder {
     }
   }
 
-  /** An order of at least the rows below {@code bound}. */
+  /** Returns a sorted order that covers at least the rows below {@code bound}. */
   Sorted upTo(int bound) {
     if (sorted) {
       return new Sorted(bound, null);
@@ -57,7 +59,7 @@ final class RowOrder {
     return order;
   }
 
-  /** The first place whose id is not below {@code id}. */
+  /** Returns the first position in {@code order} whose id is at least {@code id}. */
   int place(Sorted order, PointId id) {
     int low = 0;
     int high = order.count();
@@ -103,7 +105,7 @@ final class RowOrder {
     return true;
   }
 
-  /** Merge sort from the bottom up: no boxes, and little to do for rows that came in order. */
+  /** Sorts by bottom-up merge sort, which avoids boxing and is cheap for presorted input. */
   private void sort(int[] numbers) {
     var from = numbers;
     var to = new int[from.length];

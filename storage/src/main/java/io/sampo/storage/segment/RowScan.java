@@ -8,18 +8,18 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Compares every row, or every candidate of a selective filter, as it is, in blocks; what beats the
- * worst hit so far is then looked at closely (has it the vector, does the view see it, does the
- * filter accept it).
+ * An exact brute-force scan of dense vectors. Scores all rows, or the candidates of a selective
+ * filter, in blocks, and checks liveness and the filter only for rows that beat the current worst
+ * hit.
  */
 final class RowScan implements Searcher {
-  /** Rows per kernel call: the scores stay in the first-level cache. */
+  /** Rows per kernel call, chosen so that the scores stay in the L1 cache. */
   private static final int BLOCK = 256;
 
-  /** Of vectors, in a part. */
+  /** Vector bytes per parallel task. */
   private static final int PART_BYTES = 1_500_000;
 
-  /** Above this share of candidates a scan in file order is cheaper than single rows. */
+  /** Candidate fraction above which a sequential scan is cheaper than random access. */
   private static final double SELECTIVE = 0.5;
 
   private final NearestQuery query;
@@ -30,13 +30,15 @@ final class RowScan implements Searcher {
   private final DenseVectors store;
   private final @Nullable RoaringBitmap selected;
 
-  /** The same rows, once they are needed. */
+  /** The selected rows as an array, built lazily. */
   private volatile int @Nullable [] candidates;
 
   private final Kernels kernels;
 
   /**
-   * @param segment number of the view, for the hits
+   * Creates the scan for one segment.
+   *
+   * @param segment index of the view, recorded in hits
    */
   RowScan(
       NearestQuery query,
@@ -56,7 +58,7 @@ final class RowScan implements Searcher {
     selected = rows != null && rows.getLongCardinality() <= SELECTIVE * view.bound() ? rows : null;
   }
 
-  /** Those of a selective filter; several threads may ask, and find the same. */
+  /** Returns the selected rows as an array. Racing threads compute the same result. */
   private int[] candidates(RoaringBitmap selected) {
     var known = candidates;
     if (known == null) {
@@ -95,7 +97,7 @@ final class RowScan implements Searcher {
     var matching = new MatchingRows(view, plan, tally);
     var complete = view.segment().vectors(slot).allHave(view.bound());
     var chosen = new int[BLOCK];
-    // Rows of a kind often lie together: what lies between them is not even read.
+    // Matching rows are often clustered, so skip the gaps between candidates.
     int row = matching.nextCandidate(from);
     while (row < to) {
       query.deadline().check();
@@ -138,8 +140,8 @@ final class RowScan implements Searcher {
   }
 
   /**
-   * As long as any score is welcome, each row is put to the filter anyway, and only those that pass
-   * need a score; a filter that hardly any row passes then costs no more than looking at payloads.
+   * Returns true if the filter should run before scoring. Until the hit heap is full every row must
+   * be filtered anyway, so scoring only the matches saves work.
    */
   private boolean isFilterFirst(MatchingRows matching, TopHits hits) {
     return matching.isCostly() && hits.floor() == Float.NEGATIVE_INFINITY;
@@ -168,7 +170,10 @@ final class RowScan implements Searcher {
     }
   }
 
-  /** How many of the next candidates lie in one mapping; their places there go to inChunk. */
+  /**
+   * Fills {@code inChunk} with the chunk-relative rows of the next candidates that share one memory
+   * mapping, and returns their count.
+   */
   private static int sameChunk(
       DenseVectors store, int[] candidates, int from, int to, int bound, int[] inChunk) {
     var chunk = candidates[from] / store.rowsPerChunk();

@@ -2,22 +2,19 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.model.VectorValue;
 
-/**
- * Compares single rows of one segment with one vector, for queries that look at several at once.
- * One thread.
- */
+/** Scores single rows of one segment against one query vector. Not thread-safe. */
 interface RowScorer {
   /**
-   * Inner similarity, the larger the better, of a row that has the vector; 0 of sparse ones that
-   * share no index.
+   * Returns the internal score (higher is better) of a row that has the vector. Sparse vectors
+   * without a common dimension score 0.
    */
   float score(int row);
 
   /**
-   * Of the rows in a slot.
+   * Creates a scorer for the rows of a vector slot.
    *
-   * @param value checked against the field; where the field is sparse and has the modifier IDF,
-   *     {@linkplain InverseFrequency weighed}
+   * @param value the validated query, already {@linkplain InverseFrequency IDF-weighted} if the
+   *     field requires it
    */
   static RowScorer of(SegmentView view, int slot, VectorField field, VectorValue value) {
     return view.segment().vectors(slot).scorer(field.compared(value));

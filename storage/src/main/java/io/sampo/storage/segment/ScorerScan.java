@@ -4,7 +4,7 @@ import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.segment.UsageMeter.Tally;
 import java.util.function.Supplier;
 
-/** Compares the rows that match one by one, whatever kind of vector they have. */
+/** Scores matching rows one at a time with a {@code RowScorer}. Works for any vector type. */
 final class ScorerScan implements Searcher {
   private static final long PART_NANOS = 250_000;
 
@@ -17,14 +17,14 @@ final class ScorerScan implements Searcher {
   private final long bytesPerRow;
   private final Supplier<RowScorer> newScorer;
 
-  /** Whether rows that come to 0 share nothing with the query, and are no hits. */
+  /** True for sparse vectors, where a score of 0 means no overlap and is not a hit. */
   private final boolean isSparse;
 
   /**
-   * Compares vectors as they are.
+   * Creates an exact scan of the original vectors.
    *
-   * @param segment number of the view, for the hits
-   * @param nanosPerRow what it takes to compare one, roughly
+   * @param segment index of the view, recorded in hits
+   * @param nanosPerRow estimated cost of scoring one row
    */
   ScorerScan(
       NearestQuery query,
@@ -45,8 +45,10 @@ final class ScorerScan implements Searcher {
   }
 
   /**
-   * @param bytesPerRow what is read to compare one
-   * @param newScorer for one thread
+   * Creates a scan with a custom scorer.
+   *
+   * @param bytesPerRow bytes read to score one row
+   * @param newScorer creates a scorer for each thread
    */
   ScorerScan(
       NearestQuery query,

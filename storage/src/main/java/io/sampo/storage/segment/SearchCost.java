@@ -1,39 +1,38 @@
 package io.sampo.storage.segment;
 
 /**
- * What ways to search take on one thread, in nanoseconds, roughly: enough to tell which is the
- * cheaper one. Most of it is waiting for memory, so that bytes count and not what is done with
- * them.
+ * The search planner's cost model: rough single-thread nanoseconds for each strategy. Search is
+ * memory-bound, so costs depend on the bytes read rather than on arithmetic.
  */
 final class SearchCost {
   private static final double BYTE_IN_ORDER = 0.06;
   private static final double BYTE_APART = 0.1;
 
-  /** To compare a sparse vector that lies somewhere. */
+  /** Cost of scoring one sparse vector by random access. */
   static final long SPARSE_ROW = 150;
 
-  /** To wait for a row that a walk has come to. */
+  /** Cost of the cache miss when a graph search visits a row. */
   static final long ROW_APART = 150;
 
   private SearchCost() {}
 
-  /** To compare rows as they are. */
+  /** Returns the cost of scoring {@code count} rows exactly. */
   static long rows(long count, long strideBytes, boolean inOrder) {
     return (long)
         (count * (inOrder ? 10 + strideBytes * BYTE_IN_ORDER : 40 + strideBytes * BYTE_APART));
   }
 
-  /** To estimate single rows from codes of so many bytes, and compare a few of them. */
+  /** Returns the cost of estimating rows one by one from quantized codes, and rescoring a few. */
   static long estimates(long count, long bytes) {
     return (long) (count * (40 + bytes * 0.15)) + 15_000;
   }
 
-  /** To estimate rows 32 at a time, and compare a few of them. */
+  /** Returns the cost of estimating 32-row blocks from 1-bit codes, and rescoring a few rows. */
   static long codes(long blocks, long strideBytes) {
     return (long) (blocks * (30 + strideBytes * 0.08) + 20_000 + 100 * strideBytes * BYTE_APART);
   }
 
-  /** To rule rows out by their outlines, of so many bytes, and compare those that are left. */
+  /** Returns the cost of pruning rows by distance bounds and scoring the remainder exactly. */
   static long outlines(long count, int limit, long bytes, long strideBytes) {
     long left = Math.min(count, 40L * limit);
     return (long) (count * (10 + bytes * 0.17) + left * (40 + strideBytes * 0.15));

@@ -13,20 +13,19 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Decides how each segment is searched: its graph, a scan of codes, or a comparison with every row
- * that may match, whichever is cheapest. Only the last one is exact, also where outlines rule out
- * most of the rows. It serves all segments as long as none of them has a graph.
+ * Picks the cheapest search strategy for each segment: graph search, quantized scan or exact scan.
+ * While no segment has a graph, all segments are scanned exactly.
  */
 final class SearchPlan {
-  /** Errors of estimates that are reckoned with: see {@link CodeScan}. */
+  /** Error margin for quantized scans, in standard errors; see {@link CodeScan}. */
   private static final float ALL_BUT_CERTAIN = 5;
 
   private static final float MOST_LIKELY = 2.5f;
 
-  /** Rows below which codes are not worth making. */
+  /** Minimum number of rows for which computing 1-bit codes pays off. */
   private static final int FEW = 500;
 
-  /** The largest share of rows that match with which others are skipped, where nobody says one. */
+  /** Default of ACORN's {@code max_selectivity}. */
   private static final double MOST_SKIPPED = 0.4;
 
   private final NearestQuery query;
@@ -35,12 +34,12 @@ final class SearchPlan {
   private final int slot;
   private final FilterPlan filter;
 
-  /** Of all points that may match, those of this segment. */
+  /** This segment's fraction of all points that may match. */
   private double share = 1;
 
   /**
-   * Whether any segment has a graph, so that the result is approximate in any case. The others are
-   * then scanned by codes, which miss far fewer rows than a graph does.
+   * True if any segment has a graph, which makes the result approximate anyway. Segments without
+   * one then use a quantized scan, whose recall is far higher than a graph's.
    */
   private boolean isApproximate;
 
@@ -53,8 +52,8 @@ final class SearchPlan {
   }
 
   /**
-   * How the segments are searched; those that can have no hit are left out. The largest comes
-   * first: the best of its rows spare most of a smaller one a closer look.
+   * Returns a searcher for each segment that may contain hits, largest first, because its hits
+   * raise the pruning threshold for the smaller ones.
    */
   static List<Searcher> of(List<SegmentView> views, NearestQuery given) {
     var query = given.weighed(views);
@@ -81,7 +80,7 @@ final class SearchPlan {
     return searchers;
   }
 
-  /** Rows that may match, of which there is never none: an estimate may be wrong. */
+  /** Returns the estimated number of matching rows, at least 1 in case the estimate is wrong. */
   private double expected() {
     return Math.max(1, filter.estimate().expected());
   }
@@ -118,7 +117,7 @@ final class SearchPlan {
             multi, query.search().limit(), new Steering.Multivectors(multi), scan(rows, multi));
   }
 
-  /** Both ways are exact. */
+  /** Chooses between the inverted index and a scan of filter candidates. Both are exact. */
   private Searcher choose(SparseSlot sparse) {
     var postings = new PostingScan(query, view, segment, sparse, filter);
     var rows = new ScorerScan(query, view, segment, slot, filter, SearchCost.SPARSE_ROW);
@@ -169,7 +168,7 @@ final class SearchPlan {
     return scan.costNanos() < rows.costNanos() ? scan : rows;
   }
 
-  /** Estimates all that may match from a few bits of each dimension. */
+  /** Returns a scan of the quantized vectors of all matching rows. */
   private Searcher scan(DenseSlot dense, CompactRows compact, int wanted) {
     var codes = new QueryCodes(compact, query.dense());
     long bytes = compact.strideBytes();
@@ -190,7 +189,7 @@ final class SearchPlan {
     return new CheckedScan(estimating, exact, codes, wanted, segment);
   }
 
-  /** Estimates a few rows from the codes that a graph keeps of them. */
+  /** Returns a scan of a few candidates that uses the quantized vectors stored in the graph. */
   private Searcher scan(DenseSlot dense, RoaringBitmap few, CompactRows own) {
     var codes = new QueryCodes(own, query.dense());
     var estimating =
@@ -216,7 +215,7 @@ final class SearchPlan {
     return new CheckedScan(estimating, exact, codes, widened(), segment);
   }
 
-  /** The graph, or a scan where that is cheaper. */
+  /** Returns a graph search, or {@code scan} if that is cheaper. */
   private Searcher cheapest(GraphSlot vectors, int wanted, Steering steering, Searcher scan) {
     long vectorBytes = Math.min(filter.estimate().max(), view.live()) * vectors.bytesOfOne();
     if (vectorBytes < view.indexing().fullScanBytes(query.field())) {
@@ -230,7 +229,10 @@ final class SearchPlan {
     return along != null && (along.skips() || along.costNanos() < scan.costNanos()) ? along : scan;
   }
 
-  /** A walk, {@code null} where the links do not lead to all that match or it is too wide. */
+  /**
+   * Returns a search of this graph, or {@code null} if the graph cannot reach all matching rows or
+   * ef is too large.
+   */
   private @Nullable GraphSearch along(
       @Nullable GraphIndex graph, int wanted, Steering steering, Searcher scan) {
     int key = graph == null ? 0 : graph.settings().group();
@@ -244,7 +246,7 @@ final class SearchPlan {
     long met = group == null ? view.bound() : group.getLongCardinality();
     double accepted = expected() / met;
     boolean skips = accepted < 1 && skips(accepted);
-    // Those that are filtered out are looked at too, until as many are found as without a filter.
+    // Filtered-out rows are visited too, so ef grows to find as many matches as without a filter.
     var breadth =
         Breadth.of(given == null ? graph.settings().ef() : given, wanted, share)
             .among(skips ? 1 : accepted, graph.linked());
@@ -255,7 +257,7 @@ final class SearchPlan {
     return new GraphSearch(query, view, segment, filter, graph, way, scan);
   }
 
-  /** Whether the client wants rows that do not match to be looked through, if so few match. */
+  /** Returns true if the request enables ACORN and the filter is selective enough for it. */
   private boolean skips(double share) {
     var acorn = query.search().params().acorn();
     return acorn != null
@@ -263,13 +265,13 @@ final class SearchPlan {
         && share <= (acorn.maxSelectivity() == null ? MOST_SKIPPED : acorn.maxSelectivity());
   }
 
-  /** Estimates are off by so little that hardly one of the best is further behind. */
+  /** Returns the limit plus a small margin for rescoring, which covers the quantization error. */
   private int widened() {
     int limit = query.search().limit();
     return limit + Math.max(2, limit / 8);
   }
 
-  /** The cheapest way that needs no walk along a graph. */
+  /** Returns the cheapest scan of a dense vector slot. */
   private Searcher scan(RowScan rows, DenseSlot dense, Cardinality matching) {
     var graph = dense.graph();
     if (!SignCodes.supports(query.distance()) || (graph == null && view.bound() < FEW)) {
@@ -291,7 +293,7 @@ final class SearchPlan {
     if (rows.costNanos() == least) {
       return rows;
     }
-    // No search waits long for codes: each makes a part, and one among few rows a small part.
+    // Codes are built incrementally so that no search waits long; cheap searches build fewer.
     long worthNanos = few != null && !filter.matchesAll() ? rows.costNanos() : Long.MAX_VALUE;
     if (graph == null && !dense.codes().catchUp(view.bound(), worthNanos, query.deadline())) {
       return rows;
@@ -309,7 +311,7 @@ final class SearchPlan {
         graph == null || graph.settings().group() != 0 ? ALL_BUT_CERTAIN : MOST_LIKELY);
   }
 
-  /** The same of multivectors. */
+  /** Returns the cheapest scan of a multivector slot. */
   private Searcher scan(ScorerScan rows, MultiSlot multi) {
     if (!SignCodes.supports(query.distance()) || multi.first(view.bound()) < FEW) {
       return rows;

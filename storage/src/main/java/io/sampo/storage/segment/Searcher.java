@@ -3,25 +3,22 @@ package io.sampo.storage.segment;
 import io.sampo.storage.segment.UsageMeter.Tally;
 
 /**
- * One way to find the nearest rows of a query in one segment. Its work is cut into parts that
- * several threads take one after the other.
+ * One strategy for finding a query's top hits in one segment. Its work can be split into ranges
+ * that run on different threads.
  */
 interface Searcher {
-  /** Things to be done, for instance rows to be looked at; none at 0. */
+  /** Returns the number of work units, such as rows to scan. May be 0. */
   int size();
 
-  /** How many of them are worth a part: about a quarter of a millisecond. */
+  /** Returns the number of work units per parallel task, about 0.25 ms of work. */
   int part();
 
-  /** What all of it takes on one thread, roughly. */
+  /** Returns the estimated single-thread cost of the whole search. */
   long costNanos();
 
-  /** Does the things from one to another; several threads at once, each with its own hits. */
+  /** Processes work units {@code [from, to)}. May run concurrently, with separate {@code hits}. */
   void search(int from, int to, TopHits hits, Tally tally);
 
-  /**
-   * Looks once more, and wider, if so many of the best hits are of this segment that it was
-   * searched too little.
-   */
+  /** Searches again with a larger ef if the merged hits show that this segment's was too small. */
   default void review(TopHits best, Tally tally) {}
 }

@@ -3,25 +3,29 @@ package io.sampo.storage.segment;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Which rows of a segment clients see, see {@link Deferral}. Of the writing thread. */
+/**
+ * Tracks which rows of a segment are visible to clients; see {@link Deferral}. Writer thread only.
+ */
 final class SeenRows {
   private long[] mostBytes = {};
   private int bound = Integer.MAX_VALUE;
   private int deferred;
   private final RoaringBitmap former = new RoaringBitmap();
 
-  /** A copy for views, until something changes. */
+  /** Cached copy for views, cleared on every change. */
   private @Nullable RoaringBitmap published;
 
-  /** For other threads. */
+  /** Number of superseded rows that are still visible, published to other threads. */
   private volatile int formerCount;
 
-  /** Defers rows once there are more bytes of vectors than these, by slot. */
+  /** Sets, per slot, the vector bytes above which new rows are deferred. */
   void limit(long[] bytes) {
     mostBytes = bytes.clone();
   }
 
-  /** So many rows, whose vectors are counted already, are being added to the segment. */
+  /**
+   * Starts deferring if a batch of {@code rows} exceeds a limit. Its vectors are already written.
+   */
   void adding(Segment segment, int rows) {
     if (bound < Integer.MAX_VALUE) {
       return;
@@ -35,12 +39,12 @@ final class SeenRows {
     }
   }
 
-  /** Rows from here on are deferred. */
+  /** Returns the first deferred row. */
   int bound() {
     return bound;
   }
 
-  /** Living rows that are deferred. */
+  /** Returns the number of live deferred rows. */
   int deferred() {
     return deferred;
   }
@@ -49,13 +53,13 @@ final class SeenRows {
     deferred += more;
   }
 
-  /** Has clients see a row although it has ended. */
+  /** Makes a superseded row visible to clients. */
   void show(int row) {
     former.add(row);
     formerChanged();
   }
 
-  /** Takes back {@link #show}. */
+  /** Reverts {@link #show}. */
   void hide(int row) {
     former.remove(row);
     formerChanged();
@@ -66,7 +70,7 @@ final class SeenRows {
     formerCount = former.getCardinality();
   }
 
-  /** Ended rows that clients still see, {@code null} if there are none. */
+  /** Returns the superseded rows that are still visible, or {@code null} if there are none. */
   @Nullable RoaringBitmap former() {
     if (published == null && !former.isEmpty()) {
       published = former.clone();
@@ -74,12 +78,12 @@ final class SeenRows {
     return published;
   }
 
-  /** How many those are; any thread. */
+  /** Returns the number of superseded rows that are still visible. Thread-safe. */
   int formerCount() {
     return formerCount;
   }
 
-  /** Defers nothing from now on. */
+  /** Stops deferring rows. */
   void release() {
     mostBytes = new long[0];
     bound = Integer.MAX_VALUE;

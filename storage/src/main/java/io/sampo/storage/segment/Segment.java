@@ -25,11 +25,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows of points in files of their own. A row is never changed: it begins with the operation that
- * appended it and ends with the one that replaced or deleted it. While the segment is the shard's
- * appendable one, rows are added through {@link SegmentAppender}; once sealed, rows only end.
+ * A set of point rows with their own files and indexes. Rows are immutable: one operation appends a
+ * row, and a later one may supersede or delete it. The appendable segment receives rows through
+ * {@link SegmentAppender}; a sealed segment only records deletions.
  *
- * <p>One thread changes, any thread reads rows below a bound that was published to it.
+ * <p>One writer thread. Any thread may read the rows below the bound of its view.
  */
 final class Segment {
   private final int number;
@@ -78,7 +78,7 @@ final class Segment {
     ranges = new RangeRows(rows::id);
   }
 
-  /** An empty segment that takes rows. */
+  /** Creates an empty appendable segment. */
   static Segment create(int number, Place place, Layout layout, FieldIndexes indexes) {
     var disk = place.disk();
     disk.createFolder(place.folder());
@@ -95,7 +95,7 @@ final class Segment {
         false);
   }
 
-  /** Opens it with those of the indexes that it has in a file, outside any budget. */
+  /** Opens a segment and loads its stored payload indexes, without a memory budget. */
   static Segment open(
       Place place, Manifest.SegmentEntry entry, Layout layout, Map<JsonPath, FieldSchema> wanted) {
     var opened = open(place, entry, layout);
@@ -105,7 +105,7 @@ final class Segment {
     return opened;
   }
 
-  /** A segment as a manifest describes it, checked against its checksums; without indexes. */
+  /** Opens the segment of a manifest entry and verifies its checksums. Loads no payload indexes. */
   static Segment open(Place place, Manifest.SegmentEntry entry, Layout layout) {
     var disk = place.disk();
     var files = entry.files();
@@ -160,7 +160,7 @@ final class Segment {
     return opened;
   }
 
-  /** Counts its heap in the shard's reservation; before it is used. */
+  /** Charges the segment's heap to the shard's reservation. Call before first use. */
   Segment reserving(Reservation reservation) {
     memory = reservation;
     footprintBytes.set(ShardFootprint.ofSegment(layout.slots()));
@@ -173,7 +173,7 @@ final class Segment {
     return this;
   }
 
-  /** Loads those of the payload indexes that it has in a file. */
+  /** Loads those of the wanted payload indexes that the segment has on disk. */
   void readIndexes(Map<JsonPath, FieldSchema> wanted, Tally tally) {
     var file = indexFile;
     indexes = FieldIndexes.empty(memory);
@@ -232,10 +232,10 @@ final class Segment {
   }
 
   /**
-   * Gives a sealed segment that nobody else sees yet the indexes of vectors that it should have.
+   * Builds the vector indexes of a sealed segment that is not yet published.
    *
-   * @param known what older graphs say of a vector's
-   * @throws java.util.concurrent.CancellationException when it was cancelled
+   * @param known returns the source segments' graphs for a field, whose links may be reused
+   * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
   void indexVectors(
       VectorIndexing indexing, Function<VectorField, List<Inheritance>> known, Workers workers) {
@@ -247,7 +247,7 @@ final class Segment {
     }
   }
 
-  /** Rows that are complete; for the writing thread. */
+  /** Returns the number of fully written rows. Writer thread only. */
   int rowCount() {
     return rowCount;
   }
@@ -260,12 +260,12 @@ final class Segment {
     return sealed;
   }
 
-  /** What of it clients see; for the writing thread. */
+  /** Returns the state of which rows are visible to clients. Writer thread only. */
   SeenRows seen() {
     return seen;
   }
 
-  /** Keeps the payload indexes for the next start; rows come no more. */
+  /** Writes the payload indexes to disk. No rows may be added afterwards. */
   void writeIndexes(Tally tally) {
     if (!indexes.schemas().isEmpty()) {
       var written = IndexFile.write(place.disk(), place.file(SegmentFiles.INDEXES), indexes);
@@ -274,30 +274,30 @@ final class Segment {
     }
   }
 
-  /** Ends appending. */
+  /** Seals the segment against further appends. */
   void seal() {
     sealed = true;
     growingFiles().forEach(AppendFile::seal);
   }
 
-  /** Rows that no operation has ended; for the writing thread. */
+  /** Returns the number of live rows. Writer thread only. */
   int liveCount() {
     return rowCount - deleted.count();
   }
 
-  /** Bytes of rows, payloads and vectors; for the writing thread. */
+  /** Returns the total size of rows, payloads and vectors. Writer thread only. */
   long bytes() {
     return rows.file().lengthBytes()
         + payloads.file().lengthBytes()
         + vectors.stream().mapToLong(slot -> lengthBytes(slot.rowFiles())).sum();
   }
 
-  /** The part of {@link #bytes} that belongs to ended rows; any thread. */
+  /** Returns the part of {@link #bytes} that belongs to deleted rows. Thread-safe. */
   long deadBytes() {
     return deadBytes.of(this);
   }
 
-  /** Bytes of all files; any thread. */
+  /** Returns the size of all files. Thread-safe. */
   long diskBytes() {
     return lengthBytes(files());
   }
@@ -310,13 +310,13 @@ final class Segment {
     return content(row, tally).payload();
   }
 
-  /** A copy of the row's vector, which it must have. */
+  /** Returns a copy of the row's vector, which must exist. */
   VectorValue vector(int slot, int row, Tally tally) {
     tally.vectorsRead(vectors.get(slot).memory(row).byteSize());
     return vectors.get(slot).get(row);
   }
 
-  /** The payload of a row and, where there are any, the encoded {@link RowCells}. */
+  /** A row's payload and its encoded {@link RowCells}, which may be empty. */
   record Content(Payload payload, byte[] cells) {
     private static final byte[] NO_CELLS = {};
     private static final Content EMPTY = new Content(Payload.EMPTY, NO_CELLS);
@@ -338,7 +338,7 @@ final class Segment {
         Arrays.copyOfRange(bytes, cells, length));
   }
 
-  /** The latest row of this id below a bound, whether or not it has ended, or -1. */
+  /** Returns the id's newest row below {@code bound}, live or deleted, or -1. */
   int find(PointId id, int bound) {
     var row = ids.newest(id);
     while (row >= bound) {
@@ -355,7 +355,7 @@ final class Segment {
     return files;
   }
 
-  /** All files by name. */
+  /** Returns all files of the segment by name. */
   Map<String, AppendFile> files() {
     var files = new LinkedHashMap<String, AppendFile>();
     files.put(SegmentFiles.ROWS, rows.file());
@@ -370,7 +370,7 @@ final class Segment {
     return files;
   }
 
-  /** Makes the names of the files durable, once; on the flush executor. */
+  /** Fsyncs the segment directory, on the first call only. Runs on the flush executor. */
   void forceNames() {
     if (!namesForced) {
       place.disk().forceFolder(place.folder());
@@ -378,7 +378,7 @@ final class Segment {
     }
   }
 
-  /** Returns its heap to the budget; readers keep what they have. Idempotent. */
+  /** Returns the segment's heap to the budget. Running reads are unaffected. Idempotent. */
   void releaseMemory() {
     memory.shrink(footprintBytes.getAndSet(0));
     indexes.release();
@@ -389,7 +389,7 @@ final class Segment {
     }
   }
 
-  /** Ends writing; readers keep what they have. */
+  /** Closes the files for writing. Running reads are unaffected. */
   void close() {
     releaseMemory();
     files().values().forEach(AppendFile::close);

@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.function.IntConsumer;
 
 /**
- * Adds rows to a segment in batches: rows are put together in memory, then {@link #write} takes
- * them to the files with one write each and makes them findable. One thread at a time.
+ * Appends rows to a segment in batches. Rows are buffered in memory until {@link #write} issues one
+ * write per file and indexes them. Not thread-safe.
  */
 final class SegmentAppender {
-  /** Bounds the memory of a batch; large enough that a write costs little more than its bytes. */
+  /** Batch size limit, large enough to amortize the cost of a write call. */
   private static final long BATCH_BYTES = 4L << 20;
 
   private final Segment segment;
@@ -29,9 +29,9 @@ final class SegmentAppender {
   private final List<Payload> pending = new ArrayList<>();
 
   /**
-   * At the end of a segment.
+   * Creates an appender at the end of a segment.
    *
-   * @param tally counts what is written, and vectors that are copied
+   * @param tally counts written bytes and copied vectors
    */
   SegmentAppender(Segment segment, Tally tally) {
     this.segment = segment;
@@ -47,7 +47,7 @@ final class SegmentAppender {
     return segment;
   }
 
-  /** Whether it is time to {@link #write}. */
+  /** Returns true if the batch is large enough for a {@link #write}. */
   boolean isFull() {
     var bytes = rows.position() + payloads.position();
     for (var vector : vectors) {
@@ -60,13 +60,13 @@ final class SegmentAppender {
     return pending.isEmpty();
   }
 
-  /** Puts a vector, as it is kept, of the row that {@link #add} ends. */
+  /** Sets a vector, in stored representation, of the row that the next {@link #add} completes. */
   void vector(int slot, VectorValue kept) {
     vectors[slot].put(kept);
     RowFile.setVector(flags, slot);
   }
 
-  /** Copies the vectors of a row, of any segment, that have a slot here and none yet. */
+  /** Copies a row's vectors from any segment into the current row, except those in {@code but}. */
   void copyVectors(Segment from, int row, Set<VectorField> but) {
     for (int slot = 0; slot < vectors.length; slot++) {
       var field = segment.layout().slots().get(slot);
@@ -79,9 +79,9 @@ final class SegmentAppender {
   }
 
   /**
-   * Completes a row.
+   * Completes the current row.
    *
-   * @param cells encoded, empty where the stamp of the row is that of all its cells
+   * @param cells the encoded per-field stamps; empty if the row's stamp covers all fields
    */
   void add(PointId id, long operation, Stamp stamp, Payload payload, byte[] cells) {
     var offset = segment.payloads().file().lengthBytes() + payloads.position();
@@ -105,9 +105,9 @@ final class SegmentAppender {
   }
 
   /**
-   * Writes the batch and makes its rows findable, one after the other.
+   * Writes the batch and indexes its rows in order.
    *
-   * @param added is told each row, before the next one is made findable
+   * @param added called for each row before the next one is indexed
    */
   void write(IntConsumer added) {
     if (pending.isEmpty()) {

@@ -19,17 +19,17 @@ import java.util.BitSet;
 import java.util.Map;
 
 /**
- * Validates one segment for {@link ShardCheck}: first the lengths and row numbers by which opening
- * it allocates memory, then the content of the open segment.
+ * Validates one segment for {@link ShardCheck}: first the lengths and row numbers that determine
+ * allocations when it is opened, then the content of the open segment.
  */
 record SegmentCheck(Path folder, SegmentEntry entry, Layout layout, VectorSchema schema) {
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /** An index and its weight. */
+  /** Size of one sparse entry: a dimension index and its weight. */
   private static final int SPARSE_WEIGHT_BYTES = Integer.BYTES + Float.BYTES;
 
-  /** A row and the operation that deleted it. */
+  /** Size of a deletion record: the row and the operation that deleted it. */
   private static final int DELETION_BYTES = 2 * Long.BYTES;
 
   void run() {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Names of a segment's files, each with what of it is valid. */
+/** The files of a segment by name, each with its valid length and checksums. */
 record SegmentFiles(Map<String, Extent> extents) {
   static final String ROWS = "rows";
   static final String PAYLOADS = "payloads";
@@ -28,17 +28,19 @@ record SegmentFiles(Map<String, Extent> extents) {
     return "vectors-" + field.number();
   }
 
-  /** Of vectors of any length: where each of them ends. */
+  /** Returns the name of the file with the end offsets of variable-length vectors. */
   static String ends(VectorField field) {
     return "ends-" + field.number();
   }
 
-  /** The inverted index of a sparse vector. */
+  /** Returns the name of a sparse vector's inverted index file. */
   static String postings(VectorField field) {
     return "postings-" + field.number();
   }
 
-  /** Of multivectors that have a graph: the mean of each row's vectors. */
+  /**
+   * Returns the name of the file with a multivector's per-row means, on which its graph is built.
+   */
   static String means(VectorField field) {
     return "means-" + field.number();
   }
@@ -47,29 +49,29 @@ record SegmentFiles(Map<String, Extent> extents) {
     return "graph-" + field.number();
   }
 
-  /** Links within groups, beside a graph of all rows. */
+  /** Returns the name of the per-group graph file that complements the main graph. */
   static String groups(VectorField field) {
     return "groups-" + field.number();
   }
 
-  /** A segment's folder in the shard's. */
+  /** Returns a segment's directory within the shard directory. */
   static Path folder(Path shard, int number) {
     return shard.resolve(FOLDER + number);
   }
 
-  /** Whether a name in the shard's folder is that of a segment. */
+  /** Returns true if an entry of the shard directory is named like a segment. */
   static boolean isSegment(String name) {
     return name.startsWith(FOLDER);
   }
 
-  /** What the files hold now; for the writing thread. */
+  /** Captures the current lengths and checksums of the files. Writer thread only. */
   static SegmentFiles of(Map<String, AppendFile> files) {
     var extents = new LinkedHashMap<String, Extent>();
     files.forEach((name, file) -> extents.put(name, file.extent()));
     return new SegmentFiles(extents);
   }
 
-  /** The file of the graph with this name, whose format may add a suffix. */
+  /** Finds the file of the named graph, whose name may carry a format suffix. */
   Optional<String> graphFile(String name) {
     return GraphIndex.fileNames(name).stream().filter(extents::containsKey).findFirst();
   }
@@ -78,7 +80,7 @@ record SegmentFiles(Map<String, Extent> extents) {
     return extents.getOrDefault(name, Extent.EMPTY);
   }
 
-  /** Vectors of any length, of which there are none yet. */
+  /** Creates empty storage for a variable-length vector field. */
   static VariableRows newVariableRows(Place place, VectorField field) {
     return VariableRows.create(
         place.disk(),
@@ -87,12 +89,12 @@ record SegmentFiles(Map<String, Extent> extents) {
         place.vectorChunkBytes());
   }
 
-  /** Both files of vectors of any length. */
+  /** Returns the data file and the offsets file of a variable-length vector field. */
   static Map<String, AppendFile> of(VectorField field, VariableRows rows) {
     return Map.of(vectors(field), rows.content(), ends(field), rows.ends());
   }
 
-  /** Vectors of any length; {@code growing} if more will come. */
+  /** Opens the storage of a variable-length vector field, for appending if {@code growing}. */
   VariableRows variableRows(Place place, VectorField field, boolean growing) {
     var content = vectors(field);
     var ends = ends(field);
@@ -113,7 +115,7 @@ record SegmentFiles(Map<String, Extent> extents) {
             place.vectorChunkBytes());
   }
 
-  /** Where a segment's files are, and how; and who is told of what is read and written. */
+  /** The I/O context of a segment: its disk, directory, mapping size and usage meter. */
   record Place(Disk disk, Path folder, long vectorChunkBytes, UsageMeter usage) {
     Path file(String name) {
       return folder.resolve(name);
@@ -121,11 +123,11 @@ record SegmentFiles(Map<String, Extent> extents) {
   }
 
   /**
-   * What the rows of a segment are.
+   * The row layout of a segment.
    *
-   * @param slots the stored vectors it has room for
-   * @param tombstones whether its rows are points that are not: deleted ones, and what is known of
-   *     points that have not come yet
+   * @param slots the vector fields that it stores
+   * @param tombstones true if its rows are tombstones: deleted points, and updates that arrived
+   *     before their point
    */
   record Layout(List<VectorField> slots, boolean tombstones) {
     static final Layout TOMBSTONES = new Layout(List.of(), true);
@@ -138,12 +140,12 @@ record SegmentFiles(Map<String, Extent> extents) {
       return new Layout(slots, false);
     }
 
-    /** Whether there is a slot for each of these. */
+    /** Returns true if the layout has a slot for each of the fields. */
     boolean holds(List<VectorField> vectors) {
       return vectors.stream().allMatch(field -> slot(field) >= 0);
     }
 
-    /** The slot of a vector, or -1. */
+    /** Returns the slot of a vector field, or -1. */
     int slot(VectorField field) {
       for (int i = 0; i < slots.size(); i++) {
         if (slots.get(i).number() == field.number()) {

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Segments that together hold at most one living row of an id: sealed ones, and the one that takes
- * rows. Used by one thread at a time.
+ * Sealed segments plus one appendable segment, which together hold at most one live row per id. A
+ * shard has one group for points and one for tombstones. Not thread-safe.
  */
 final class SegmentGroup {
   private final Supplier<Segment> fresh;
@@ -22,14 +22,14 @@ final class SegmentGroup {
 
   private final Deferral deferral = new Deferral();
 
-  /** For each row that is not written yet the one that it replaces. */
+  /** For each buffered row, the row that it will supersede. */
   private final List<@Nullable Location> replaced = new ArrayList<>();
 
   /**
-   * An empty group; its first segment comes with its first row.
+   * Creates an empty group. Its first segment is created on demand.
    *
-   * @param fresh makes the next segment that takes rows
-   * @param tally counts what is written
+   * @param fresh creates the next appendable segment
+   * @param tally counts written bytes
    */
   SegmentGroup(Supplier<Segment> fresh, long sealBytes, Tally tally) {
     this.fresh = fresh;
@@ -37,29 +37,29 @@ final class SegmentGroup {
     this.tally = tally;
   }
 
-  /** A row that no operation has ended. */
+  /** The address of a row: its segment and row number. */
   record Location(Segment segment, int row) {
     PointId id() {
       return segment.rows().id(row);
     }
 
-    /** The operation that added it. */
+    /** Returns the operation that appended the row. */
     long began() {
       return segment.rows().operation(row);
     }
 
-    /** Whether clients do not see it yet. */
+    /** Returns true if the row is hidden from clients until its segment is indexed. */
     boolean isDeferred() {
       return row >= segment.seen().bound();
     }
   }
 
-  /** What clients do not see yet. */
+  /** Returns the tracker of rows that are hidden until their segment is indexed. */
   Deferral deferral() {
     return deferral;
   }
 
-  /** Adds segments that are there already, oldest first, the appendable one last. */
+  /** Adds existing segments, oldest first and the appendable one last. */
   void restore(List<Segment> segments) {
     for (var segment : segments) {
       if (segment.isSealed()) {
@@ -70,7 +70,7 @@ final class SegmentGroup {
     }
   }
 
-  /** All segments, oldest first, the appendable one last. */
+  /** Returns all segments, oldest first and the appendable one last. */
   List<Segment> segments() {
     var all = new ArrayList<>(sealed);
     if (appender != null) {
@@ -79,7 +79,7 @@ final class SegmentGroup {
     return all;
   }
 
-  /** Where rows are added; {@link #write} must follow. */
+  /** Returns the appender, creating a segment if needed. Call {@link #write} after adding rows. */
   SegmentAppender appender() {
     var open = appender;
     if (open == null) {
@@ -89,7 +89,7 @@ final class SegmentGroup {
     return open;
   }
 
-  /** Whether no written row lives. */
+  /** Returns true if the group has no live rows, ignoring buffered ones. */
   boolean isEmpty() {
     for (var segment : sealed) {
       if (segment.liveCount() > 0) {
@@ -99,7 +99,7 @@ final class SegmentGroup {
     return appender == null || appender.segment().liveCount() == 0;
   }
 
-  /** The living row of this id among those written, {@code null} if there is none. */
+  /** Returns the id's live row, or {@code null}. Ignores buffered rows. */
   @Nullable Location find(PointId id) {
     return switch (id) {
       case PointId.Num(var value) -> find(0, value, false);
@@ -129,15 +129,15 @@ final class SegmentGroup {
   }
 
   /**
-   * The row whose place another one took, {@code null} if the point was not there, or the row is
-   * not any more.
+   * Returns the row that {@code row} superseded, or {@code null} if the point was new or a merge
+   * has removed that row.
    */
   @Nullable Location before(Location row) {
     var id = row.id();
     long began = row.began();
     for (var segment : segments()) {
       for (int old = segment.ids().newest(id); old >= 0; old = segment.ids().older(old)) {
-        // An operation may have the same id several times: then its rows end each other.
+        // An operation may write an id several times, and its rows then supersede each other.
         var isEarlier =
             segment.rows().operation(old) < began || (segment == row.segment() && old < row.row());
         if (isEarlier && segment.deleted().endedBy(old) == began) {
@@ -148,16 +148,16 @@ final class SegmentGroup {
     return null;
   }
 
-  /** Ends a living row. */
+  /** Deletes a live row. */
   void end(Location location, long operation) {
     location.segment().deleted().end(location.row(), operation);
     deferral.ended(location);
   }
 
   /**
-   * Completes a row whose vectors are with the {@link #appender}.
+   * Completes a row whose vectors were already passed to the {@link #appender}.
    *
-   * @param old the living row of the same id, {@code null} if there is none
+   * @param old the id's live row, or {@code null}
    */
   void add(
       PointId id,
@@ -173,7 +173,7 @@ final class SegmentGroup {
     }
   }
 
-  /** Writes the rows that were added, and ends those that they replace. */
+  /** Writes the buffered rows and deletes the rows that they supersede. */
   void write(long operation) {
     if (replaced.isEmpty() || appender == null) {
       return;
@@ -191,7 +191,7 @@ final class SegmentGroup {
   }
 
   private void replace(Location row, @Nullable Location old, long operation) {
-    // The same id may have come twice in this batch: then the earlier row is not in `old`.
+    // If the id occurs twice in this batch, `old` does not point to the earlier occurrence.
     var earlier = new Location(row.segment(), row.segment().ids().put(row.row()));
     var isLater = endIfAlive(earlier, operation);
     var isChange = old != null && endIfAlive(old, operation);
@@ -206,7 +206,7 @@ final class SegmentGroup {
     return isAlive;
   }
 
-  /** Writes which rows have ended; the last step of an operation. */
+  /** Writes the deletion logs. This is the last step of an operation. */
   void writeEnds() {
     for (var segment : sealed) {
       segment.deleted().write();
@@ -216,21 +216,21 @@ final class SegmentGroup {
     }
   }
 
-  /** Lets go of the buffers of the largest batch so far; between operations. */
+  /** Frees the batch buffers, which have grown to the largest batch. Call between operations. */
   void releaseBuffers() {
     if (appender != null && appender.isEmpty()) {
       appender = new SegmentAppender(appender.segment(), tally);
     }
   }
 
-  /** Closes the appendable segment when it is large enough, and begins a new one. */
+  /** Rolls to a new appendable segment if the current one has reached the seal threshold. */
   void sealWhenLarge() {
     if (appender != null && appender.segment().bytes() >= sealBytes) {
       roll();
     }
   }
 
-  /** Closes the appendable segment and begins a new one. */
+  /** Seals the appendable segment and starts a new one. */
   void roll() {
     var open = appender;
     if (open != null) {
@@ -241,9 +241,7 @@ final class SegmentGroup {
     }
   }
 
-  /**
-   * The sealed segments with these numbers, after closing the appendable one if it is among them.
-   */
+  /** Returns the segments with these numbers, first sealing the appendable one if it is listed. */
   List<Segment> sealed(List<Integer> numbers) {
     if (appender != null && numbers.contains(appender.segment().number())) {
       roll();
@@ -251,15 +249,15 @@ final class SegmentGroup {
     return sealed.stream().filter(segment -> numbers.contains(segment.number())).toList();
   }
 
-  /** Whether all of these are sealed segments of the group. */
+  /** Returns true if all the given segments are sealed members of this group. */
   boolean contains(List<Segment> segments) {
     return sealed.containsAll(segments);
   }
 
   /**
-   * Puts a rewritten segment in the place of others.
+   * Replaces the source segments of a merge with its output.
    *
-   * @return whether there is anything in it, so that it stays
+   * @return false if the output has no visible rows and was dropped
    */
   boolean replace(List<Segment> old, Segment rewritten) {
     sealed.removeAll(old);
@@ -272,7 +270,7 @@ final class SegmentGroup {
     return isNeeded;
   }
 
-  /** Lets go of all segments and returns them. */
+  /** Removes all segments from the group and returns them. */
   List<Segment> clear() {
     var all = segments();
     sealed.clear();

@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Where the files of sealed segments are to be: `memory` and `on_disk`. */
+/**
+ * Applies the {@code memory} and {@code on_disk} settings to the mapped files of sealed segments:
+ * cold, cached or pinned.
+ */
 final class SegmentMemory {
   private SegmentMemory() {}
 
-  /** What is said of one kind of file, the older setting only where the newer one is absent. */
+  /** Resolves a file's residency. {@code memory} takes precedence over {@code on_disk}. */
   private static Memory wanted(@Nullable Memory memory, @Nullable Boolean onDisk) {
     if (memory != null) {
       return memory;
@@ -26,7 +29,7 @@ final class SegmentMemory {
     return params == null ? Memory.CACHED : wanted(params.memory(), params.onDisk());
   }
 
-  /** Of the graph, or of the inverted index. */
+  /** Returns the residency of a field's graph or sparse inverted index. */
   static Memory ofIndex(VectorIndexing indexing, VectorField field) {
     var sparse = indexing.config().params().sparseVectors().get(field.name());
     if (sparse != null) {
@@ -37,7 +40,7 @@ final class SegmentMemory {
     return wanted(hnsw.memory(), hnsw.onDisk());
   }
 
-  /** Of what quantization keeps: as the vectors, where nothing is said. */
+  /** Returns the residency of quantized vectors, which defaults to that of the originals. */
   static Memory ofCompact(VectorIndexing indexing, VectorField field) {
     return switch (indexing.quantization(field)) {
       case QuantizationConfig.Scalar(_, var ram, var memory) ->
@@ -63,7 +66,9 @@ final class SegmentMemory {
     return Boolean.TRUE.equals(alwaysRam) ? Memory.PINNED : ofVectors(indexing, field);
   }
 
-  /** {@code null} = as the system does: read when needed, with what lies behind it. */
+  /**
+   * Returns the residency of payloads, or {@code null} for the OS default (read-ahead on demand).
+   */
   private static @Nullable Memory ofPayloads(VectorIndexing indexing) {
     var params = indexing.config().params();
     if (params.payloadMemory() != null) {
@@ -72,7 +77,7 @@ final class SegmentMemory {
     return params.onDiskPayload() ? null : Memory.CACHED;
   }
 
-  /** All that is wanted for payloads and these vectors, to see whether anything has changed. */
+  /** Lists the residency of the payloads and each field, for detecting configuration changes. */
   static List<@Nullable Memory> of(VectorIndexing indexing, List<VectorField> fields) {
     var all = new ArrayList<@Nullable Memory>();
     all.add(ofPayloads(indexing));
@@ -85,9 +90,10 @@ final class SegmentMemory {
   }
 
   /**
-   * Brings about what is wanted. Reads whole files, so it is for the background.
+   * Applies the configured residency to a segment. May read whole files, so run it in the
+   * background.
    *
-   * @param isNew whether nothing else was wanted of these files before
+   * @param isNew true if no earlier residency has to be undone
    */
   static void place(
       Segment segment, VectorIndexing indexing, boolean isNew, BooleanSupplier cancelled) {
@@ -123,7 +129,7 @@ final class SegmentMemory {
     }
   }
 
-  /** Gives back what is pinned of segments that were replaced: it counts against a limit. */
+  /** Unpins the index files of replaced segments, since locked memory is limited. */
   static void release(List<Segment> segments, VectorIndexing indexing) {
     for (var segment : segments) {
       for (int slot = 0; slot < segment.layout().slots().size(); slot++) {

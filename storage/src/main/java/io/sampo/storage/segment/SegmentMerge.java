@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Builds one segment from rows of sealed ones, sorted by id, beside the shard: those that live when
- * it begins, and those that clients see all the same. Nobody else sees it until {@link
- * ShardWriter#replace}. Rows that end meanwhile are caught up with from the logs of the old
- * segments. Used by one thread, then by the one that holds the shard's lock.
+ * Merges sealed segments into a new one, sorted by id, concurrently with writes. Copies the rows
+ * that are live or client-visible at the start, then replays later deletions from the sources'
+ * logs. The output is private until {@link ShardWriter#replace}. Used by the merge thread, then
+ * under the shard's lock.
  */
 final class SegmentMerge {
   private final SegmentGroup group;
@@ -28,7 +28,7 @@ final class SegmentMerge {
   private final List<Input> inputs;
   private final Tally tally;
 
-  /** One old segment: where its rows went, and how far its log of ended rows has been followed. */
+  /** One source segment, with its old-to-new row mapping and the position in its deletion log. */
   private static final class Input {
     private final Segment segment;
     private final long operation;
@@ -50,7 +50,7 @@ final class SegmentMerge {
           .stream().map(graph -> new Inheritance(graph, rows, row -> movedTo.get(row) - 1));
     }
 
-    /** Goes to the next row that is to be copied, {@code false} if there is none. */
+    /** Advances to the next row to copy. Returns false at the end. */
     private boolean isAtRow() {
       int count = segment.rowCount();
       while (place < count
@@ -67,10 +67,12 @@ final class SegmentMerge {
   }
 
   /**
-   * @param group to which the sources belong
-   * @param merged empty
-   * @param sources sealed
-   * @param operation the last one: what it has left is copied
+   * Prepares a merge.
+   *
+   * @param group the group of the sources
+   * @param merged the empty output segment
+   * @param sources the sealed input segments
+   * @param operation the last applied operation; rows live after it are copied
    */
   SegmentMerge(SegmentGroup group, Segment merged, List<Segment> sources, long operation) {
     this.group = group;
@@ -98,10 +100,10 @@ final class SegmentMerge {
   }
 
   /**
-   * Copies the rows and makes them durable.
+   * Copies the rows into the output segment.
    *
-   * @param cancelled asked now and then
-   * @return whether it was done to the end
+   * @param cancelled polled once per batch
+   * @return false if the copy was cancelled
    */
   boolean copy(BooleanSupplier cancelled) {
     var appender = new SegmentAppender(merged, tally);
@@ -145,16 +147,16 @@ final class SegmentMerge {
     tally.publish();
   }
 
-  /** Gives the new segment exactly these payload indexes. */
+  /** Creates and drops payload indexes of the output to match {@code schemas}. */
   void adjust(Map<JsonPath, FieldSchema> schemas) {
     IndexBuild.adjust(merged, schemas, tally);
     tally.publish();
   }
 
   /**
-   * Ends appending, builds the graphs that the new segment should have, and makes it durable.
+   * Seals the output, builds its vector indexes and fsyncs it.
    *
-   * @throws CancellationException when it was cancelled
+   * @throws CancellationException if the merge is cancelled
    */
   void finish(VectorIndexing indexing, Workers workers) {
     merged.writeIndexes(tally);
@@ -170,15 +172,15 @@ final class SegmentMerge {
     merged.forceNames();
   }
 
-  /** From all graphs that the old segments have of this vector. */
+  /** Returns the sources' graphs for this field, with their row mappings. */
   private List<Inheritance> inheritance(VectorField field) {
     return inputs.stream().flatMap(input -> input.inheritance(field, merged.rowCount())).toList();
   }
 
   /**
-   * Ends in the new segment what has ended in the old ones since.
+   * Replays the sources' new deletions on the output.
    *
-   * @return how many rows that were
+   * @return the number of rows deleted
    */
   int catchUp() {
     int ended = 0;
@@ -196,13 +198,13 @@ final class SegmentMerge {
     return ended;
   }
 
-  /** Removes what has been built. */
+  /** Closes and deletes the output segment. */
   void discard() {
     merged.close();
     try {
       merged.place().disk().delete(merged.place().folder());
     } catch (StorageException _) {
-      // No manifest names the folder: the next start tries again.
+      // No manifest lists the directory, so the next startup deletes it.
     }
   }
 }

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Walks over the matching rows of several segments by ascending id. One thread. */
+/** Iterates over the matching rows of several segments in id order. Not thread-safe. */
 final class SegmentScroll {
   /**
-   * Up to this share of candidates of a segment it is cheaper to look at all of them and sort the
-   * best than to walk in order and pass over the others.
+   * Candidate fraction up to which selecting the lowest ids among all candidates is cheaper than
+   * walking the segment in id order.
    */
   private static final double SELECTIVE = 0.1;
 
-  /** Smaller pages count as such ones: a walk may have to sort the segment first. */
+  /** Minimum page size in the cost comparison, as a walk may first have to sort the segment. */
   private static final int USUAL_PAGE = 256;
 
   private final Deadline deadline;
@@ -29,8 +29,10 @@ final class SegmentScroll {
           (a, b) -> a.view.segment().rows().compareIds(a.row, b.view.segment().rows(), b.row));
 
   /**
-   * @param from the first id, {@code null} = the lowest
-   * @param limit how many rows will be asked for at most
+   * Opens a scroll.
+   *
+   * @param from the first id (inclusive), or {@code null} for the lowest
+   * @param limit maximum number of rows that the caller will read
    */
   SegmentScroll(
       List<SegmentView> views,
@@ -64,8 +66,8 @@ final class SegmentScroll {
   }
 
   /**
-   * Each page would look at all of them again; a walk passes {@code rows / candidates} rows for
-   * each.
+   * Returns true if examining all candidates for each page is cheaper than a walk, which visits
+   * {@code rows / candidates} rows per match.
    */
   private static boolean areFew(long candidates, int rows, int limit) {
     return candidates <= SELECTIVE * rows
@@ -95,7 +97,7 @@ final class SegmentScroll {
     return sorted;
   }
 
-  /** Takes the next row and its segment; {@code false} at the end. */
+  /** Passes the next row to the visitor. Returns false at the end. */
   boolean next(Visitor visitor) {
     var cursor = next.poll();
     if (cursor == null) {
@@ -108,12 +110,12 @@ final class SegmentScroll {
     return true;
   }
 
-  /** Is given a row. */
+  /** Receives a row and its segment view. */
   interface Visitor {
     void visit(SegmentView view, int row);
   }
 
-  /** One segment's rows: either a list of rows that match, or a walk in the order of ids. */
+  /** Iterates over one segment's matches, from a precomputed list or by walking in id order. */
   private final class Cursor {
     private static final int CHECK_EVERY = 1 << 12;
 
@@ -139,7 +141,7 @@ final class SegmentScroll {
       this.place = place;
     }
 
-    /** Goes to the next row, {@code false} if there is none. */
+    /** Advances to the next matching row. Returns false at the end. */
     boolean advance() {
       if (listed != null) {
         if (place == listed.size()) {

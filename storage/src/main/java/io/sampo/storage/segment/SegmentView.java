@@ -9,11 +9,12 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * A segment as a view of the shard sees it: rows below {@code bound} that {@code operation} found
- * alive.
+ * A point-in-time view of a segment: the rows below {@code bound} that are live as of {@code
+ * operation}.
  *
- * @param live how many those are
- * @param former rows that have ended and are seen all the same, {@code null} if there are none
+ * @param live the number of visible rows
+ * @param former superseded rows that stay visible while their replacements are deferred, or {@code
+ *     null}
  */
 record SegmentView(
     Segment segment,
@@ -25,23 +26,26 @@ record SegmentView(
     @Nullable RoaringBitmap former)
     implements SegmentRows {
 
-  /** Whether the view sees a row below the bound. */
+  /** Returns true if the row, which must be below the bound, is visible. */
   boolean isAlive(int row) {
     return segment.deleted().isAlive(row, operation) || (former != null && former.contains(row));
   }
 
-  /** The row of this id that the view sees, or -1. */
+  /** Returns the visible row of this id, or -1. */
   int find(PointId id) {
     var row = segment.find(id, bound);
     return row >= 0 && isAlive(row) ? row : -1;
   }
 
-  /** The slot in which the segment has this vector, or -1. */
+  /** Returns the segment's slot for a vector field, or -1. */
   int slot(VectorField field) {
     return segment.layout().slot(field);
   }
 
-  /** Whether a search for indexed vectors alone passes over so many that may match. */
+  /**
+   * Returns true if an {@code indexed_only} search skips this segment: it has no graph and too many
+   * matching rows to scan.
+   */
   boolean isLeftOut(VectorField field, int slot, long matching) {
     return segment.vectors(slot) instanceof GraphSlot vectors
         && vectors.graph() == null

@@ -28,13 +28,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard in segments: one that takes rows and sealed ones. Readers use an immutable {@link
- * Snapshot} that the writer replaces after each operation; they wait for nothing.
+ * The shard engine: one appendable segment plus sealed ones. Reads never block; they use an
+ * immutable {@link Snapshot} that the writer replaces after each operation.
  */
 public final class SegmentedShard implements ShardEngine {
   /**
-   * Held while segments change: by operations, and for a moment by flushes and rewrites. Fair,
-   * since operations that follow each other closely would never let go of it.
+   * Guards segment changes. Held by operations, and briefly by flushes and merges. Fair, or
+   * back-to-back operations would starve the others.
    */
   private final ReentrantLock writing = new ReentrantLock(true);
 
@@ -66,12 +66,12 @@ public final class SegmentedShard implements ShardEngine {
     return Thresholds.of(config.optimizers(), Runtime.getRuntime().availableProcessors());
   }
 
-  /** The heap says how much memory there is for one thing. */
+  /** Creates the indexing policy, with the maximum heap as the size limit for one graph build. */
   private static VectorIndexing indexing(CollectionConfig config) {
     return new VectorIndexing(config, Runtime.getRuntime().maxMemory());
   }
 
-  /** Both parts of the shard that work beside it, under its lock. */
+  /** Callbacks from the background optimizer, which run under the shard's lock. */
   private final class OptimizerOwner implements ShardOptimizer.Owner {
     @Override
     public boolean hasFailed() {
@@ -89,7 +89,7 @@ public final class SegmentedShard implements ShardEngine {
       retryIndexes();
       var durable = flush.durable();
       if (!writer.retired().isEmpty() && current.operation() == durable.operation()) {
-        // No operation will bring about a flush, and the old files should go.
+        // No pending operation will trigger a flush, so flush now to delete the old files.
         startFlush(durable.replicaState());
       }
     }
@@ -114,10 +114,10 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   /**
-   * Opens the shard in {@code folder}, or makes an empty one there; durable on return.
+   * Opens the shard in {@code folder}, or durably creates an empty one.
    *
-   * @param config what a new shard is like; an existing one keeps the vectors it has
-   * @throws StorageException {@code Corrupt} where a file is not what was flushed
+   * @param config the collection's configuration; an existing shard retains its own vector schema
+   * @throws StorageException {@code Corrupt} if a file differs from what was flushed
    */
   public static SegmentedShard open(Path folder, CollectionConfig config, EngineSettings settings) {
     var disk = settings.disk();
@@ -186,7 +186,7 @@ public final class SegmentedShard implements ShardEngine {
         throw new StorageException(before.failure(), before);
       }
       if (operation <= current.operation()) {
-        return Optional.empty(); // a log is replayed also where only its actor was restarted
+        return Optional.empty(); // the WAL is also replayed after an actor restart
       }
       var refusal = applier.apply(new LoggedOperation(operation, stamp, update));
       current = writer.snapshot(operation);
@@ -205,7 +205,7 @@ public final class SegmentedShard implements ShardEngine {
     writing.lock();
     try {
       if (failed != null) {
-        return; // the next start forgets them
+        return; // they are purged after the next start
       }
       if (writer.forget(hltBelow, current.operation())) {
         writer.writeEnds();
@@ -264,7 +264,7 @@ public final class SegmentedShard implements ShardEngine {
     try {
       settings.background().execute(this::buildMissingIndexes);
     } catch (RejectedExecutionException _) {
-      // The node is going down.
+      // The node is shutting down.
     }
   }
 
@@ -309,7 +309,7 @@ public final class SegmentedShard implements ShardEngine {
     }
   }
 
-  /** Has the files of sealed segments be where they are wanted, soon. */
+  /** Applies the memory residency settings to sealed segments, in the background. */
   private void placeFiles(boolean isNew) {
     var sealed = current.segments().stream().filter(view -> view.segment().isSealed()).toList();
     if (sealed.isEmpty()) {
@@ -325,7 +325,7 @@ public final class SegmentedShard implements ShardEngine {
                           SegmentMemory.place(
                               view.segment(), view.indexing(), isNew, optimizer::isClosed)));
     } catch (RejectedExecutionException _) {
-      // The node is going down.
+      // The node is shutting down.
     }
   }
 

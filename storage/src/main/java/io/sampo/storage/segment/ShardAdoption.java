@@ -12,27 +12,28 @@ import java.util.Objects;
 import java.util.function.BinaryOperator;
 import java.util.function.IntUnaryOperator;
 
-/** Gives a shard the frozen files of another one, with all indexes, in the place of its own. */
+/** Replaces a shard's data with the files of another shard's snapshot, including its indexes. */
 public final class ShardAdoption {
   private static final Disk DISK = LocalDisk.INSTANCE;
 
   private ShardAdoption() {}
 
   /**
-   * The next {@linkplain SegmentedShard#open opening} finds the other's data. A crash leaves the
-   * shard with the old data or with the new ones.
+   * Installs the snapshot for the next {@linkplain SegmentedShard#open open}. Atomic: after a crash
+   * the shard has either the old or the new data.
    *
-   * @param folder of a shard that is closed
-   * @param frozen of the other one, validated by {@link ShardCheck}; not needed any more afterwards
-   * @param replicaState what is to be kept, from what the shard keeps and what the other one kept
-   * @throws StorageException where a file cannot be read or written; then nothing has changed
+   * @param folder directory of the shard, which must be closed
+   * @param frozen the snapshot directory, validated by {@link ShardCheck}; may be deleted
+   *     afterwards
+   * @param replicaState combines the shard's own replica state with the snapshot's
+   * @throws StorageException on an I/O error, which leaves the shard unchanged
    */
   public static void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState) {
     var file = folder.resolve(Manifest.NAME);
     var own = ManifestCodec.decode(file, DISK.read(file));
     var from = frozen.resolve(Manifest.NAME);
     var other = ManifestCodec.decodeCopy(from, DISK.read(from));
-    // Dense numbers: adding the other's to its own would double them with every restore.
+    // Renumber consecutively: adding an offset would double the numbers with every restore.
     var numbers = new HashMap<Integer, Integer>();
     other.allSegments().stream()
         .map(Manifest.SegmentEntry::number)
@@ -60,8 +61,8 @@ public final class ShardAdoption {
   }
 
   /**
-   * Whether frozen files tell which operations are in them, as whoever adopts them must know; those
-   * of the first snapshots do not.
+   * Returns true if the snapshot records which operations it contains, as adoption requires.
+   * Snapshots of the first release do not.
    */
   public static boolean isComplete(Path frozen) {
     var file = frozen.resolve(Manifest.NAME);
@@ -84,7 +85,7 @@ public final class ShardAdoption {
   }
 
   private static void link(Path from, Path to, SegmentFiles files) {
-    DISK.delete(to); // of an adoption that a crash has ended
+    DISK.delete(to); // left over if an earlier adoption crashed
     DISK.createFolder(to);
     for (var name : files.extents().keySet()) {
       WholeFiles.link(from.resolve(name), to.resolve(name));

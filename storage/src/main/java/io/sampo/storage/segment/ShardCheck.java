@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * A copy of a shard from a snapshot, a backup or another peer that has been validated. Checksums
- * only prove that files arrived as they were sent; this check proves that they can be served.
+ * A validated copy of a shard from a snapshot, a backup or another peer. Checksums only prove that
+ * files arrived intact; this check proves that they can be served.
  */
 public final class ShardCheck {
   private final Manifest manifest;
@@ -25,10 +25,10 @@ public final class ShardCheck {
   }
 
   /**
-   * Opens each segment of a frozen shard in turn and reads all of it. Blocks.
+   * Validates a shard snapshot by reading every segment in full. Blocking.
    *
-   * @throws StorageException {@code Corrupt} if the copy is invalid; any other failure is that of
-   *     the local disk
+   * @throws StorageException {@code Corrupt} if the copy is invalid; any other failure is a local
+   *     disk error
    */
   public static ShardCheck of(Path frozen) {
     var file = frozen.resolve(Manifest.NAME);
@@ -38,7 +38,7 @@ public final class ShardCheck {
     return of(frozen, ManifestCodec.decodeCopy(file, LocalDisk.INSTANCE.read(file)));
   }
 
-  /** The same for files whose manifest is not written yet. */
+  /** Validates a snapshot whose manifest is not on disk yet. */
   static ShardCheck of(Path frozen, Manifest manifest) {
     attempt(
         frozen.resolve(Manifest.NAME),
@@ -54,7 +54,9 @@ public final class ShardCheck {
     return new ShardCheck(manifest);
   }
 
-  /** The readers of the files trust them, so bad content surfaces as any runtime exception. */
+  /**
+   * Runs a check and reports any runtime exception as corruption, as file readers do not validate.
+   */
   private static void attempt(Path subject, Runnable check) {
     try {
       check.run();
@@ -72,14 +74,14 @@ public final class ShardCheck {
     return new StorageException(new StorageFailure.Corrupt(file, 0, detail));
   }
 
-  /** What the replica stored with the files; empty in snapshots of the first release. */
+  /** Returns the stored replica state, which is empty in snapshots of the first release. */
   public byte[] replicaState() {
     return manifest.replicaState();
   }
 
   /**
-   * Whether the shard has the vectors of a collection. Either side may have additional ones: a
-   * vector is added or dropped in the catalog first and in the shards afterwards.
+   * Returns true if the shard's vectors are compatible with a collection's. Either side may have
+   * extra ones, because a vector is added or dropped in the catalog before the shards.
    */
   public boolean matches(Map<String, NewVector> vectors) {
     var fields = manifest.schema().fields();

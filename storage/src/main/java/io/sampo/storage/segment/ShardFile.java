@@ -12,18 +12,18 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * A file of a frozen shard.
+ * One file of a shard snapshot.
  *
- * @param path below the shard's folder, with {@code /} between names
- * @param key made of its checksums and those of the points of its segment: files of two shards that
- *     have one key are equal
- * @param settled whether nothing is ever written behind its extent
+ * @param path relative to the shard directory, separated by {@code /}
+ * @param key a content key, derived from the checksums of the file and of its segment's rows; equal
+ *     keys mean equal files
+ * @param settled true if the file never grows beyond its extent
  */
 public record ShardFile(String path, String key, Extent extent, boolean settled) {
-  /** The file beside them that tells what they are. */
+  /** Name of the manifest file, which lists all other files. */
   public static final String MANIFEST = Manifest.NAME;
 
-  /** All but the manifest itself. */
+  /** Returns the files that a manifest lists. */
   public static List<ShardFile> of(byte[] manifest) {
     var files = new ArrayList<ShardFile>();
     for (var segment : ManifestCodec.decodeCopy(Path.of(Manifest.NAME), manifest).allSegments()) {
@@ -42,7 +42,7 @@ public record ShardFile(String path, String key, Extent extent, boolean settled)
     return files;
   }
 
-  /** Stands in backups, and so never changes. */
+  /** Computes the content key. Backups store it, so the algorithm must not change. */
   private static String key(Extent points, String name, Extent extent) {
     var content = sums(points) + name + " " + sums(extent);
     return UUID.nameUUIDFromBytes(content.getBytes(StandardCharsets.UTF_8)).toString();
@@ -52,10 +52,7 @@ public record ShardFile(String path, String key, Extent extent, boolean settled)
     return extent.lengthBytes() + " " + extent.blockCrcs() + " ";
   }
 
-  /**
-   * Gives a frozen file another name. What may still grow at its old place is copied, so that it
-   * does not grow at the new one.
-   */
+  /** Hard-links the file to {@code to}, or copies it if the original may still grow. */
   public void place(Path frozen, Path to) {
     if (settled && WholeFiles.size(frozen) == extent.lengthBytes()) {
       WholeFiles.link(frozen, to);
@@ -64,7 +61,7 @@ public record ShardFile(String path, String key, Extent extent, boolean settled)
     }
   }
 
-  /** Whether a file is this one. */
+  /** Returns true if {@code file} has this file's length and checksums. */
   public boolean isAt(Path file) {
     return ReceivedFile.isWhole(LocalDisk.INSTANCE, file, extent);
   }

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes what has been written durable: forces the files, then puts a manifest in place that says
- * how far they are valid. One flush after the other, on the flush executor.
+ * Flushes a shard: fsyncs its files, then atomically replaces the manifest that records their valid
+ * lengths. Flushes run one at a time on the flush executor.
  */
 final class ShardFlush {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -32,17 +32,16 @@ final class ShardFlush {
     this.durable = durable;
   }
 
-  /** What the next start will find. */
+  /** Returns the last durable manifest, which a restart would load. */
   Manifest durable() {
     return durable;
   }
 
   /**
-   * Makes durable what a manifest says of these segments; to be called by the thread that holds the
-   * shard's lock.
+   * Starts a flush. Call under the shard's lock.
    *
-   * @param retired segments that the manifest no longer names: their files are removed afterwards
-   * @param owner told what came of it, on the flush executor
+   * @param retired segments absent from the manifest, which are deleted afterwards
+   * @param owner notified of the outcome on the flush executor
    */
   CompletableFuture<Long> start(
       Manifest manifest, List<Segment> segments, List<Segment> retired, Owner owner) {
@@ -68,8 +67,8 @@ final class ShardFlush {
   }
 
   /**
-   * Links the files that a manifest names into an empty folder, before a later flush removes any;
-   * to be called by the thread that holds the shard's lock.
+   * Hard-links a manifest's files into an empty directory before a later flush can delete any. Call
+   * under the shard's lock.
    */
   CompletableFuture<FrozenFiles> freeze(Manifest manifest, Path into) {
     var frozen =
@@ -78,30 +77,30 @@ final class ShardFlush {
     return frozen;
   }
 
-  /** The shard. */
+  /** Callbacks to the shard about the outcome of a flush. */
   interface Owner {
     /**
-     * Files could not be forced: nobody knows now what of them is on the disk, and a second attempt
-     * would not tell, since it finds no unwritten pages any more.
+     * Reports a failed fsync. The on-disk state is unknown, and a retry would falsely succeed
+     * because the OS has dropped the dirty pages.
      */
     void lost(StorageException failure);
 
-    /** The manifest is in place and these segments are gone. */
+    /** Reports that the manifest is durable and the given segments are deleted. */
     void flushed(List<Segment> gone);
   }
 
-  /** Waits for the flush under way, as long as a disk may take and no longer. */
+  /** Waits for the running flush, up to a timeout. */
   void await() {
     try {
       last.get(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException _) {
-      // Whoever started it is told; files are closed now in any case.
+      // The flush's caller receives the error; the files are closed regardless.
     }
   }
 
-  /** Forces the files of {@code segments}, then replaces the manifest, on this thread. */
+  /** Synchronously fsyncs the segments' files and replaces the manifest. */
   void writeNow(Manifest manifest, List<Segment> segments) {
     force(segments);
     replace(manifest);
@@ -119,7 +118,7 @@ final class ShardFlush {
     durable = manifest;
   }
 
-  /** Removes what no manifest names: left by a crash, or by segments that were merged. */
+  /** Deletes segment directories that the manifest does not list, left by a crash or a merge. */
   static void deleteOrphans(Disk disk, Path folder, @Nullable Manifest manifest) {
     var named =
         manifest == null

@@ -4,9 +4,9 @@ import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.NewVector;
 import java.util.List;
 
-/** The heap that shards and segments take whatever they hold, rounded up from heap histograms. */
+/** The fixed heap overhead of shards and segments, rounded up from heap histograms. */
 public final class ShardFootprint {
-  /** The engine, and the replica's actor with its queues. */
+  /** Overhead of the engine and of the replica actor with its queues. */
   static final long SHARD_BYTES = 16 << 10;
 
   private static final long SEGMENT_BYTES = 6 << 10;
@@ -15,7 +15,7 @@ public final class ShardFootprint {
 
   private ShardFootprint() {}
 
-  /** The bytes of one empty shard. */
+  /** Returns the heap size of one empty shard in bytes. */
   public static long of(CollectionParams params) {
     return SHARD_BYTES + ofSegment(VectorField.of(params));
   }

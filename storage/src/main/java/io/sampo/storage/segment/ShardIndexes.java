@@ -31,10 +31,10 @@ final class ShardIndexes {
   private final Tally tally;
   private final Map<JsonPath, LoggedOperation> creations = new LinkedHashMap<>();
 
-  /** With the bytes that all segments together needed. */
+  /** The failed indexes, each with the bytes that it needed across all segments. */
   private final Map<JsonPath, Failure> failures = new ConcurrentHashMap<>();
 
-  /** A merged segment lacks an index that the shard has. */
+  /** True if a merged segment lacks one of the shard's indexes. */
   private volatile boolean incomplete;
 
   ShardIndexes(Path folder, Reservation memory, Tally tally) {
@@ -51,17 +51,17 @@ final class ShardIndexes {
     return List.copyOf(creations.values());
   }
 
-  /** Takes over an index from the manifest; {@link #restore} loads it. */
+  /** Registers an index from the manifest; {@link #restore} loads it. */
   void declare(LoggedOperation creation) {
     creations.put(IndexBuild.creation(creation).field(), creation);
   }
 
-  /** The operation that created the index, {@code null} if there is none. */
+  /** Returns the operation that created the field's index, or {@code null}. */
   @Nullable LoggedOperation creation(JsonPath field) {
     return creations.get(field);
   }
 
-  /** Creates or replaces an index; readers see it in a segment whole or not at all. */
+  /** Creates or replaces an index. It becomes visible atomically per segment. */
   void create(LoggedOperation creation, List<Segment> segments) {
     var create = IndexBuild.creation(creation);
     creations.put(create.field(), creation);
@@ -75,7 +75,7 @@ final class ShardIndexes {
     segments.forEach(segment -> segment.indexes().drop(field));
   }
 
-  /** The indexes of a new segment. */
+  /** Returns empty indexes for a new segment. */
   FieldIndexes empty() {
     var indexes = FieldIndexes.empty(memory);
     schemas()
@@ -91,7 +91,7 @@ final class ShardIndexes {
     return indexes;
   }
 
-  /** Loads the indexes of the last of these segments, which is being opened. */
+  /** Loads or rebuilds the indexes of the most recently opened segment, the last in the list. */
   void restore(List<Segment> opened) {
     var segment = opened.getLast();
     var wanted = schemas();
@@ -111,7 +111,7 @@ final class ShardIndexes {
     tally.publish();
   }
 
-  /** To be called when rows were added to the group's appendable segment. */
+  /** Checks for indexes that have just failed. Call after appending rows. */
   void noticeFailures(SegmentGroup points) {
     for (var field : creations.keySet()) {
       var segment = points.appender().segment();
@@ -121,7 +121,10 @@ final class ShardIndexes {
     }
   }
 
-  /** A merge holds each index twice, so one that did not fit beside its sources may fit now. */
+  /**
+   * Handles a finished merge. An index that did not fit next to those of the sources is scheduled
+   * for a retry, as their memory is now freed.
+   */
   void merged(Segment merged, List<Segment> sources) {
     schemas()
         .forEach(
@@ -136,7 +139,7 @@ final class ShardIndexes {
             });
   }
 
-  /** Whether {@link #retry} has something to do. Any thread. */
+  /** Returns true if {@link #retry} has work to do. Thread-safe. */
   boolean isRetryDue() {
     return incomplete || failures.values().stream().anyMatch(this::mayFit);
   }
@@ -159,7 +162,10 @@ final class ShardIndexes {
     tally.publish();
   }
 
-  /** Each failed attempt raises the need, so the attempts end unless more memory is freed. */
+  /**
+   * Returns true if a failed index may fit now. Each failure raises the estimate, so retries stop
+   * unless more memory is freed.
+   */
   private boolean mayFit(Failure failure) {
     long bytes = failure.neededBytes() + failure.neededBytes() / 4;
     if (!(failure.cause() instanceof RefusedException) || !memory.tryGrow(bytes)) {
@@ -198,7 +204,7 @@ final class ShardIndexes {
         .log("{}: {}", folder, describe(field, failure));
   }
 
-  /** The reason for each index that has failed. Any thread. */
+  /** Returns an error message for each failed index. Thread-safe. */
   Map<JsonPath, String> failures() {
     var reasons = new LinkedHashMap<JsonPath, String>();
     failures.forEach((field, failure) -> reasons.put(field, describe(field, failure)));

@@ -28,14 +28,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites segments in the background, one after the other. Operations go on meanwhile: the shard's
- * lock is held only to choose the segments and to put the new one in their place.
+ * Merges and indexes segments in the background, one merge at a time. Writes continue meanwhile:
+ * the shard's lock is held only to pick the sources and to swap in the output.
  */
 final class ShardOptimizer {
-  /** Ended rows that may be caught up with under the lock: well below a millisecond. */
+  /** Maximum backlog of deletions to replay under the lock, well below 1 ms of work. */
   private static final int FEW = 1000;
 
-  /** The arrays by row of a graph's build. Its links and codes are outside the heap. */
+  /** Heap per row of a graph build. Links and codes are off heap. */
   private static final int GRAPH_HEAP_BYTES_PER_ROW = 32;
 
   private static final Duration HELD_POLL = Duration.ofMillis(50);
@@ -47,7 +47,7 @@ final class ShardOptimizer {
   private final Owner owner;
   private final RewriteHistory history = new RewriteHistory();
 
-  // Guarded by the lock; volatile where other threads look.
+  // Guarded by the lock; volatile if other threads read them.
   private volatile Thresholds thresholds;
   private volatile boolean due;
   private volatile boolean triggered;
@@ -57,28 +57,28 @@ final class ShardOptimizer {
   private boolean scheduled;
   private boolean paused;
 
-  /** Changed by the one task that runs. */
+  /** Totals of completed merges. Written only by the running merge task. */
   private volatile Optimizations ended = Optimizations.NONE;
 
-  /** The shard, asked and told under its lock. */
+  /** Callbacks to the shard, invoked under its lock. */
   interface Owner {
-    /** Whether a failure forbids any change. */
+    /** Returns true if a storage failure has made the shard read-only. */
     boolean hasFailed();
 
-    /** The shard as it is now; also without the lock, as it was a moment ago. */
+    /** Returns the current view. Without the lock it may be slightly stale. */
     Snapshot view();
 
-    /** The segments are others now. */
+    /** Reports that the set of segments has changed. */
     void segmentsChanged();
   }
 
-  /** The rewrite under way. */
+  /** The state of the running merge. */
   private static final class Running {
     private final SegmentMerge merge;
     private final RewriteTracker tracker;
     private final List<@Nullable GraphSettings> graphs;
 
-    /** Why it is to end early. */
+    /** The reason for cancellation, or {@code null}. */
     private volatile @Nullable String cancelled;
 
     Running(SegmentMerge merge, RewriteTracker tracker, List<@Nullable GraphSettings> graphs) {
@@ -102,12 +102,12 @@ final class ShardOptimizer {
     idle = writing.newCondition();
   }
 
-  /** Why the last rewrite failed, {@code null} if it did not. */
+  /** Returns the error of the last merge, or {@code null} if it succeeded. */
   @Nullable String error() {
     return error;
   }
 
-  /** What it means for the shard; any thread. */
+  /** Returns the shard's optimizer status. Thread-safe. */
   CollectionInfo.Status status() {
     if (error != null) {
       return CollectionInfo.Status.RED;
@@ -121,17 +121,17 @@ final class ShardOptimizer {
     return CollectionInfo.Status.GREEN;
   }
 
-  /** How many segments are being rewritten; any thread. */
+  /** Returns the number of running merges, 0 or 1. Thread-safe. */
   int running() {
     return running == null ? 0 : 1;
   }
 
-  /** Rewrites that ended well; any thread. */
+  /** Returns the totals of successful merges. Thread-safe. */
   Optimizations ended() {
     return ended;
   }
 
-  /** What is done, was done and is to be done; any thread. */
+  /** Reports running, finished and queued merges. Thread-safe. */
   OptimizerReport report() {
     var now = running;
     return history.report(
@@ -141,7 +141,9 @@ final class ShardOptimizer {
         now == null ? List.of() : now.merge.sources());
   }
 
-  /** Takes over new thresholds, and what else the shard was told before; under the lock. */
+  /**
+   * Applies new thresholds and cancels a merge that new settings make obsolete. Requires the lock.
+   */
   void configure(Thresholds changed) {
     thresholds = changed;
     var now = running;
@@ -153,7 +155,7 @@ final class ShardOptimizer {
     wake();
   }
 
-  /** How graphs of the new segment are to be built, whatever its size. */
+  /** Returns the graph settings for each slot of the merge output, ignoring its size. */
   private List<@Nullable GraphSettings> graphs(SegmentMerge merge) {
     var graphs = new ArrayList<@Nullable GraphSettings>();
     for (var field : merge.merged().layout().slots()) {
@@ -162,13 +164,13 @@ final class ShardOptimizer {
     return graphs;
   }
 
-  /** After a failure, lets the next rewrite be tried; under the lock. */
+  /** Allows merges again after a failure. Requires the lock. */
   void resume() {
     paused = false;
     wake();
   }
 
-  /** Looks whether something is due; under the lock. */
+  /** Schedules a merge if one is due. Requires the lock. */
   void wake() {
     if (scheduled || closed) {
       return;
@@ -182,12 +184,12 @@ final class ShardOptimizer {
     try {
       settings.background().execute(this::run);
     } catch (RejectedExecutionException _) {
-      // The node is going down.
+      // The node is shutting down.
       scheduled = false;
     }
   }
 
-  /** What is to be rewritten, and of which group it is. */
+  /** A due merge and the segment group that it applies to. */
   private record Due(SegmentGroup group, Rewrite rewrite) {}
 
   private Optional<Due> next() {
@@ -214,13 +216,13 @@ final class ShardOptimizer {
       }
       error = null;
     } catch (CancellationException _) {
-      // `cancelled` says why
+      // `cancelled` holds the reason.
     } catch (StorageException e) {
       outcome = fail(e.failure().describe());
     } catch (RefusedException e) {
       outcome = fail(e.refusal().text());
     } catch (RuntimeException | Error e) {
-      // Not again and again: what is wrong with these segments stays wrong.
+      // Pause merging: a retry with the same segments would fail again.
       outcome = fail(e.toString());
       throw e;
     } finally {
@@ -242,7 +244,9 @@ final class ShardOptimizer {
     return buildsGraph ? GRAPH_HEAP_BYTES_PER_ROW : Integer.BYTES;
   }
 
-  /** Fails only if the bytes can never fit: a busy node would otherwise starve its merges. */
+  /**
+   * Reserves scratch memory. Fails only if it can never fit, so a busy node cannot starve merges.
+   */
   private static void reserve(Reservation scratch, long bytes) {
     try {
       scratch.grow(bytes);
@@ -254,7 +258,7 @@ final class ShardOptimizer {
     }
   }
 
-  /** Whether the new segment has come in the place of the old ones. */
+  /** Runs a merge. Returns true if its output replaced the sources. */
   private boolean rewrite(Running now) {
     var merge = now.merge;
     now.tracker.begin(Work.COPY, points(merge));
@@ -287,7 +291,7 @@ final class ShardOptimizer {
     return true;
   }
 
-  /** Without the lock. */
+  /** Blocks while the node has paused merges. Must not hold the lock. */
   private void giveWay() {
     while (!closed && settings.holdsRewrites().getAsBoolean()) {
       LockSupport.parkNanos(HELD_POLL.toNanos());
@@ -336,10 +340,7 @@ final class ShardOptimizer {
     }
   }
 
-  /**
-   * Puts the new segment in place; {@code false} if the shard was closed, failed or emptied
-   * meanwhile.
-   */
+  /** Swaps in the output. Returns false if the shard was closed, failed or reset meanwhile. */
   private boolean replace(Running now) {
     var merge = now.merge;
     while (!isOver(now)) {
@@ -365,7 +366,7 @@ final class ShardOptimizer {
       } finally {
         writing.unlock();
       }
-      // A payload index came or went meanwhile: too long a work to do under the lock.
+      // The set of payload indexes changed meanwhile; adjust it outside the lock, as that is slow.
       merge.adjust(schemas);
     }
     return false;
@@ -404,7 +405,7 @@ final class ShardOptimizer {
     return closed;
   }
 
-  /** Ends background work; returns when it has ended. Under the lock. */
+  /** Stops background work and waits for the running merge to end. Requires the lock. */
   void close() {
     closed = true;
     while (running != null) {

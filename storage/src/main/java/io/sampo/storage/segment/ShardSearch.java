@@ -12,12 +12,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A search for the best points in all segments. Cut into small parts that several threads take one
- * after the other: a thread that does not get the processor holds up one part, and not its share of
- * them all.
+ * Runs a top-k search over all segments in parallel. Threads pull small tasks from a shared list,
+ * so a descheduled thread delays one task rather than a fixed share of the work.
  */
 final class ShardSearch {
-  /** Work below which another thread costs more than it is worth. */
+  /** Minimum work per thread for parallelism to pay off. */
   private static final long SMALLEST_SHARE_NANOS = 300_000;
 
   private final List<SegmentView> views;
@@ -30,7 +29,7 @@ final class ShardSearch {
     this.usage = usage;
   }
 
-  /** Some of what a searcher has to do. */
+  /** One task: a range of a searcher's work units. */
   private record Part(Searcher searcher, int from, int to) {}
 
   CompletionStage<List<ScoredPoint>> run(Executor executor, int parallelism) {
@@ -58,9 +57,7 @@ final class ShardSearch {
     return answer;
   }
 
-  /**
-   * What further threads could take over: not the longest walk along a graph, which is one part.
-   */
+  /** Returns the work that can be parallelized: all but the longest indivisible graph search. */
   private static long sharedNanos(List<Searcher> searchers) {
     long all = 0;
     long longest = 0;
@@ -84,7 +81,7 @@ final class ShardSearch {
     return parts;
   }
 
-  /** The threads of one search. Who comes late may find nothing left; nobody waits for it. */
+  /** The shared state of a search's threads. A late thread may find no task; none waits for it. */
   private final class Workers {
     private final List<Searcher> searchers;
     private final List<Part> parts;
@@ -101,7 +98,7 @@ final class ShardSearch {
       unfinished = new AtomicInteger(parts.size());
     }
 
-    /** One thread's; what the threads have found is put together by the one that ends last. */
+    /** Runs tasks until none remain. The thread that finishes the last one merges all hits. */
     void work() {
       int number = next.getAndIncrement();
       if (number >= parts.size()) {
@@ -120,7 +117,7 @@ final class ShardSearch {
           query.deadline().check();
           var part = parts.get(number);
           part.searcher().search(part.from(), part.to(), hits, tally);
-          tally.publish(); // another thread may give the answer
+          tally.publish(); // another thread may complete the search
 
           if (unfinished.decrementAndGet() == 0) {
             found.stream().filter(other -> other != hits).forEach(hits::addAll);

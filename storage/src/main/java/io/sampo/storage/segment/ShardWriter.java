@@ -18,8 +18,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of a shard changes: its points, the tombstones of those that are gone, the vectors and
- * payload indexes it has. Used by one thread at a time.
+ * The mutable state of a shard: points, tombstones, vector schema and payload indexes. Not
+ * thread-safe.
  */
 final class ShardWriter {
   private final Path folder;
@@ -35,16 +35,16 @@ final class ShardWriter {
   private volatile VectorIndexing indexing;
   private int nextSegment;
 
-  /** See {@link Manifest#shift}. */
+  /** Offset of operation numbers from WAL positions; see {@link Manifest#shift}. */
   private long shift;
 
-  /** The latest write of every tombstone is not before this time; spares looking at all of them. */
+  /** Lower bound on the latest write time of every tombstone, which avoids needless purge scans. */
   private long tombstonesFrom = Long.MIN_VALUE;
 
-  /** The latest time of an operation that came since the start. */
+  /** The highest operation timestamp applied since startup. */
   private long newest = Long.MIN_VALUE;
 
-  /** No operation from before this time will come. */
+  /** Low watermark: no operation with an earlier timestamp will arrive. */
   private long settled = Long.MIN_VALUE;
 
   private ShardWriter(
@@ -65,7 +65,7 @@ final class ShardWriter {
     tombstones = new SegmentGroup(() -> newSegment(true), settings.sealBytes(), tally);
   }
 
-  /** A shard without points. */
+  /** Creates an empty shard. */
   static ShardWriter create(
       Path folder, EngineSettings settings, VectorSchema schema, VectorIndexing indexing) {
     var writer = new ShardWriter(folder, settings, schema, indexing, 0);
@@ -78,7 +78,7 @@ final class ShardWriter {
     return writer;
   }
 
-  /** The shard that a manifest describes. */
+  /** Opens the shard that a manifest describes. */
   static ShardWriter open(
       Path folder, EngineSettings settings, Manifest manifest, VectorIndexing indexing) {
     var writer =
@@ -101,7 +101,7 @@ final class ShardWriter {
       indexes.restore(opened);
     }
     manifest.tombstones().forEach(entry -> reopen(tombstones, entry, Layout.TOMBSTONES));
-    // The appendable segment may be of a time when some kind of vector was not kept yet.
+    // A segment written by an older release may lack slots for some vector types.
     if (!points.appender().segment().layout().holds(schema.fields())) {
       points.roll();
     }
@@ -123,7 +123,7 @@ final class ShardWriter {
     return segment.reserving(memory);
   }
 
-  /** Where rows of points are added, and clients see no more of them than they should. */
+  /** Creates an appendable point segment with the current deferral limits. */
   private Segment newAppendable() {
     var segment = newSegment(false);
     segment.seen().limit(Deferral.limits(indexing, segment.layout()));
@@ -139,7 +139,7 @@ final class ShardWriter {
     return schema;
   }
 
-  /** How vectors are to be indexed; any thread. */
+  /** Returns the vector indexing policy. Thread-safe. */
   VectorIndexing indexing() {
     return indexing;
   }
@@ -147,59 +147,59 @@ final class ShardWriter {
   void indexing(VectorIndexing changed) {
     var layout = Layout.points(schema.fields());
     if (!Arrays.equals(Deferral.limits(indexing, layout), Deferral.limits(changed, layout))) {
-      // What was kept from clients by the old settings might never be due for a graph by the new.
+      // Under the new settings the deferred rows might never be indexed, so reveal them now.
       points.deferral().release(points.segments());
     }
     indexing = changed;
     schema = schema.withModifiersOf(changed.config().params());
   }
 
-  /** What was read and written; any thread. */
+  /** Returns the shard's I/O usage meter. Thread-safe. */
   UsageMeter usage() {
     return usage;
   }
 
-  /** Counts what operations read and write; to be published at the end of each. */
+  /** Returns the I/O counter of write operations. Publish it after each operation. */
   Tally tally() {
     return tally;
   }
 
-  /** The points that are there. */
+  /** Returns the segments of existing points. */
   SegmentGroup points() {
     return points;
   }
 
-  /** Deletions, and what was written of points that are not there. */
+  /** Returns the segments of tombstones: deletions, and updates to absent points. */
   SegmentGroup tombstones() {
     return tombstones;
   }
 
-  /** Both. */
+  /** Returns the point group and the tombstone group. */
   List<SegmentGroup> groups() {
     return List.of(points, tombstones);
   }
 
-  /** The segments of both. */
+  /** Returns all point and tombstone segments. */
   List<Segment> segments() {
     var all = new ArrayList<>(points.segments());
     all.addAll(tombstones.segments());
     return all;
   }
 
-  /** Writes the rows that were added, and ends those that they replace. */
+  /** Writes the buffered rows and deletes the rows that they supersede. */
   void write(long operation) {
     points.write(operation);
     tombstones.write(operation);
     indexes.noticeFailures(points);
   }
 
-  /** Writes which rows have ended; the last step of an operation. */
+  /** Writes the deletion logs. This is the last step of an operation. */
   void writeEnds() {
     points.writeEnds();
     tombstones.writeEnds();
   }
 
-  /** Closes appendable segments that are large enough, and begins new ones. */
+  /** Rolls each appendable segment that has reached the seal threshold. */
   void sealWhenLarge() {
     points.sealWhenLarge();
     tombstones.sealWhenLarge();
@@ -207,7 +207,7 @@ final class ShardWriter {
 
   void createVector(String name, NewVector definition) {
     schema = schema.with(name, definition).withModifiersOf(indexing.config().params());
-    // The appendable segment has no room for it.
+    // The appendable segment has no slot for the new vector.
     points.roll();
   }
 
@@ -219,24 +219,24 @@ final class ShardWriter {
     return indexes;
   }
 
-  /** An operation of this time is applied. */
+  /** Records the timestamp of an applied operation. */
   void saw(long hlt) {
     newest = Math.max(newest, hlt);
   }
 
-  /** Before this time nothing will come any more, so no stamp of a cell need be kept. */
+  /** Returns the low watermark. Per-field stamps older than it can be dropped. */
   long settled() {
     return settled;
   }
 
   /**
-   * Ends tombstones of which nothing is as late as {@code hlt}. One that holds anything later stays
-   * as it is: changing it would take it from views that are being read.
+   * Purges tombstones whose stamps are all older than {@code hlt}. Others stay unchanged, as
+   * running reads may use them.
    *
-   * @return whether there were any
+   * @return true if any were purged
    */
   boolean forget(long hlt, long operation) {
-    // A time that lies ahead says nothing about what comes after this call.
+    // Cap the watermark: a future time is no promise about operations that follow this call.
     settled = Math.max(settled, Math.min(hlt, newest));
     if (hlt <= tombstonesFrom || tombstones.isEmpty()) {
       return false;
@@ -257,7 +257,7 @@ final class ShardWriter {
     return forgotten;
   }
 
-  /** Adds the tombstone of a point in the place of an older one. */
+  /** Adds a point's tombstone, superseding {@code old} if present. */
   void addTombstone(PointState state, long operation, SegmentGroup.@Nullable Location old) {
     var stamps = state.stamps();
     tombstonesFrom = Math.min(tombstonesFrom, stamps.latest().hlt());
@@ -270,7 +270,7 @@ final class ShardWriter {
         old);
   }
 
-  /** Lets go of all points and tombstones. */
+  /** Drops all points and tombstones. */
   void reset() {
     retired.addAll(points.clear());
     retired.addAll(tombstones.clear());
@@ -278,24 +278,24 @@ final class ShardWriter {
   }
 
   /**
-   * Prepares the rewrite of these segments of one group; the appendable one is closed before.
+   * Prepares a merge of segments of one group, sealing the appendable one if it is included.
    *
-   * @param operation the last one
+   * @param operation the last applied operation
    */
   SegmentMerge beginMerge(SegmentGroup group, List<Integer> numbers, long operation) {
     var sources = group.sealed(numbers);
     return new SegmentMerge(group, newSegment(group == tombstones), sources, operation);
   }
 
-  /** What payload indexes a finished rewrite should have. */
+  /** Returns the payload indexes that the merge output must have. */
   Map<JsonPath, FieldSchema> schemas(SegmentMerge merge) {
     return merge.group() == tombstones ? Map.of() : indexes.schemas();
   }
 
   /**
-   * Puts a finished rewrite in the place of its sources.
+   * Replaces a merge's sources with its output.
    *
-   * @return whether they were still there
+   * @return false if the sources no longer exist
    */
   boolean replace(SegmentMerge merge) {
     if (!merge.group().contains(merge.sources())) {
@@ -312,18 +312,18 @@ final class ShardWriter {
     return true;
   }
 
-  /** Segments that no later manifest names. */
+  /** Returns the replaced segments, whose files the next flush deletes. */
   List<Segment> retired() {
     return List.copyOf(retired);
   }
 
-  /** Forgets segments whose files are gone. */
+  /** Releases retired segments whose files have been deleted. */
   void released(List<Segment> gone) {
     retired.removeAll(gone);
     gone.forEach(Segment::releaseMemory);
   }
 
-  /** Everything written so far, as readers of {@code operation} see it. */
+  /** Returns a read view of everything written up to {@code operation}. */
   Snapshot snapshot(long operation) {
     var all = views(points, operation);
     long deferred = points.deferral().count();
@@ -338,7 +338,7 @@ final class ShardWriter {
         usage);
   }
 
-  /** The part of a segment that clients see. */
+  /** Returns the client-visible version of a view, without deferred rows. */
   private SegmentView seen(SegmentView view) {
     var seen = view.segment().seen();
     return new SegmentView(
@@ -361,7 +361,7 @@ final class ShardWriter {
     return views;
   }
 
-  /** What a flush of everything written so far has to say. */
+  /** Returns the manifest for a flush of everything written so far. */
   Manifest manifest(long operation, byte[] replicaState) {
     return new Manifest(
         operation,
@@ -389,7 +389,7 @@ final class ShardWriter {
   }
 
   void close() {
-    // Readers keep the last view while the shard is reopened, and both would not fit.
+    // Readers hold the last view while the shard reopens, and two sets of indexes may not fit.
     segments().forEach(segment -> segment.indexes().unloadAll());
     segments().forEach(Segment::close);
     retired.forEach(Segment::close);

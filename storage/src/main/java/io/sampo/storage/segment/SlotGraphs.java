@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The graphs of a segment's dense vectors, which are there or come once the segment is sealed. One
- * thread gives them, any thread uses them.
+ * The graph indexes of one dense vector slot, built once the segment is sealed. Set by one thread,
+ * read by any.
  */
 final class SlotGraphs {
   private final VectorField field;
@@ -28,12 +28,12 @@ final class SlotGraphs {
     this.field = field;
   }
 
-  /** Of all rows; or of groups, where the user wants no other. */
+  /** Returns the graph of all rows, or the per-group graph if {@code m} is 0, or {@code null}. */
   @Nullable GraphIndex main() {
     return main;
   }
 
-  /** Links within groups, where the user wants them beside a graph of all rows. */
+  /** Returns the per-group graph that complements the main graph, or {@code null}. */
   @Nullable GraphIndex groups() {
     return groups;
   }
@@ -50,7 +50,7 @@ final class SlotGraphs {
     return files;
   }
 
-  /** Takes those that are there from their files. */
+  /** Opens the graphs that exist on disk. */
   void open(Place place, SegmentFiles files, VectorRows rows) {
     main = open(place, files, SegmentFiles.graph(field), rows);
     groups = open(place, files, SegmentFiles.groups(field), rows);
@@ -65,12 +65,12 @@ final class SlotGraphs {
   }
 
   /**
-   * Builds those that the vectors should have.
+   * Builds the graphs that the settings call for.
    *
-   * @param bytes of all vectors
-   * @param members rows that have one
-   * @param known what older graphs say
-   * @throws java.util.concurrent.CancellationException when it was cancelled
+   * @param bytes total size of the vectors
+   * @param members the rows that have the vector
+   * @param known the source segments' graphs, whose links may be reused
+   * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
   void build(
       Place place,
@@ -113,14 +113,14 @@ final class SlotGraphs {
     }
   }
 
-  /** No more threads than the user wants; 0 leaves it to the budget of the node. */
+  /** Applies {@code max_indexing_threads}; 0 means the node's own limit. */
   private static Workers allowed(Workers workers, @Nullable Long most) {
     return most == null || most == 0 || most >= workers.threads()
         ? workers
         : new Workers(workers.executor(), most.intValue(), workers.cancelled());
   }
 
-  /** Whether they should be others. */
+  /** Returns true if the graphs are unreliable or do not match the current settings. */
   boolean areOutdated(VectorIndexing indexing, long bytes) {
     var built = main;
     if (built == null) {

@@ -32,15 +32,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard after one operation. Segments only grow and rows only end, both with the number of the
- * operation, so that this stays true whatever comes later.
+ * An immutable read view of a shard as of one operation. Appends and deletions carry operation
+ * numbers, so later writes do not affect it.
  *
- * @param operation the last operation that is contained
- * @param segments of points, oldest first
- * @param seen the same as clients see them, see {@link Deferral}
- * @param deferred how many points clients do not see as they are
- * @param tombstones segments of points that are not there; reads of points never see them
- * @param usage told what is read
+ * @param operation the last operation included
+ * @param segments the point segments, oldest first
+ * @param seen the same segments without deferred rows; see {@link Deferral}
+ * @param deferred number of points whose latest version is hidden from clients
+ * @param tombstones the tombstone segments, which point reads ignore
+ * @param usage meters the bytes read
  */
 record Snapshot(
     long operation,
@@ -52,7 +52,7 @@ record Snapshot(
     EngineSettings settings,
     UsageMeter usage)
     implements LocalView {
-  /** The object, and its places in a growing list and in the sort. */
+  /** Heap per collected id: the object plus its slots in the growing list and the sort. */
   private static final int BYTES_PER_LISTED_ID = 40;
 
   Snapshot {
@@ -145,7 +145,7 @@ record Snapshot(
         : hits.thenApply(found -> complete(found, search.payload(), search.vectors(), deadline));
   }
 
-  /** Points that clients see. */
+  /** Returns the number of points visible to clients. */
   long pointCount() {
     return seen.stream().mapToLong(SegmentView::live).sum();
   }
@@ -269,7 +269,7 @@ record Snapshot(
     var all = new ArrayList<>(segments);
     all.addAll(tombstones);
     var states = new ArrayList<PointState>();
-    // The walk begins with the id that is left out.
+    // The scroll starts at `after`, which is skipped, so read one extra row.
     var rows = after == null ? limit : limit + 1;
     try (var tally = usage.tally()) {
       var scroll = new SegmentScroll(all, among, after, rows, deadline, tally);

@@ -21,9 +21,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sparse vectors and their inverted index: in a file once the segment was rewritten, until then in
- * memory, made when first asked for and extended when rows have come. If that does not fit into the
- * memory budget, each search collects the postings of its own indices.
+ * Stores one named sparse vector of a segment with its inverted index. A merged segment has the
+ * index on disk; otherwise it is built lazily in memory. If it exceeds the memory budget, each
+ * search collects the postings of its own dimensions.
  */
 final class SparseSlot extends VectorSlot {
   private static final int RESERVATION_STEP_BYTES = 16 << 10;
@@ -34,10 +34,10 @@ final class SparseSlot extends VectorSlot {
   private volatile Reservation memory = Reservation.UNLIMITED;
   private long reservedBytes;
 
-  /** {@code null} once its memory was denied or released. */
+  /** The in-memory index; {@code null} once its memory was denied or released. */
   private volatile @Nullable GrowingIndex growing = new GrowingIndex();
 
-  /** Rows in the growing index; who has read it sees them there. */
+  /** Number of rows in the in-memory index. The volatile write publishes their postings. */
   private volatile int indexed;
 
   private volatile @Nullable PostingsFile file;
@@ -57,7 +57,7 @@ final class SparseSlot extends VectorSlot {
     return new SparseSlot(field, files.variableRows(place, field, growing));
   }
 
-  /** To be called before the first search. */
+  /** Sets the reservation for the in-memory index. Call before the first search. */
   void reserveFrom(Reservation reservation) {
     memory = reservation;
   }
@@ -66,12 +66,12 @@ final class SparseSlot extends VectorSlot {
     return rows;
   }
 
-  /** How many weights of ended rows the index still has. */
+  /** Returns the counts of postings that belong to deleted rows. */
   EndedWeights ended() {
     return ended;
   }
 
-  /** An index of at least the rows below {@code bound} and at least the {@code wanted} indices. */
+  /** Returns an index covering at least the rows below {@code bound} and the wanted dimensions. */
   InvertedIndex upTo(int bound, int[] wanted, Deadline deadline) {
     var written = file;
     if (written != null) {
@@ -119,7 +119,7 @@ final class SparseSlot extends VectorSlot {
     return index;
   }
 
-  /** Drops the index in memory; searches that use it can finish. */
+  /** Drops the in-memory index. Running searches can finish. */
   synchronized void releaseMemory() {
     growing = null;
     memory.shrink(reservedBytes);

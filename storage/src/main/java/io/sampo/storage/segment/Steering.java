@@ -8,16 +8,18 @@ import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;
 
-/** What a walk along a graph compares its query with. */
+/** How a graph search scores rows: by original vectors, quantized vectors or MaxSim. */
 sealed interface Steering {
-  /** What a walk of that width takes on one thread, roughly. */
+  /** Returns the estimated single-thread cost of a search with this ef. */
   long costNanos(NearestQuery query, GraphIndex graph, int ef);
 
-  /** Tells the best rows, and returns about how many bytes were compared. */
+  /**
+   * Searches the graph, passes the top rows to {@code hits} and returns the estimated bytes read.
+   */
   long walk(
       NearestQuery query, GraphIndex graph, int ef, Scope scope, int wanted, GraphIndex.Hits hits);
 
-  /** Vectors as they are. */
+  /** Scores rows by their original vectors. */
   record Vectors() implements Steering {
     @Override
     public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
@@ -37,7 +39,7 @@ sealed interface Steering {
     }
   }
 
-  /** The compact rows of quantized vectors: scores are estimates. */
+  /** Scores rows approximately, by their quantized vectors. */
   record Quantized() implements Steering {
     @Override
     public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
@@ -57,19 +59,19 @@ sealed interface Steering {
     }
   }
 
-  /** All vectors of a point (MaxSim), along links that were chosen by their means. */
+  /** Scores rows by MaxSim, on a graph built from the points' mean vectors. */
   record Multivectors(MultiSlot vectors) implements Steering {
-    /** Such links lead less straight to the best, so that a walk has to be wider. */
+    /** Multiplier for ef, as links between mean vectors guide a MaxSim search less precisely. */
     private static final int WIDER = 2;
 
-    /** Rows between two looks at the clock. */
+    /** Rows between deadline checks. */
     private static final int CHECK_EVERY = 32;
 
     private static int width(GraphIndex graph, int ef) {
       return (int) Math.min((long) WIDER * ef, graph.linked());
     }
 
-    /** About half of a row's links lead to rows that the walk has not met. */
+    /** Estimates the rows scored. About half of a row's links lead to unvisited rows. */
     private static long compared(GraphIndex graph, int ef) {
       return Math.min((long) width(graph, ef) * graph.settings().m(), graph.linked());
     }

@@ -15,9 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the points whose texts have the rarest words of a text, often and among few others. What is
- * rare is told by all segments together. Where the elements of an array are texts of their own, a
- * point is as good as its best one. One thread.
+ * Ranks points by BM25 on a text index, with statistics from all segments. If array elements are
+ * separate documents, a point gets the score of its best element. Not thread-safe.
  */
 final class TextRanking {
   private static final int CHECK_EVERY = 1 << 10;
@@ -28,7 +27,7 @@ final class TextRanking {
   private final Tally tally;
   private final List<TermRows> words = new ArrayList<>();
 
-  /** Texts in the corpus, their tokens, and how many of them have each word. */
+  /** Corpus statistics: documents, total tokens, and the document frequency of each query term. */
   private long texts;
 
   private long tokens;
@@ -69,7 +68,7 @@ final class TextRanking {
     return points;
   }
 
-  /** Refuses a field whose texts cannot be ranked. */
+  /** Returns the postings of the query terms. Rejects a field without a scoring text index. */
   private TermRows words(SegmentView view) {
     var ranked =
         IndexBuild.forRead(view, search.field(), deadline, tally)
@@ -141,7 +140,7 @@ final class TextRanking {
           double norm = search.k() * (1 - search.b() + search.b() * relative);
           double score = 0;
           for (int word = 0; word < times.length; word++) {
-            if (times[word] > 0) { // else nothing would be divided by nothing where k is 0
+            if (times[word] > 0) { // avoids 0/0 when k is 0
               score += rarity[word] * times[word] * (search.k() + 1) / (times[word] + norm);
             }
           }
@@ -150,7 +149,7 @@ final class TextRanking {
     best.end();
   }
 
-  /** Offers each row once, with the best score of its documents, which come together. */
+  /** Offers each row once, with the best score of its documents, which arrive consecutively. */
   private static final class BestOfRow {
     private final int segment;
     private final MatchingRows matching;

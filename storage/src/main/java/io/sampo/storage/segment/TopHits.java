@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The best rows seen so far, at most {@code limit}: a heap with the worst at its root. Of equal
- * scores the larger id is better where larger scores are, else the smaller. One thread.
+ * Collects the top {@code limit} rows in a min-heap. Ties go to the larger id if {@code
+ * largerIdFirst}, otherwise to the smaller. Not thread-safe.
  */
 final class TopHits {
   private static final int INITIAL = 64;
@@ -23,14 +23,16 @@ final class TopHits {
   private int size;
   private float floor;
 
-  /** For a limit that is too small to be worth a reservation. */
+  /** Creates a collector without memory accounting, for small limits. */
   TopHits(List<SegmentView> views, int limit, boolean largerIdFirst, float atLeast) {
     this(views, limit, largerIdFirst, atLeast, Reservation.UNLIMITED);
   }
 
   /**
-   * @param atLeast lower scores are of no interest
-   * @param memory grows with the hits that are found, whatever the limit
+   * Creates a collector.
+   *
+   * @param atLeast the minimum score of a hit
+   * @param memory charged for the hits actually collected, not for the limit
    */
   TopHits(
       List<SegmentView> views,
@@ -50,12 +52,12 @@ final class TopHits {
     rows = new int[capacity];
   }
 
-  /** For other scores of the same rows, of which all are of interest. */
+  /** Creates an empty collector for the same segments, with another limit and no minimum score. */
   TopHits another(int most) {
     return new TopHits(views, most, largerIdFirst, Float.NEGATIVE_INFINITY, memory);
   }
 
-  /** A score below this one is not worth an {@link #offer}. */
+  /** Returns the minimum competitive score. Callers skip {@link #offer} below it. */
   float floor() {
     return floor;
   }
@@ -76,7 +78,7 @@ final class TopHits {
     return rows[index];
   }
 
-  /** Takes a row in if it is good enough. NaN counts as the best score. */
+  /** Adds a row if it is among the best so far. NaN ranks highest. */
   void offer(float score, int segment, int row) {
     if (size < limit) {
       if (size == scores.length) {
@@ -153,7 +155,7 @@ final class TopHits {
     }
   }
 
-  /** How many are of a segment. */
+  /** Returns the number of hits from the given segment. */
   int countOf(int segment) {
     int count = 0;
     for (int i = 0; i < size; i++) {
@@ -162,7 +164,7 @@ final class TopHits {
     return count;
   }
 
-  /** Forgets the hits of a segment. */
+  /** Removes the hits of the given segment. */
   void drop(int segment) {
     int all = size;
     size = 0;
@@ -174,7 +176,7 @@ final class TopHits {
     }
   }
 
-  /** Takes in all hits of another part of the same search. */
+  /** Merges in the hits of another task of the same search. */
   void addAll(TopHits other) {
     for (int i = 0; i < other.size; i++) {
       if (!(other.scores[i] < floor)) {
@@ -183,7 +185,7 @@ final class TopHits {
     }
   }
 
-  /** Puts the hits in order, the best first; ends the use as a heap. */
+  /** Sorts the hits, best first. No more hits may be offered afterwards. */
   void sort() {
     int all = size;
     while (size > 1) {

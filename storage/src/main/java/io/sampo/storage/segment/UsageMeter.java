@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Adds up what a shard reads and writes, in bytes. Any thread; each counts in a {@link Tally}. */
+/**
+ * Totals the bytes that a shard reads and writes. Thread-safe; each thread counts in its own {@link
+ * Tally}.
+ */
 final class UsageMeter {
   private final Map<Counter, LongAdder> sums;
   private final @Nullable UsageAccount account;
@@ -26,12 +29,12 @@ final class UsageMeter {
     this.account = account;
   }
 
-  /** The same meter, which also tells the account of a request. */
+  /** Returns a view of this meter that also charges a request's account. */
   UsageMeter charging(UsageAccount request) {
     return new UsageMeter(sums, request);
   }
 
-  /** All that was published. */
+  /** Returns the totals published so far. */
   ShardFigures.Usage usage() {
     return new ShardFigures.Usage(
         of(Counter.VECTOR_IO_READ).sum(),
@@ -47,14 +50,14 @@ final class UsageMeter {
     return Objects.requireNonNull(sums.get(counter));
   }
 
-  /** Counts for one thread. */
+  /** Creates a counter for one thread. */
   Tally tally() {
     return new Tally(this);
   }
 
   /**
-   * What one thread reads and writes in one call, part of a scan or operation. Plain numbers: rows
-   * are too many to tell the meter of each.
+   * Single-thread byte counters for one task or operation. They batch updates, as updating the
+   * shared meter for each row would be too slow.
    */
   static final class Tally implements AutoCloseable {
     private final UsageMeter meter;
@@ -98,7 +101,7 @@ final class UsageMeter {
       vectorsCompared += bytes;
     }
 
-    /** Tells the meter what was counted, and begins anew. */
+    /** Adds the counts to the meter and resets them. */
     void publish() {
       vectorsRead = add(vectorsRead, Counter.VECTOR_IO_READ);
       vectorsWritten = add(vectorsWritten, Counter.VECTOR_IO_WRITE);

@@ -3,7 +3,7 @@ package io.sampo.storage.segment;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.vector.VariableRows;
 
-/** Vectors of any length. */
+/** Write buffer for variable-length vectors: sparse vectors and multivectors. */
 final class VariableBatch extends VectorBatch {
   private static final int INITIAL = 1 << 10;
 

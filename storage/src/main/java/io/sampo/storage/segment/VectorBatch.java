@@ -3,7 +3,9 @@ package io.sampo.storage.segment;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.VectorValue;
 
-/** The vectors of one name in a batch of rows, of which some may lack it. One thread. */
+/**
+ * Write buffer for one named vector in a batch of rows. Rows may lack the vector. Not thread-safe.
+ */
 abstract class VectorBatch {
   private final VectorSlot slot;
   private final WriteBuffer content;
@@ -17,31 +19,31 @@ abstract class VectorBatch {
     content = new WriteBuffer(initialBytes);
   }
 
-  /** What is written so far. */
+  /** Returns the buffered vector bytes. */
   final WriteBuffer content() {
     return content;
   }
 
-  /** What the batch takes once the next row has a vector. */
+  /** Returns the size of the batch, including padding that the next vector would add. */
   long bytes() {
     return content.position();
   }
 
-  /** Rows that have ended. */
+  /** Returns the number of completed rows. */
   final int rows() {
     return rows;
   }
 
-  /** The row's vector, as it is kept. */
+  /** Sets the current row's vector, given in stored representation. */
   final void put(VectorValue kept) {
     begin();
     slot.encode(kept, content);
   }
 
   /**
-   * The row's vector is the one of another row.
+   * Copies the current row's vector from another row.
    *
-   * @return its bytes
+   * @return its size in bytes
    */
   final long copy(VectorSlot from, int row) {
     begin();
@@ -56,7 +58,7 @@ abstract class VectorBatch {
     vectors++;
   }
 
-  /** Ends a row, which lacks the vector if none was put. */
+  /** Completes the current row, with or without a vector. */
   final void endRow() {
     if (!hasVector) {
       firstMissing = Math.min(firstMissing, rows);
@@ -67,10 +69,10 @@ abstract class VectorBatch {
   }
 
   /**
-   * Appends the rows to those of the segment.
+   * Appends the batch to the segment's files.
    *
-   * @param first number of the first one
-   * @return the bytes of their vectors
+   * @param first row number of the batch's first row
+   * @return the vector bytes written
    */
   final long write(int first) {
     var bytes = content.position();
@@ -87,15 +89,15 @@ abstract class VectorBatch {
     afterClear();
   }
 
-  /** The next byte is the first one of the vector of row {@link #rows}. */
+  /** Called before writing the vector of row {@link #rows}. */
   abstract void beforeVector();
 
-  /** A row has ended, with or without a vector. */
+  /** Called after each row, with or without a vector. */
   abstract void afterRow();
 
-  /** Takes all rows to their files. */
+  /** Appends the buffered bytes to the files. */
   abstract void append();
 
-  /** Nothing is left of the rows. */
+  /** Called after the batch is cleared. */
   abstract void afterClear();
 }

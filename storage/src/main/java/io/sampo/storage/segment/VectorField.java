@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * A named vector of a shard.
+ * A named vector in a shard's schema.
  *
- * @param number tells it from an earlier vector of the same name that was dropped
+ * @param number a unique id that distinguishes it from a dropped vector of the same name
  */
 record VectorField(int number, String name, NewVector definition) {
 
-  /** The vectors of a new collection. */
+  /** Returns the vector fields of a new collection. */
   static List<VectorField> of(CollectionParams params) {
     var fields = new ArrayList<VectorField>();
     NewVector.of(params)
@@ -29,7 +29,7 @@ record VectorField(int number, String name, NewVector definition) {
     return List.copyOf(fields);
   }
 
-  /** Dimensions of a vector; 0 where any index may have a weight. */
+  /** Returns the dimension, or 0 for a sparse vector. */
   int size() {
     return switch (definition) {
       case NewVector.Dense(var size, var _, var _, var _) -> size;
@@ -37,7 +37,7 @@ record VectorField(int number, String name, NewVector definition) {
     };
   }
 
-  /** How vectors are compared. */
+  /** Returns the distance metric; sparse vectors use the dot product. */
   Distance distance() {
     return switch (definition) {
       case NewVector.Dense(var _, var distance, var _, var _) -> distance;
@@ -45,17 +45,17 @@ record VectorField(int number, String name, NewVector definition) {
     };
   }
 
-  /** Whether points have one dense vector each. */
+  /** Returns true for a dense field that is not a multivector. */
   boolean isPlain() {
     return definition instanceof NewVector.Dense && !isMulti();
   }
 
-  /** Whether queries count by {@link InverseFrequency}. */
+  /** Returns true if queries are weighted by {@link InverseFrequency}. */
   boolean hasInverseFrequency() {
     return definition instanceof NewVector.Sparse(var modifier, var _) && modifier == Modifier.IDF;
   }
 
-  /** This field with the modifier that the collection has now; a PATCH may have changed it. */
+  /** Returns this field with the collection's current modifier, which a PATCH can change. */
   VectorField withModifierOf(CollectionParams params) {
     var configured = params.sparseVectors().get(name);
     return configured != null && definition instanceof NewVector.Sparse(var _, var datatype)
@@ -63,12 +63,12 @@ record VectorField(int number, String name, NewVector definition) {
         : this;
   }
 
-  /** Refuses a value that cannot be written to this vector. */
+  /** Rejects a value whose type or dimension does not fit this field, for a write. */
   void checkWritten(VectorValue value) {
     check(value, name.isEmpty() ? "" : " for vector '" + name + "'");
   }
 
-  /** Refuses a value that cannot be compared with this vector. */
+  /** Rejects a value whose type or dimension does not fit this field, for a query. */
   void checkQueried(VectorValue value) {
     check(value, "");
   }
@@ -106,20 +106,20 @@ record VectorField(int number, String name, NewVector definition) {
         new Refusal.BadInput("Conversion between " + kind + " and regular vectors failed"));
   }
 
-  /** How numbers lie in files; those of sparse vectors always as they are. */
+  /** Returns the on-disk number encoding. Sparse vectors always use float32. */
   RowEncoding encoding() {
     return RowEncoding.of(
         definition instanceof NewVector.Dense(var _, var _, var _, var datatype) ? datatype : null);
   }
 
-  /** A checked value as it is kept and given back. */
+  /** Converts a validated value to its stored representation: normalized and rounded as needed. */
   VectorValue kept(VectorValue value) {
     var encoding = encoding();
     boolean normalises = distance() == Distance.COSINE && !encoding.keepsLengths();
     return changed(value, row -> encoding.rounded(normalises ? Cosine.normalised(row) : row));
   }
 
-  /** A checked value as it is compared with those that are kept. */
+  /** Preprocesses a validated query vector for scoring against stored vectors. */
   VectorValue compared(VectorValue value) {
     var encoding = encoding();
     if (distance() != Distance.COSINE) {
@@ -130,7 +130,7 @@ record VectorField(int number, String name, NewVector definition) {
         : changed(value, row -> encoding.ofQuery(Cosine.normalised(row)));
   }
 
-  /** With each row of a dense vector or multivector changed, and sparse weights in order. */
+  /** Applies {@code change} to each dense vector of a value. Sparse vectors are sorted by index. */
   private VectorValue changed(VectorValue value, UnaryOperator<float[]> change) {
     return switch (value) {
       case VectorValue.Dense(var values) when isMulti() ->
@@ -153,7 +153,7 @@ record VectorField(int number, String name, NewVector definition) {
         && multivector;
   }
 
-  /** The numbers of a checked dense vector. */
+  /** Unwraps a value that was validated as dense. */
   static float[] dense(VectorValue checked) {
     if (checked instanceof VectorValue.Dense(var values)) {
       return values;
@@ -161,7 +161,7 @@ record VectorField(int number, String name, NewVector definition) {
     throw new IllegalStateException("not checked: " + checked);
   }
 
-  /** A checked multivector as it is kept. */
+  /** Casts a value that was validated as a multivector. */
   static VectorValue.Multi multi(VectorValue checked) {
     if (checked instanceof VectorValue.Multi multi) {
       return multi;
@@ -169,7 +169,7 @@ record VectorField(int number, String name, NewVector definition) {
     throw new IllegalStateException("not checked: " + checked);
   }
 
-  /** A checked sparse vector. */
+  /** Casts a value that was validated as sparse. */
   static VectorValue.Sparse sparse(VectorValue checked) {
     if (checked instanceof VectorValue.Sparse sparse) {
       return sparse;

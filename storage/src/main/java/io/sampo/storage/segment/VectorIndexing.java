@@ -12,17 +12,16 @@ import io.sampo.storage.schema.QuantizationConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a collection wants its vectors to be indexed.
+ * Derives vector index settings from a collection's configuration.
  *
- * @param mostCodedBytes what a graph with codes may take: it is built in memory
- * @param payloads indexes of the segment that it is about, if it is about one
+ * @param mostCodedBytes size limit of a graph with inline codes, which is built in memory
+ * @param payloads the payload indexes of the segment in question, if any
  */
 record VectorIndexing(CollectionConfig config, long mostCodedBytes, FieldIndexes payloads) {
   private static final long KILO = 1024;
 
   /**
-   * Dimensions from which on codes beside links pay: below, the few bits of a code say too little,
-   * and a vector is hardly longer than its code.
+   * Minimum dimension for inline codes. Below it, 1-bit codes are too imprecise and save little.
    */
   private static final int CODED_SIZE = 64;
 
@@ -30,12 +29,14 @@ record VectorIndexing(CollectionConfig config, long mostCodedBytes, FieldIndexes
     this(config, mostCodedBytes, FieldIndexes.empty());
   }
 
-  /** The same of a segment. */
+  /** Returns this policy for a specific segment. */
   VectorIndexing of(Segment segment) {
     return new VectorIndexing(config, mostCodedBytes, segment.indexes());
   }
 
-  /** The settings of a vector, its own over those of the collection. */
+  /**
+   * Returns a field's effective HNSW settings: its own, then the collection's, then the defaults.
+   */
   HnswConfig hnsw(VectorField field) {
     var params = config.params().vectors().byName().get(field.name());
     var own = params == null ? null : params.hnswConfig();
@@ -43,14 +44,16 @@ record VectorIndexing(CollectionConfig config, long mostCodedBytes, FieldIndexes
     return own == null ? all : own.over(all);
   }
 
-  /** The graph that so many bytes of a vector should have, {@code null} if none. */
+  /** Returns the graph settings for a field of this size, or {@code null} if it needs no graph. */
   @Nullable GraphSettings graphFor(VectorField field, long vectorBytes) {
     return vectorBytes == 0 || indexingBytes() == 0 || vectorBytes < indexingBytes()
         ? null
         : graph(field, vectorBytes);
   }
 
-  /** How a graph of a vector is to be built, {@code null} if there is to be none. */
+  /**
+   * Returns the graph settings regardless of the indexing threshold, or {@code null} if disabled.
+   */
   @Nullable GraphSettings graph(VectorField field, long vectorBytes) {
     var hnsw = hnsw(field);
     return orZero(hnsw.m()) > 0
@@ -58,7 +61,7 @@ record VectorIndexing(CollectionConfig config, long mostCodedBytes, FieldIndexes
         : groups(field, vectorBytes);
   }
 
-  /** The same of links within groups beside a graph of all rows. */
+  /** Returns the settings of the per-group graph that complements the main one, or {@code null}. */
   @Nullable GraphSettings groupsBeside(VectorField field, long vectorBytes) {
     return orZero(hnsw(field).m()) > 0 ? groups(field, vectorBytes) : null;
   }
@@ -79,11 +82,12 @@ record VectorIndexing(CollectionConfig config, long mostCodedBytes, FieldIndexes
         (int) Math.min(m, Integer.MAX_VALUE / 2),
         Math.clamp(orZero(hnsw.efConstruct()), 1, 1 << 20),
         isCoded,
-        isCoded ? 0 : CompactVectors.bits(field, quantization(field)), // codes serve for both
+        // inline codes double as quantization
+        isCoded ? 0 : CompactVectors.bits(field, quantization(field)),
         group);
   }
 
-  /** Of a vector, its own over that of the collection. */
+  /** Returns the field's quantization settings, which default to the collection's. */
   @Nullable QuantizationConfig quantization(VectorField field) {
     var params = config.params().vectors().byName().get(field.name());
     return params == null || params.quantizationConfig() == null
@@ -92,9 +96,9 @@ record VectorIndexing(CollectionConfig config, long mostCodedBytes, FieldIndexes
   }
 
   /**
-   * Where nobody has said, codes lie beside the links unless the graph is to stay on the disk or
-   * vectors are to take little memory: they make it as large as the vectors, and searches several
-   * times faster as long as it is in memory. As in Qdrant, {@code inline_storage: true} is ignored
+   * Returns true if the graph stores 1-bit codes inline with its links. That makes it as large as
+   * the vectors, and several times faster while in memory. It is the default unless the graph is on
+   * disk or the vectors are quantized. As in Qdrant, {@code inline_storage: true} is ignored
    * without quantization.
    */
   private boolean isCoded(VectorField field, HnswConfig hnsw) {
@@ -113,17 +117,17 @@ record VectorIndexing(CollectionConfig config, long mostCodedBytes, FieldIndexes
     return value == null ? 0 : value;
   }
 
-  /** Vectors of fewer bytes are scanned, even where there is a graph. */
+  /** Returns the size of matching vectors below which a scan is used even if a graph exists. */
   long fullScanBytes(VectorField field) {
     return bytes(orZero(hnsw(field).fullScanThreshold()));
   }
 
-  /** What may be scanned without a graph when only indexed vectors are wanted. */
+  /** Returns the most unindexed vector bytes that an {@code indexed_only} search still scans. */
   long smallScanBytes(VectorField field) {
     return Math.max(fullScanBytes(field), indexingBytes());
   }
 
-  /** Vectors of that many bytes get a graph; 0 = none do. */
+  /** Returns the vector bytes at which a segment gets a graph; 0 disables indexing. */
   long indexingBytes() {
     return bytes(orZero(config.optimizers().over(OptimizersConfig.DEFAULTS).indexingThreshold()));
   }

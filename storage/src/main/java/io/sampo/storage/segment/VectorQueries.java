@@ -5,30 +5,26 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.Distance;
 
-/**
- * What a collection's shards will say to vectors that they are to compare with theirs, known before
- * they are asked.
- */
+/** Validates query vectors against a collection's schema before the request reaches its shards. */
 public final class VectorQueries {
   private final CollectionParams params;
   private final VectorSchema schema;
 
-  /** For shards of that collection. */
   public VectorQueries(CollectionParams params) {
     this.params = params;
     schema = VectorSchema.of(VectorField.of(params));
   }
 
   /**
-   * Refuses what cannot be compared.
+   * Validates a query vector.
    *
-   * @throws RefusedException for an unknown name, and another kind or size of vector
+   * @throws RefusedException for an unknown name, or a wrong vector type or dimension
    */
   public void check(String using, VectorValue value) {
     schema.require(using).checkQueried(value);
   }
 
-  /** How vectors of that name are compared; sparse ones, and unknown names, by dot product. */
+  /** Returns the named vector's metric, or the dot product for sparse vectors and unknown names. */
   public Distance distance(String using) {
     var dense = params.vectors().byName().get(using);
     return dense == null ? Distance.DOT : dense.distance();

@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The vectors a shard has at one moment.
+ * An immutable list of a shard's vector fields.
  *
- * @param nextNumber for the next new vector
+ * @param nextNumber the number for the next new field
  */
 record VectorSchema(List<VectorField> fields, int nextNumber) {
   VectorSchema {
@@ -40,7 +40,7 @@ record VectorSchema(List<VectorField> fields, int nextNumber) {
     return null;
   }
 
-  /** The vector of that name; an unknown one is refused. */
+  /** Returns the named field, or rejects the request if it does not exist. */
   VectorField require(String name) {
     var field = find(name);
     if (field == null) {
@@ -55,7 +55,7 @@ record VectorSchema(List<VectorField> fields, int nextNumber) {
     return new VectorSchema(more, nextNumber + 1);
   }
 
-  /** See {@link VectorField#withModifierOf}. */
+  /** Applies {@link VectorField#withModifierOf} to every field. */
   VectorSchema withModifiersOf(CollectionParams params) {
     return new VectorSchema(
         fields.stream().map(field -> field.withModifierOf(params)).toList(), nextNumber);

@@ -15,13 +15,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The vectors of one name in one segment: each row's as it is kept, and what finds the nearest of
- * them. One thread appends, any thread reads rows below a bound that was published to it.
+ * The storage and index of one named vector in one segment. One writer thread; any thread may read
+ * the rows below the bound of its view.
  */
 abstract sealed class VectorSlot permits GraphSlot, SparseSlot {
   private final VectorField field;
 
-  /** Rows that have the vector, ended ones included. */
+  /** Number of rows that have the vector, including deleted ones. */
   private final AtomicInteger count = new AtomicInteger();
 
   private volatile int firstMissing = Integer.MAX_VALUE;
@@ -30,7 +30,7 @@ abstract sealed class VectorSlot permits GraphSlot, SparseSlot {
     this.field = field;
   }
 
-  /** Of an empty segment. */
+  /** Creates the slot of an empty segment. */
   static VectorSlot create(Place place, VectorField field) {
     return switch (field.definition()) {
       case NewVector.Dense(var _, var _, var multivector, var _) ->
@@ -39,9 +39,7 @@ abstract sealed class VectorSlot permits GraphSlot, SparseSlot {
     };
   }
 
-  /**
-   * Of a segment as a manifest describes it, without an index; {@code growing} if rows will come.
-   */
+  /** Opens a slot from its files, without its index; for appending if {@code growing}. */
   static VectorSlot open(Place place, VectorField field, SegmentFiles files, boolean growing) {
     return switch (field.definition()) {
       case NewVector.Dense(var _, var _, var multivector, var _) ->
@@ -56,78 +54,82 @@ abstract sealed class VectorSlot permits GraphSlot, SparseSlot {
     return field;
   }
 
-  /** Rows have come. */
+  /** Records appended vectors, and the first appended row that lacks one. */
   final void added(int vectors, int missing) {
     count.addAndGet(vectors);
     firstMissing = Math.min(firstMissing, missing);
   }
 
-  /** Rows that have the vector, ended ones included; another thread may find more than it knows. */
+  /**
+   * Returns the number of rows with the vector, including deleted rows and those beyond any view.
+   */
   final int count() {
     return count.get();
   }
 
-  /** Whether all rows below {@code bound} have the vector. */
+  /** Returns true if all rows below {@code bound} have the vector. */
   final boolean allHave(int bound) {
     return bound <= firstMissing;
   }
 
-  /** A copy of the vector of a row, which must have it. */
+  /** Returns a copy of the row's vector, which must exist. */
   abstract VectorValue get(int row);
 
-  /** The same as it lies in its file. */
+  /** Returns the mapped bytes of the row's vector. */
   abstract MemorySegment memory(int row);
 
-  /** Writes a vector as it will lie in its file. */
+  /** Encodes a vector in the on-disk format. */
   abstract void encode(VectorValue kept, WriteBuffer out);
 
-  /** For the next rows. */
+  /** Creates a write buffer for this slot. */
   abstract VectorBatch newBatch();
 
-  /** Bytes of all vectors, those of ended rows included. */
+  /** Returns the size of all vectors, including those of deleted rows. */
   abstract long bytes();
 
-  /** What a vector takes, on average. */
+  /** Returns the average size of a vector in bytes, at least 1. */
   final long bytesOfOne() {
     return Math.max(1, bytes() / Math.max(1, count()));
   }
 
-  /** Compares rows with a vector that is {@linkplain VectorField#compared ready} for it. */
+  /** Returns a scorer for a {@linkplain VectorField#compared preprocessed} query vector. */
   abstract RowScorer scorer(VectorValue query);
 
-  /** {@code null} if there is none. */
+  /** Returns the main graph, or {@code null} if there is none. */
   @Nullable GraphIndex graph() {
     return null;
   }
 
-  /** All that there are: one may be beside that graph. */
+  /** Returns all graphs: the main one and the per-group one, if present. */
   List<GraphIndex> graphs() {
     return List.of();
   }
 
-  /** The files to which rows are appended, by name. */
+  /** Returns the vector data files by name. */
   abstract Map<String, AppendFile> rowFiles();
 
-  /** The files of its index, by name; none as long as there is no index. */
+  /** Returns the index files by name, or none before the index is built. */
   abstract Map<String, AppendFile> indexFiles();
 
-  /** Takes an index that is there from its file. */
+  /** Opens the index if it exists on disk. */
   abstract void openIndex(Place place, SegmentFiles files);
 
   /**
-   * Gives a sealed segment that nobody else sees yet the index that it should have.
+   * Builds the index of a sealed segment that is not yet published.
    *
-   * @param rows that have the vector
-   * @param known what older graphs say
-   * @throws java.util.concurrent.CancellationException when it was cancelled
+   * @param rows the rows that have the vector
+   * @param known the source segments' graphs, whose links may be reused
+   * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
   abstract void buildIndex(
       Place place, VectorIndexing indexing, int[] rows, List<Inheritance> known, Workers workers);
 
-  /** Bytes of vectors that have no index in a file and could have one. */
+  /**
+   * Returns the size of the vectors if they could have an on-disk index but do not, otherwise 0.
+   */
   abstract long unindexedBytes(VectorIndexing indexing);
 
-  /** Whether the index should be another one. */
+  /** Returns true if the index must be rebuilt to match the settings. */
   boolean isOutdated(VectorIndexing indexing) {
     return false;
   }

@@ -7,27 +7,26 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * What a collection's shards will say to vectors that are written, known before anything is logged:
- * the same rules as when the operation is applied.
+ * Validates written vectors against a collection's schema before they reach the WAL, by the same
+ * rules that the shards apply.
  */
 public final class VectorWrites {
   private final VectorSchema schema;
 
-  /** For shards of that collection. */
   public VectorWrites(CollectionParams params) {
     schema = VectorSchema.of(VectorField.of(params));
   }
 
   /**
-   * Refuses what cannot be stored.
+   * Validates the vectors of one point.
    *
-   * @throws RefusedException for an unknown name, and another kind or size of vector
+   * @throws RefusedException for an unknown name, or a wrong vector type or dimension
    */
   public void check(Map<String, VectorValue> vectors) {
     vectors.forEach((name, value) -> schema.require(name).checkWritten(value));
   }
 
-  /** Refuses names of vectors that are not there. */
+  /** Rejects vector names that are not in the schema. */
   public void check(Collection<String> names) {
     names.forEach(schema::require);
   }

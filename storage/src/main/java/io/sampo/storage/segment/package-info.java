@@ -1,6 +1,6 @@
 /**
- * One shard's data: appendable and sealed segments, id tracking, snapshots of them for readers.
- * Must not know replicas, peers or actors.
+ * The data of one shard: appendable and sealed segments, id lookup and immutable read views. Must
+ * not depend on replicas, peers or actors.
  */
 @NullMarked
 package io.sampo.storage.segment;

@@ -4,7 +4,7 @@ import java.io.DataInput;
 import java.io.IOException;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Bitmaps of rows. */
+/** Deserializes Roaring bitmaps of rows. */
 final class Bitmaps {
   private Bitmaps() {}
 

@@ -5,7 +5,7 @@ import io.sampo.storage.model.JsonPath;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** What indexes within one array know of its elements in the rows below a bound. Any thread. */
+/** Queries the nested indexes of one array, for the elements of rows below a bound. Thread-safe. */
 public final class ElementRows {
   private final FieldIndexes indexes;
   private final JsonPath array;
@@ -13,9 +13,9 @@ public final class ElementRows {
   private final int bound;
 
   /**
-   * Of an array with at least one index.
+   * Creates the view for an array with at least one nested index.
    *
-   * @param any index within the array
+   * @param any any index within the array
    */
   ElementRows(FieldIndexes indexes, JsonPath array, FieldIndex any, int bound) {
     this.indexes = indexes;
@@ -24,22 +24,22 @@ public final class ElementRows {
     this.bound = bound;
   }
 
-  /** How many elements there are; their numbers are those below. */
+  /** Returns the number of elements, which are numbered from 0. */
   public int count() {
     return indexes.reading(() -> any.elementsBelow(bound));
   }
 
   /**
-   * Exactly the elements that satisfy a condition, in a bitmap of the caller's own.
+   * Returns a new bitmap of exactly the elements that satisfy a condition.
    *
-   * @param condition on a field with its path from the root of the payload
-   * @return {@code null} where only a look at the payload can tell
+   * @param condition a field condition whose path starts at the payload root
+   * @return {@code null} if no index can evaluate the condition
    */
   public @Nullable RoaringBitmap matching(Condition.Field condition) {
     return indexes.elements(array, condition, bound);
   }
 
-  /** The rows that have one of these elements. */
+  /** Returns the rows that contain any of these elements. */
   public RoaringBitmap rowsOf(RoaringBitmap elements) {
     return indexes.reading(() -> any.rowsOf(elements));
   }

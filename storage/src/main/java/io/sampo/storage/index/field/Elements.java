@@ -10,29 +10,29 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The elements of an array that are objects, numbered through all rows, and the row of each. All
- * indexes within one array number them alike. Rows come ascending.
+ * Numbers the object elements of an array consecutively across rows and maps each to its row. All
+ * indexes within one array use the same numbering. Rows must be added in ascending order.
  */
 final class Elements {
   private final PathReader array;
   private final IndexMemory memory;
 
-  /** By element; replaced when it grows, so that who has it keeps what was in it. */
+  /** The row of each element. Copied on growth, so a reader's reference stays valid. */
   private int[] rows = new int[64];
 
   private int count;
 
   /**
-   * None yet.
+   * Creates an empty numbering.
    *
-   * @param array its path, with {@code []} at the end
+   * @param array the array's path, ending in {@code []}
    */
   Elements(JsonPath array, IndexMemory memory) {
     this.memory = memory;
     this.array = new PathReader(array);
   }
 
-  /** Is given an element and where it starts. */
+  /** Receives an element's number and its offset in the payload. */
   interface Visitor {
     void visit(int element, int at);
   }
@@ -58,12 +58,15 @@ final class Elements {
     rows[count++] = row;
   }
 
-  /** How many elements the rows below this one have. */
+  /** Returns the number of elements in the rows before {@code row}. */
   int below(int row) {
     return below(row, rows, count);
   }
 
-  /** The same in what {@link #rows} gave when there were {@code count}. */
+  /**
+   * Counts the elements before {@code row} in a snapshot of {@link #rows} with {@code count}
+   * entries.
+   */
   static int below(int row, int[] rows, int count) {
     int low = 0;
     int high = count;
@@ -82,19 +85,19 @@ final class Elements {
     return count;
   }
 
-  /** The row of each element, right for those that are there now; not to be changed. */
+  /** Returns the element-to-row array, valid for the current elements. Do not modify it. */
   int[] rows() {
     return rows;
   }
 
-  /** The rows that have one of these elements. */
+  /** Returns the rows that contain any of these elements. */
   RoaringBitmap rowsOf(RoaringBitmap elements) {
     var found = new RoaringBitmap();
     elements.forEach((int element) -> found.add(rows[element]));
     return found;
   }
 
-  /** How many rows have one of these elements. */
+  /** Counts the rows that contain any of these elements, within {@code among} if given. */
   int countRows(RoaringBitmap elements, @Nullable RoaringBitmap among) {
     var found = rowsOf(elements);
     return among == null ? found.getCardinality() : RoaringBitmap.andCardinality(found, among);
@@ -107,7 +110,7 @@ final class Elements {
     }
   }
 
-  /** Reads what {@link #write} wrote. */
+  /** Reads the output of {@link #write}. */
   void read(DataInput in) throws IOException {
     for (int left = in.readInt(); left > 0; left--) {
       append(in.readInt());

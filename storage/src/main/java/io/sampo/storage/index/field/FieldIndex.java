@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The index of one field: its values by row, and for any kind of index which rows have a value at
- * all and which have a null. An index within an array has the numbers of {@link Elements} in place
- * of rows; what it answers are rows all the same. Guarded by {@link FieldIndexes}.
+ * The payload index of one field: its values, and which rows have any value or a null. A nested
+ * index stores {@link Elements} numbers instead of rows, but still returns rows. Guarded by the
+ * lock of {@link FieldIndexes}.
  */
 final class FieldIndex {
-  /** The objects and initial arrays of an empty index. */
+  /** Heap size of an empty index. */
   private static final int EMPTY_BYTES = 3 << 10;
 
-  /** For the bitmaps that tell which rows have values, nulls and how many. */
+  /** Heap per row for the presence, null and value-count bitmaps. */
   private static final int BITMAP_BYTES_PER_ROW = 1;
 
   private final IndexMemory memory;
@@ -35,16 +35,16 @@ final class FieldIndex {
   private final PathReader path;
   private final ValueIndex values;
 
-  /** Of the array that the index lies in, if it does. */
+  /** The elements of the enclosing array; {@code null} unless the index is nested. */
   private final @Nullable Elements elements;
 
   /** Rows with something other than null and {@code []} at the path. */
   private final RoaringBitmap present;
 
-  /** Rows with a null, or an array with a null in it, at the path. */
+  /** Rows with a null, or an array that contains a null, at the path. */
   private final RoaringBitmap nulls;
 
-  /** {@code null} where the index was read from a file of an earlier release. */
+  /** Value counts per row; {@code null} if the index was loaded from an older file format. */
   private final @Nullable ValueCounts counts;
 
   FieldIndex(JsonPath field, FieldSchema schema, IndexMemory memory) {
@@ -100,7 +100,7 @@ final class FieldIndex {
     }
   }
 
-  /** The values in the object at a place, which has this number. */
+  /** Indexes the object at offset {@code from} under the given row or element number. */
   private void add(int row, byte[] object, int from) {
     path.visit(
         object,
@@ -146,9 +146,7 @@ final class FieldIndex {
     }
   }
 
-  /**
-   * Exactly the rows below the bound that satisfy the condition; null where only a scan can tell.
-   */
+  /** Returns exactly the matching rows below the bound, or {@code null} if a scan is needed. */
   @Nullable RoaringBitmap rows(Condition.Field condition, int bound) {
     if (condition.valuesCount() != null) {
       return counted(condition.valuesCount(), bound);
@@ -169,12 +167,12 @@ final class FieldIndex {
     return rows;
   }
 
-  /** The same, of elements, if the index lies within an array; {@code null} where it does not. */
+  /** Returns the matching elements, or {@code null} if the index is not nested or cannot decide. */
   @Nullable RoaringBitmap elements(Condition.Field condition, int bound) {
     return elements == null ? null : numbers(condition, elements.below(bound));
   }
 
-  /** How many elements there are in rows below the bound; -1 if the index lies in no array. */
+  /** Returns the number of elements in rows below the bound, or -1 if the index is not nested. */
   int elementsBelow(int bound) {
     return elements == null ? -1 : elements.below(bound);
   }
@@ -216,7 +214,7 @@ final class FieldIndex {
     return rowsOf(cut(nulls.clone(), numbersBelow(bound)));
   }
 
-  /** Rows with a value of the index's type. */
+  /** Returns the rows that have a value of the index's type. */
   RoaringBitmap indexed() {
     return elements == null ? values.indexed().clone() : elements.rowsOf(values.indexed());
   }
@@ -281,9 +279,9 @@ final class FieldIndex {
   }
 
   /**
-   * Reads what {@link #write} wrote.
+   * Reads the output of {@link #write}.
    *
-   * @param hasCounts whether it was this release
+   * @param hasCounts true if the file format includes value counts
    */
   static FieldIndex read(
       JsonPath field, FieldSchema schema, boolean hasCounts, DataInput in, IndexMemory memory)

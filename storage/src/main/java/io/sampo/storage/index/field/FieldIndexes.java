@@ -29,23 +29,23 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The payload indexes of one segment. Rows come in ascending order from one writer; any thread may
- * ask meanwhile and sees each row whole or not at all. A question holds up the writer for as long
- * as its bitmap takes, well below a millisecond per 100,000 rows; answers are the caller's own.
+ * The payload indexes of one segment. One writer adds rows in ascending order; concurrent readers
+ * see each row atomically. A query blocks the writer while it builds its bitmap, well below 1 ms
+ * per 100,000 rows, and the caller owns the result.
  *
- * <p>An index that does not fit into its memory reservation, or fails on a value, is unloaded: it
- * keeps its schema and answers nothing. Readers then get the same results from {@link #ofOneRow}.
+ * <p>An index that exceeds its memory reservation or fails on a value is unloaded: only its schema
+ * remains. Readers then get the same results from {@link #ofOneRow}.
  */
 public final class FieldIndexes {
   private static final int FORMAT = 3;
 
-  /** The same without arrays that indexes lie in, and without counts of values. */
+  /** The format without nested indexes and value counts. */
   private static final int FORMAT_OF_ROWS = 2;
 
-  /** The same, but its indexes of moments lack some spellings, and are made anew. */
+  /** The first format. Its datetime indexes miss some date notations and are rebuilt on load. */
   private static final int FORMAT_WITH_FEWER_MOMENTS = 1;
 
-  /** Bounds {@link #ofOneRow}, which no budget counts: the prefixes of a long text are many. */
+  /** Size limit for {@link #ofOneRow}, which has no budget. A long text can have many prefixes. */
   private static final long MAX_ONE_ROW_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
@@ -53,18 +53,18 @@ public final class FieldIndexes {
   private final Reservation reservation;
   private final long maxIndexBytes;
 
-  /** Replaced as a whole when an index comes, goes or is unloaded. */
+  /** The indexes by field. Copy-on-write. */
   private volatile Map<JsonPath, Slot> slots = Map.of();
 
   /**
-   * Why an index is not loaded.
+   * The reason why an index is not loaded.
    *
    * @param cause a {@link RefusedException} if memory was denied
-   * @param neededBytes the size that it had reached
+   * @param neededBytes the size that the index had reached
    */
   public record Failure(RuntimeException cause, long neededBytes) {}
 
-  /** Has either an index or a failure. */
+  /** The state of one field's index: either loaded or failed. */
   private record Slot(FieldSchema schema, @Nullable FieldIndex index, @Nullable Failure failure) {}
 
   private FieldIndexes(Reservation reservation, long maxIndexBytes) {
@@ -72,37 +72,37 @@ public final class FieldIndexes {
     this.maxIndexBytes = maxIndexBytes;
   }
 
-  /** Without indexes, and without a limit for them. */
+  /** Returns an empty set of indexes without a memory limit. */
   public static FieldIndexes empty() {
     return empty(Reservation.UNLIMITED);
   }
 
-  /** Without indexes; those that come take their memory from the reservation. */
+  /** Returns an empty set of indexes that draws memory from the reservation. */
   public static FieldIndexes empty(Reservation reservation) {
     return new FieldIndexes(reservation, Long.MAX_VALUE);
   }
 
-  /** Short-lived indexes that hold this payload as row 0. */
+  /** Builds temporary indexes that contain only this payload, as row 0. */
   public static FieldIndexes ofOneRow(Map<JsonPath, FieldSchema> schemas, Payload payload) {
     var indexes = new FieldIndexes(Reservation.UNLIMITED, MAX_ONE_ROW_BYTES);
     schemas.forEach((field, schema) -> indexes.createOrThrow(field, schema, 1, _ -> payload));
     return indexes;
   }
 
-  /** What is indexed, whether or not it is loaded. */
+  /** Returns the schema of each indexed field, loaded or not. */
   public Map<JsonPath, FieldSchema> schemas() {
     var schemas = new LinkedHashMap<JsonPath, FieldSchema>();
     slots.forEach((field, slot) -> schemas.put(field, slot.schema));
     return schemas;
   }
 
-  /** Why the index of the field is not loaded; {@code null} if it is, or if there is none. */
+  /** Returns why the field's index is unloaded, or {@code null} if it is loaded or absent. */
   public @Nullable Failure failure(JsonPath field) {
     var slot = slots.get(field);
     return slot == null ? null : slot.failure;
   }
 
-  /** The heap that the index of the field takes. For the writer. */
+  /** Returns the heap size of the field's index. Writer thread only. */
   public long bytes(JsonPath field) {
     var index = index(field);
     return index == null ? 0 : index.memory().usedBytes();
@@ -114,13 +114,12 @@ public final class FieldIndexes {
   }
 
   /**
-   * Creates an index and fills it, or replaces one of another schema or an unloaded one; a loaded
-   * one of the same schema is left alone. To be called by the writer; readers see the new index
-   * when it is complete. The caller checks {@link #failure}.
+   * Builds an index, unless one with the same schema is loaded. Readers see it once it is complete.
+   * Writer thread only; the caller checks {@link #failure}.
    *
-   * @param rows how many rows the segment has
-   * @param payloads the payload of each of them
-   * @return whether there was something to do
+   * @param rows the segment's row count
+   * @param payloads returns the payload of a row
+   * @return false if the index already existed
    */
   public boolean create(
       JsonPath field, FieldSchema schema, int rows, IntFunction<Payload> payloads) {
@@ -151,7 +150,9 @@ public final class FieldIndexes {
     }
   }
 
-  /** An exception from {@code payloads} is not the fault of the index, and passes through. */
+  /**
+   * Builds an index and captures its failure. Exceptions from {@code payloads} propagate instead.
+   */
   private static Slot build(
       JsonPath field,
       FieldSchema schema,
@@ -185,18 +186,18 @@ public final class FieldIndexes {
     }
   }
 
-  /** Keeps only the schema of an index, and frees its memory. To be called by the writer. */
+  /** Frees an index's memory and retains only its schema. Writer thread only. */
   public void unload(JsonPath field, FieldSchema schema, Failure why) {
     put(field, new Slot(schema, null, why));
   }
 
-  /** Unloads all indexes of a segment that is replaced. To be called by the writer. */
+  /** Unloads all indexes of a replaced segment. Writer thread only. */
   public void unloadAll() {
     var why = new Failure(new IllegalStateException("the segment is replaced"), 0);
     schemas().forEach((field, schema) -> unload(field, schema, why));
   }
 
-  /** Removes an index; {@code false} = there was none. To be called by the writer. */
+  /** Removes an index and returns true if it existed. Writer thread only. */
   public boolean drop(JsonPath field) {
     return put(field, null);
   }
@@ -220,7 +221,7 @@ public final class FieldIndexes {
     }
   }
 
-  /** Indexes a row above all rows before it. For the writer, which checks {@link #failure}. */
+  /** Indexes the next row. Writer thread only; the caller checks {@link #failure}. */
   public void add(int row, Payload payload) {
     var all = slots;
     if (all.isEmpty() || payload.isEmpty()) {
@@ -242,8 +243,9 @@ public final class FieldIndexes {
   }
 
   /**
-   * The indexes that decide what a condition means, if one of them is not loaded; else none. A text
-   * index, for example, brings its tokenizer, and an integer index ignores fractions.
+   * Returns the schemas that affect a condition's meaning if any of those indexes is unloaded,
+   * otherwise none. For example, a text index defines the tokenizer, and an integer index ignores
+   * fractions.
    */
   public Map<JsonPath, FieldSchema> unloadedFor(Condition condition) {
     var all = slots;
@@ -275,9 +277,9 @@ public final class FieldIndexes {
   }
 
   /**
-   * Exactly the rows below the bound that satisfy a condition on a field; {@code null} where no
-   * index can tell and the payloads must be looked at. With an index of a certain type only values
-   * of this type exist, which is where answers differ from a look at the payload.
+   * Returns exactly the rows below the bound that satisfy a field condition, or {@code null} if no
+   * index can evaluate it. An index sees only values of its own type, so results can differ from a
+   * payload scan.
    */
   public @Nullable RoaringBitmap rows(Condition condition, int bound) {
     return switch (condition) {
@@ -295,10 +297,10 @@ public final class FieldIndexes {
   }
 
   /**
-   * What indexes within an array know of its elements, from the rows below the bound.
+   * Returns the nested indexes of an array, for the rows below the bound.
    *
-   * @param array its path, with {@code []} at the end
-   * @return {@code null} where there is no such index
+   * @param array the array's path, ending in {@code []}
+   * @return {@code null} if the array has no nested index
    */
   public @Nullable ElementRows elements(JsonPath array, int bound) {
     for (var slot : slots.values()) {
@@ -319,7 +321,7 @@ public final class FieldIndexes {
                 : null);
   }
 
-  /** Looks the index up under the lock, since one that has just failed is left inconsistent. */
+  /** Runs a query on an index. The lookup is under the lock, as a failed index is inconsistent. */
   private <T> @Nullable T query(JsonPath field, Function<FieldIndex, @Nullable T> query) {
     if (!slots.containsKey(field)) {
       return null;
@@ -337,14 +339,14 @@ public final class FieldIndexes {
     return locked(lock.readLock(), question);
   }
 
-  /** Where the words of a text occur; {@code null} where the field has no index that ranks. */
+  /** Returns the postings of a text's terms, or {@code null} if the field has no scoring index. */
   public @Nullable TermRows ranked(JsonPath key, String text) {
     return query(key, index -> index.ranked(text));
   }
 
   /**
-   * The rows below the bound in the order of a field, starting with {@code from} (inclusive);
-   * {@code null} where the field has no index with an order.
+   * Returns the rows below the bound in field order, starting at {@code from} (inclusive), or
+   * {@code null} if the field has no range index.
    */
   public @Nullable OrderedRows ordered(
       JsonPath key, OrderBy.Direction direction, @Nullable OrderValue from, int bound) {
@@ -352,17 +354,17 @@ public final class FieldIndexes {
   }
 
   /**
-   * Tells of each value of a field how many rows have it.
+   * Reports the number of rows for each value of a field.
    *
-   * @param among only these rows count; {@code null} = all
-   * @return {@code false} = the field has no index that keeps single values
+   * @param among the rows to count, or {@code null} for all
+   * @return false if the field has no index that supports facets
    */
   public boolean count(
       JsonPath key, @Nullable RoaringBitmap among, ObjLongConsumer<FacetValue> counts) {
     return Boolean.TRUE.equals(query(key, index -> index.count(among, counts)));
   }
 
-  /** How many live rows have a value in the index of this field; 0 without index. */
+  /** Returns the number of live rows with a value in the field's index, or 0 without an index. */
   public long pointsWithValue(JsonPath field, IntPredicate liveRow) {
     var rows = query(field, FieldIndex::indexed);
     if (rows == null) {
@@ -405,15 +407,14 @@ public final class FieldIndexes {
     return Objects.requireNonNullElse(schema.params().nested(), "");
   }
 
-  /** Tells whether two indexes have the same tokens for the same texts. */
+  /** Returns a fingerprint of the text analyzer. Equal fingerprints produce equal tokens. */
   private static String analysis(FieldSchema schema) {
     return TextAnalysis.fingerprint(schema.text());
   }
 
   /**
-   * Reads what {@link #write} wrote. Afterwards there are indexes for those of the wanted fields
-   * that were written with the same type; {@link #create} makes the rest. Reading ends at the first
-   * index that does not fit.
+   * Loads the wanted indexes that {@link #write} stored with a compatible schema; {@link #create}
+   * builds the others. Stops at the first index that does not fit in memory.
    */
   public static FieldIndexes read(
       DataInput in, Map<JsonPath, FieldSchema> wanted, Reservation reservation) throws IOException {

@@ -6,21 +6,21 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How often each row has each term, and how many tokens it has in all. Rows come ascending; what is
- * known of a row does not change once it has ended.
+ * Term frequencies and document lengths for BM25. Rows must be added in ascending order, and a
+ * completed row's data never changes.
  */
 final class Frequencies {
   private static final int[] NONE = {};
 
   private final IndexMemory memory;
 
-  /** By term: pairs of a row and how often it has the term. */
+  /** Per term, flattened (row, frequency) pairs. */
   private int[][] pairs = new int[16][];
 
-  /** By term: how many pairs. */
+  /** Per term, the number of pairs. */
   private int[] counts = new int[16];
 
-  /** By row. */
+  /** Per row, the number of tokens. */
   private int[] lengths = new int[64];
 
   Frequencies(IndexMemory memory) {
@@ -52,7 +52,7 @@ final class Frequencies {
     counts[term]++;
   }
 
-  /** Those of some terms as they are now; a negative one is unknown. */
+  /** Returns a snapshot of the terms' postings. A negative id stands for an unknown term. */
   TermRows of(int[] terms, @Nullable Elements elements) {
     var rows = new int[terms.length][];
     var sizes = new int[terms.length];

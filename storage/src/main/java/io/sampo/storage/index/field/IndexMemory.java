@@ -7,14 +7,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The heap of one index. Its structures allocate their arrays through this class, which reserves
+ * Heap accounting for one index. The index allocates its arrays through this class, which reserves
  * the bytes first and throws {@link RefusedException} if they do not fit; the index must then be
- * discarded. One thread at a time.
+ * discarded. Not thread-safe.
  */
 final class IndexMemory {
   private static final int ARRAY_HEADER_BYTES = 16;
 
-  /** With compressed pointers, which a JVM uses below 32 GB of heap. */
+  /** Size of a compressed object pointer, which the JVM uses for heaps below 32 GB. */
   private static final int REFERENCE_BYTES = 4;
 
   private static final int MAX_ARRAY_LENGTH = Integer.MAX_VALUE - 8;
@@ -29,12 +29,12 @@ final class IndexMemory {
     this.maxBytes = maxBytes;
   }
 
-  /** The bytes in use, including those of an allocation that was denied. */
+  /** Returns the bytes in use, including those of a denied allocation. */
   long usedBytes() {
     return usedBytes;
   }
 
-  /** Reserves a little ahead, so that few calls reach the node's budget and its lock. */
+  /** Accounts for more bytes. Reserves ahead, so that few calls take the node budget's lock. */
   void grow(long bytes) {
     usedBytes += bytes;
     if (usedBytes <= reservedBytes) {
@@ -61,13 +61,13 @@ final class IndexMemory {
     return Math.min(usedBytes / 16, 256 << 10);
   }
 
-  /** Returns everything to the budget. Idempotent. */
+  /** Returns all reserved memory to the budget. Idempotent. */
   void release() {
     reservation.shrink(reservedBytes);
     reservedBytes = 0;
   }
 
-  /** The next length of an array that has to hold {@code needed} elements. */
+  /** Returns the grown capacity for an array that must hold {@code needed} elements. */
   static int capacity(int length, long needed) {
     if (needed > MAX_ARRAY_LENGTH) {
       throw tooLarge("the index of one segment is full; lower the optimizers' max_segment_size");

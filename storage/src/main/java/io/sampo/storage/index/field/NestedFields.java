@@ -6,27 +6,29 @@ import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.schema.FieldSchema;
 import org.jspecify.annotations.Nullable;
 
-/** Fields within the elements of an array, and what an index may be told of them. */
+/**
+ * Interprets and validates the {@code nested} parameter, which indexes a field per array element.
+ */
 public final class NestedFields {
   private NestedFields() {}
 
-  /** The array that an index lies in, {@code null} if it lies in none. */
+  /** Returns the array that encloses a nested index, or {@code null} if the index is not nested. */
   static @Nullable JsonPath array(FieldSchema schema) {
     var nested = schema.params().nested();
     return nested == null ? null : JsonPath.of(nested);
   }
 
-  /** The field as seen from inside an element, where there is one, else from the payload. */
+  /** Returns the field's path relative to an array element, or unchanged if it is not nested. */
   static JsonPath inner(JsonPath field, FieldSchema schema) {
     var array = array(schema);
     return array == null ? field : field.inside(array).orElseThrow();
   }
 
   /**
-   * Checks the parameter {@code nested}.
+   * Validates the {@code nested} parameter.
    *
-   * @throws RefusedException where the field does not lie within the array, or the index is to tell
-   *     tenants or rows apart
+   * @throws RefusedException if the field is not inside the array, the array is itself nested, or
+   *     the index is a tenant or principal index
    */
   public static void check(JsonPath field, FieldSchema schema) {
     var array = array(schema);

@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Rows ordered by a value: integers, floats and moments, each as a 64-bit key of the same order.
- * Equal values lie together, so exact matches are answered as well as ranges.
+ * A range index for integers, floats and datetimes. Values map to order-preserving 64-bit keys,
+ * which serve both exact matches and ranges.
  */
 final class NumberIndex implements ValueIndex {
-  /** What values are indexed, and as which key. */
+  /** The indexed value type and its key encoding. */
   enum Kind {
-    /** Integers, and floats without a fraction, as they are. */
+    /** Integers, and floats without a fraction, keyed by their value. */
     INTEGER,
-    /** Numbers as the bits of the double, turned so that they sort. */
+    /** Any number, keyed by the sortable bits of its double value. */
     FLOAT,
-    /** Strings that are moments, in microseconds. */
+    /** Datetime strings, keyed by epoch microseconds. */
     DATETIME
   }
 
@@ -45,8 +45,10 @@ final class NumberIndex implements ValueIndex {
   private int keyCount;
 
   /**
-   * @param lookup whether exact matches are answered
-   * @param range whether ranges and order are answered
+   * Creates an empty index.
+   *
+   * @param lookup true to support exact matches
+   * @param range true to support ranges and ordering
    */
   NumberIndex(Kind kind, boolean lookup, boolean range, IndexMemory memory) {
     this(kind, lookup, range, memory, new OrderedRuns(memory), new RoaringBitmap());
@@ -170,7 +172,9 @@ final class NumberIndex implements ValueIndex {
     return set.toBitmap();
   }
 
-  /** A row passes when one of its values lies between two of the excluded ones. */
+  /**
+   * Returns the rows with any value outside the excluded set, by scanning the gaps between them.
+   */
   private RoaringBitmap except(Set<Long> values, int bound) {
     var set = new RowSet(bound);
     long[] sorted = values.stream().mapToLong(Long::longValue).sorted().toArray();
@@ -228,7 +232,7 @@ final class NumberIndex implements ValueIndex {
     pairs.addTo(set, low, high);
   }
 
-  /** The rows in order, from a value on; null where this index has no order. */
+  /** Returns the rows in value order from {@code from}, or {@code null} without range support. */
   @Nullable OrderedRows ordered(
       boolean ascending, @Nullable OrderValue from, int bound, @Nullable Elements elements) {
     if (!range) {
@@ -270,7 +274,7 @@ final class NumberIndex implements ValueIndex {
         count = 0;
         last = -1;
       }
-      // Of a row that has a value twice both lie together.
+      // Duplicates of a value within a row are adjacent; count the row once.
       if (rows.row() != last && (among == null || among.contains(rows.row()))) {
         count++;
       }
@@ -282,7 +286,9 @@ final class NumberIndex implements ValueIndex {
     return true;
   }
 
-  /** Doubles in their order: of negative ones the bits are turned; both zeros are one. */
+  /**
+   * Maps a double to an order-preserving key: flips the bits of negatives and unifies both zeros.
+   */
   static long key(double value) {
     long bits = Double.doubleToRawLongBits(value + 0.0);
     return bits >= 0 ? bits : bits ^ Long.MAX_VALUE;

@@ -6,17 +6,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows in the order of a value, once per value; rows with the same value in no particular order. A
- * picture of the index when it was asked, untouched by later rows. Stands before the first row
- * until {@link #next} is called. Used by one thread.
+ * Iterates over a snapshot of a range index in value order. A row appears once per value; ties are
+ * in no specified order. Positioned before the first row until {@link #next} is called. Not
+ * thread-safe.
  */
 public final class OrderedRows {
   private final List<Run> runs;
 
-  /** The row of each number in the runs; {@code null} = the numbers are rows. */
+  /** Maps element numbers to rows for a nested index; otherwise {@code null}. */
   private final int @Nullable [] rowsOfElements;
 
-  /** Per run the next pair. */
+  /** The next position in each run. */
   private final int[] positions;
 
   private final boolean ascending;
@@ -44,7 +44,7 @@ public final class OrderedRows {
     }
   }
 
-  /** Goes to the next row below the bound; {@code false} = there is none. */
+  /** Advances to the next row below the bound. Returns false at the end. */
   public boolean next() {
     while (true) {
       long lastKey = key;
@@ -53,7 +53,7 @@ public final class OrderedRows {
         return false;
       }
       row = rowsOfElements == null ? number : rowsOfElements[number];
-      // Elements of one row with the same value follow each other, and are one.
+      // Elements of one row with equal values are adjacent; return the row once.
       boolean isAgain = rowsOfElements != null && row == lastRow && key == lastKey;
       if (row < bound && !isAgain) {
         return true;
@@ -88,12 +88,12 @@ public final class OrderedRows {
     return row;
   }
 
-  /** The key that stands for the value. */
+  /** Returns the sortable key of the current value. */
   long key() {
     return key;
   }
 
-  /** The value of the row: comparable among rows of the same field in all segments. */
+  /** Returns the current value, which is comparable across segments for the same field. */
   public OrderValue value() {
     return floats ? new OrderValue.Real(NumberIndex.real(key)) : new OrderValue.Int(key);
   }

@@ -8,17 +8,16 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Pairs of a key and a row, ordered by key, in sorted runs that double in size, as in a
- * log-structured merge tree; new pairs go into a short sorted tail. A full run is never changed, so
- * that {@link #snapshot} is cheap.
+ * Stores (key, row) pairs in sorted runs of doubling size, like an LSM tree. New pairs enter a
+ * short sorted tail. Full runs are immutable, so {@link #snapshot} is cheap.
  */
 final class OrderedRuns {
-  /** Pairs that are sorted by insertion before they become a run. */
+  /** Capacity of the insertion-sorted tail, which becomes a run when full. */
   private static final int TAIL = 64;
 
-  /** {@code size} pairs ascending by key, then row. */
+  /** A run of {@code size} pairs, sorted by key and then by row. */
   record Run(long[] keys, int[] rows, int size) {
-    /** The first pair with a key of at least this one. */
+    /** Returns the index of the first pair whose key is at least {@code key}. */
     int lower(long key) {
       int low = 0;
       int high = size;
@@ -33,7 +32,7 @@ final class OrderedRuns {
       return low;
     }
 
-    /** The first pair with a larger key. */
+    /** Returns the index of the first pair whose key is greater than {@code key}. */
     int upper(long key) {
       return key == Long.MAX_VALUE ? size : lower(key + 1);
     }
@@ -79,7 +78,7 @@ final class OrderedRuns {
     this.memory = memory;
   }
 
-  /** Adds the pairs of a row, each once; the keys may be in any order and are sorted in place. */
+  /** Adds a row's keys without duplicates. May sort {@code keys} in place. */
   void add(long[] keys, int count, int row) {
     if (TAIL - tailSize < count) {
       flushTail();
@@ -140,7 +139,7 @@ final class OrderedRuns {
     runs.add(run);
   }
 
-  /** All runs, unchanged by what is added later. */
+  /** Returns a snapshot of all runs, unaffected by later additions. */
   List<Run> snapshot() {
     var all = new ArrayList<>(runs);
     all.add(

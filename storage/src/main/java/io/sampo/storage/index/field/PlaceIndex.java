@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Rows and their places in columns, all looked at: no payload is fetched for it. */
+/** The geo index: columns of rows and coordinates, scanned in full without reading payloads. */
 final class PlaceIndex implements ValueIndex {
   private final IndexMemory memory;
   private int[] rows = new int[16];

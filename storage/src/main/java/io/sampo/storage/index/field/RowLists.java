@@ -7,22 +7,24 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * For each term (0, 1, 2 …) its rows, ascending. Most terms have one row, which costs four bytes;
- * some have a few, in an array with its count in front; few have many, in a bitmap.
+ * The posting lists of a payload index, by term id. A single row takes four bytes, a few rows use a
+ * count-prefixed array, and many rows use a bitmap.
  */
 final class RowLists {
-  /** From here on a bitmap is smaller than an array, or nearly so. */
+  /** Largest array posting list. Beyond it a bitmap is about as small or smaller. */
   private static final int MAX_ARRAY_ROWS = 254;
 
-  /** A bitmap with its arrays and first container, without rows. */
+  /** Heap size of an empty bitmap with its first container. */
   private static final int BITMAP_BYTES = 160;
 
-  /** Two bytes in a sparse container, and its spare capacity. Dense containers take far less. */
+  /**
+   * Two bytes per row in a sparse container plus spare capacity. Dense containers take far less.
+   */
   private static final int MAX_BYTES_PER_BITMAP_ROW = 3;
 
   private final IndexMemory memory;
 
-  /** The size of all bitmaps when it was last measured, and an upper bound of their growth. */
+  /** The last measured size of all bitmaps, and an upper bound on their growth since then. */
   private long measuredBytes;
 
   private long estimatedBytes;
@@ -40,7 +42,7 @@ final class RowLists {
     return terms;
   }
 
-  /** Adds the row to the term, or a new term when it is the next one. Rows come ascending. */
+  /** Adds a row to a term, creating the term if its id is the next unused. Rows must ascend. */
   void add(int term, int row) {
     if (term == terms) {
       grow();
@@ -87,7 +89,9 @@ final class RowLists {
     array[0] = count + 1;
   }
 
-  /** Measuring visits every term, so it is done only when the estimate has grown in proportion. */
+  /**
+   * Accounts for bitmap growth. Measuring visits every term, so it is amortized over many calls.
+   */
   private void growBitmaps(long bytes) {
     memory.grow(bytes);
     estimatedBytes += bytes;
@@ -119,7 +123,7 @@ final class RowLists {
     return array == null ? 1 : array[0];
   }
 
-  /** How many rows of the term are among these. */
+  /** Returns how many of the term's rows are in {@code among}. */
   int count(int term, RoaringBitmap among) {
     var bitmap = bitmaps[term];
     if (bitmap != null) {
@@ -148,7 +152,7 @@ final class RowLists {
     }
   }
 
-  /** The rows of one term in a bitmap of the caller's own. */
+  /** Returns the term's rows in a new bitmap. */
   RoaringBitmap rows(int term) {
     var bitmap = bitmaps[term];
     if (bitmap != null) {

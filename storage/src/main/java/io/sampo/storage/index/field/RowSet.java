@@ -3,7 +3,7 @@ package io.sampo.storage.index.field;
 import org.roaringbitmap.BitSetUtil;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Gathers rows below a bound in any order, for many at little cost each; one bit per row. */
+/** A plain bit set that cheaply collects rows below a bound in any order. */
 final class RowSet {
   private final int bound;
   private final long[] words;
@@ -13,7 +13,7 @@ final class RowSet {
     words = new long[(bound + Long.SIZE - 1) / Long.SIZE];
   }
 
-  /** Adds a row; those at or above the bound are left out. */
+  /** Adds a row, unless it is at or above the bound. */
   void add(int row) {
     if (row < bound) {
       words[row >> 6] |= 1L << row;

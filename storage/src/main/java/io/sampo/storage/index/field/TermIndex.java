@@ -21,13 +21,13 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** An inverted index: for each value, the rows that have it. Keywords, UUIDs and booleans. */
 final class TermIndex implements ValueIndex {
-  /** What values are terms, and as which bytes. */
+  /** The indexed value type and its term encoding. */
   enum Kind {
-    /** Strings as their UTF-8. */
+    /** Strings, encoded as UTF-8. */
     KEYWORD,
-    /** Strings that are UUIDs as their 16 bytes. */
+    /** UUID strings, encoded as 16 bytes. */
     UUID,
-    /** Booleans as one byte. */
+    /** Booleans, encoded as one byte. */
     BOOL
   }
 
@@ -35,12 +35,12 @@ final class TermIndex implements ValueIndex {
   private final Terms terms;
   private final RowLists rows;
 
-  /** Rows with any term, and rows with several. */
+  /** Rows with at least one term, and rows with several distinct terms. */
   private final RoaringBitmap indexed;
 
   private final RoaringBitmap several;
 
-  /** The term of the row that is being added; -1 = none yet. */
+  /** The first term of the row being added, or -1. */
   private int termOfRow = -1;
 
   TermIndex(Kind kind, IndexMemory memory) {
@@ -126,7 +126,7 @@ final class TermIndex implements ValueIndex {
     return wanted == null ? null : union(known(wanted), bound);
   }
 
-  /** A row passes when one of its terms is not among the values. */
+  /** Returns the rows that have at least one term outside {@code values}. */
   private @Nullable RoaringBitmap except(Set<String> values, int bound) {
     var unwanted = terms(values);
     if (unwanted == null) {
@@ -195,7 +195,7 @@ final class TermIndex implements ValueIndex {
     return numbers;
   }
 
-  /** The values as terms; null where one of them cannot be one. */
+  /** Encodes the values as terms, or returns {@code null} if any has the wrong type. */
   private @Nullable List<byte[]> terms(Set<String> values) {
     var list = new ArrayList<byte[]>(values.size());
     for (var value : values) {

@@ -3,15 +3,15 @@ package io.sampo.storage.index.field;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where some terms occur, as it was at a moment: right for all rows that had ended by then. A
- * document is a row, or an element if the index lies within an array. Any thread.
+ * A snapshot of the postings of some query terms, valid for all rows completed before it was taken.
+ * A document is a row, or an array element in a nested index. Thread-safe.
  */
 public final class TermRows {
   private final int[][] pairs;
   private final int[] counts;
   private final int[] lengths;
 
-  /** The row of each document; {@code null} = documents are rows. */
+  /** The row of each document, or {@code null} if documents are rows. */
   private final int @Nullable [] rows;
 
   private final int rowCount;
@@ -24,37 +24,41 @@ public final class TermRows {
     rowCount = elements == null ? 0 : elements.count();
   }
 
-  /** Told a document that has some of the terms. */
+  /** Receives each document that contains at least one query term. */
   public interface Visitor {
     /**
-     * @param times how often it has each term
+     * Visits one document.
+     *
+     * @param times the frequency of each query term in it
      */
     void visit(int document, int[] times);
   }
 
-  /** How many terms were asked for, known or not. */
+  /** Returns the number of query terms, including unknown ones. */
   public int words() {
     return counts.length;
   }
 
-  /** How many documents the rows below this one have; their numbers are those below. */
+  /**
+   * Returns the number of documents in the rows before {@code row}. Documents are numbered from 0.
+   */
   public int documents(int row) {
     return rows == null ? row : Elements.below(row, rows, rowCount);
   }
 
-  /** The row of a document, which ascends with it. */
+  /** Returns a document's row. The mapping is monotonic. */
   public int row(int document) {
     return rows == null ? document : rows[document];
   }
 
-  /** Tokens of a document, as long ones are counted: by their 13 leading bits. */
+  /** Returns a document's length in tokens, truncated to its 13 most significant bits. */
   public int length(int document) {
     int length = document < lengths.length ? lengths[document] : 0;
     int spare = Integer.SIZE - Integer.numberOfLeadingZeros(length) - 13;
     return spare <= 0 ? length : length >> spare << spare;
   }
 
-  /** Documents below the bound with at least one of the terms, ascending. */
+  /** Visits, in ascending order, the documents below the bound that contain any query term. */
   public void forEach(int bound, Visitor visitor) {
     var next = new int[counts.length];
     var times = new int[counts.length];

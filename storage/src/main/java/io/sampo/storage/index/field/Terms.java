@@ -7,17 +7,17 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * Byte strings numbered in the order in which they first came, in one array: a term costs its bytes
- * and about twelve more.
+ * A term dictionary that numbers byte strings in insertion order. All terms share one array, with
+ * about twelve bytes of overhead each.
  */
 final class Terms {
   private final IndexMemory memory;
   private byte[] arena = new byte[256];
 
-  /** Where each term starts; one more than terms. */
+  /** The start offset of each term, followed by the end offset of the last. */
   private int[] starts = new int[17];
 
-  /** Open addressing: number of a term plus one, 0 = free; at most half full. */
+  /** Open-addressing hash table of term id plus one; 0 is a free slot. At most half full. */
   private int[] slots = new int[32];
 
   private int size;
@@ -30,7 +30,7 @@ final class Terms {
     return size;
   }
 
-  /** The number of a term; -1 = unknown. */
+  /** Returns a term's id, or -1 if it is unknown. */
   int find(byte[] bytes, int from, int length) {
     return slots[slot(bytes, from, length)] - 1;
   }
@@ -39,7 +39,7 @@ final class Terms {
     return find(term, 0, term.length);
   }
 
-  /** The number of a term, which is made known. */
+  /** Returns a term's id, adding the term if it is new. */
   int add(byte[] bytes, int from, int length) {
     int slot = slot(bytes, from, length);
     if (slots[slot] != 0) {
@@ -61,7 +61,7 @@ final class Terms {
     return size - 1;
   }
 
-  /** A copy of the term. */
+  /** Returns a copy of the term's bytes. */
   byte[] get(int term) {
     return Arrays.copyOfRange(arena, starts[term], starts[term + 1]);
   }

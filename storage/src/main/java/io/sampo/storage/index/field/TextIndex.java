@@ -15,13 +15,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Rows by the tokens of their texts; all texts of a row count as one, except for phrases. */
+/**
+ * The full-text index: maps tokens to rows. All texts of a row count as one, except for phrases.
+ */
 final class TextIndex implements ValueIndex {
   private final TextAnalysis analysis;
   private final Terms terms;
   private final RowLists rows;
 
-  /** Rows with a text, be it without tokens. */
+  /** Rows that have a text, even one without tokens. */
   private final RoaringBitmap indexed;
 
   private final @Nullable TokenLists phrases;
@@ -129,8 +131,8 @@ final class TextIndex implements ValueIndex {
   }
 
   /**
-   * Nothing where the index was not told to serve phrases. A single token need not have a place in
-   * them.
+   * Returns the rows that contain the phrase, or none if phrase matching is disabled. A single
+   * token matches even if it has no position.
    */
   private RoaringBitmap withPhrase(List<String> tokens) {
     if (phrases != null && tokens.size() == 1) {
@@ -140,7 +142,7 @@ final class TextIndex implements ValueIndex {
     if (phrases != null) {
       var candidates = withAll(tokens);
       if (tokens.size() == 1) {
-        return candidates; // which may be a word that takes no place
+        return candidates; // the token may have no position
       }
       if (!candidates.isEmpty()) {
         int[] phrase = tokens.stream().mapToInt(this::find).toArray();
@@ -160,7 +162,7 @@ final class TextIndex implements ValueIndex {
     return terms.find(token.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Where the words of a text occur; {@code null} where the index was not told to rank. */
+  /** Returns the postings of a text's terms, or {@code null} if scoring is disabled. */
   @Nullable TermRows ranked(String text, @Nullable Elements elements) {
     return frequencies == null
         ? null

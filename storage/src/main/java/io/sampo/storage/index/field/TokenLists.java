@@ -5,15 +5,15 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** The tokens of each row in their order: what phrases are looked for in. Rows come ascending. */
+/** The token sequence of each row, for phrase matching. Rows must be added in ascending order. */
 final class TokenLists {
-  /** Between two texts of a row: no phrase goes over it. */
+  /** Separator between two texts of a row, which no phrase can span. */
   static final int BREAK = -1;
 
   private final IndexMemory memory;
   private int[] tokens = new int[64];
 
-  /** Where each row begins; one more than rows. */
+  /** The start offset of each row, followed by the end offset of the last. */
   private int[] starts = new int[17];
 
   private int rows;
@@ -22,7 +22,7 @@ final class TokenLists {
     this.memory = memory;
   }
 
-  /** Adds to the row, which may be any behind the last. */
+  /** Appends a token to {@code row}, which must be the last row or a later one. */
   void add(int row, int token) {
     endBefore(row);
     int end = starts[rows];
@@ -33,7 +33,7 @@ final class TokenLists {
     starts[rows]++;
   }
 
-  /** Makes the row the last one. */
+  /** Adds empty rows until {@code row} is the last. */
   private void endBefore(int row) {
     while (rows <= row) {
       if (rows + 2 > starts.length) {
@@ -44,7 +44,7 @@ final class TokenLists {
     }
   }
 
-  /** Whether the row has these tokens one after the other. */
+  /** Returns true if the row contains these tokens consecutively. */
   boolean contains(int row, int[] phrase) {
     if (row >= rows) {
       return false;

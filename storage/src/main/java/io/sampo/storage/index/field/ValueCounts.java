@@ -8,14 +8,14 @@ import java.util.Objects;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Rows by how many values they have: a null none, an array as many as it is long, all else one. A
- * path with {@code []} leads to several such numbers.
+ * Indexes rows by number of values, for {@code values_count}: null is 0, an array is its length,
+ * and anything else is 1. A path with {@code []} yields several counts per row.
  */
 final class ValueCounts {
   private final RoaringBitmap none;
   private final RoaringBitmap one;
 
-  /** With the number as the key. */
+  /** Rows with two or more values, keyed by the count. */
   private final OrderedRuns several;
 
   private final long[] number = new long[1];
@@ -30,7 +30,7 @@ final class ValueCounts {
     this.several = several;
   }
 
-  /** Rows come ascending. */
+  /** Records a value count for a row. Rows must ascend. */
   void add(int row, int count) {
     switch (count) {
       case 0 -> none.add(row);
@@ -42,12 +42,12 @@ final class ValueCounts {
     }
   }
 
-  /** Rows below the bound with a number between these. */
+  /** Returns the rows below the bound whose count is in the given range. */
   RoaringBitmap rows(ValuesCount asked, int bound) {
     return rows(low(asked), high(asked), bound);
   }
 
-  /** Rows below the bound with a value, be it null. */
+  /** Returns the rows below the bound that have any value, including null. */
   RoaringBitmap all(int bound) {
     return rows(0, Long.MAX_VALUE, bound);
   }
@@ -64,7 +64,7 @@ final class ValueCounts {
     return set.toBitmap();
   }
 
-  /** Whether those without any value match too. */
+  /** Returns true if the range includes 0, so that rows without the field also match. */
   static boolean isZero(ValuesCount asked) {
     return low(asked) <= 0 && high(asked) >= 0;
   }

@@ -8,31 +8,31 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** The values of one field by row, for one type of value. One writer, guarded by its owner. */
+/** The type-specific part of a payload index, which maps values to rows. Guarded by its owner. */
 sealed interface ValueIndex permits TermIndex, NumberIndex, PlaceIndex, TextIndex {
 
-  /** Takes one value of the row; {@code false} = it is of another type and not indexed. */
+  /** Indexes one value of a row. Returns false if the value has another type and is skipped. */
   boolean add(int row, byte[] bytes, int at);
 
-  /** Tells that all values of the row have been given. */
+  /** Signals that all values of the row have been added. */
   void endRow(int row);
 
   /**
-   * Exactly the rows below the bound with a value that satisfies the first clause of the condition
-   * (its only one, if the client is sane), in a bitmap of the caller's own; {@code null} where this
-   * index cannot tell. Emptiness is not asked here.
+   * Returns a new bitmap of exactly the rows below the bound that satisfy the condition's first
+   * clause (normally its only one), or {@code null} if this index cannot evaluate it. Does not
+   * handle emptiness checks.
    */
   @Nullable RoaringBitmap rows(Condition.Field condition, int bound);
 
-  /** Rows with a value that is indexed; not to be changed. */
+  /** Returns the rows that have an indexed value. Do not modify the bitmap. */
   RoaringBitmap indexed();
 
   /**
-   * Tells of each value how many rows have it.
+   * Reports the number of rows for each value.
    *
-   * @param elements whose numbers the index has in place of rows; {@code null} = it has rows
-   * @param among only these rows count; {@code null} = all
-   * @return {@code false} = this index does not keep single values
+   * @param elements the element numbering of a nested index, otherwise {@code null}
+   * @param among the rows to count, or {@code null} for all
+   * @return false if this index does not support facets
    */
   default boolean count(
       @Nullable Elements elements,

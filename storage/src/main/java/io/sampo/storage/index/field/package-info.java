@@ -1,6 +1,6 @@
 /**
- * Payload indexes of one segment: which rows have which values at a path. Works on encoded payloads
- * and row numbers; must not know filters beyond single conditions, segments, files or point ids.
+ * Payload indexes of one segment, which map the values at a path to rows. Works on encoded payloads
+ * and row numbers. Must not depend on compound filters, segments, files or point ids.
  */
 @NullMarked
 package io.sampo.storage.index.field;

@@ -3,9 +3,9 @@ package io.sampo.storage.index.graph;
 import java.util.Arrays;
 
 /**
- * Rows that come into a graph together: each finds its links in the graph as it was before, then
- * every row there gets its new links at once. So threads never wait for each other, and the graph
- * is the same however many there are (as in "ParlayANN", PPoPP 2024).
+ * A batch of rows inserted into a graph together. Each row picks its neighbors in the graph as it
+ * was before the batch; then each neighbor receives all its reverse links at once. Threads never
+ * block each other, and the graph is the same for any thread count (as in "ParlayANN", PPoPP 2024).
  */
 final class Batch {
   static final int MOST = 4096;
@@ -15,7 +15,7 @@ final class Batch {
   private final long[] links;
   private final int[] counts = new int[MOST];
 
-  /** Old row and index of the link, sorted. */
+  /** The links as sorted (target row, link index) pairs. */
   private long[] byOld = new long[0];
 
   private int[] starts = new int[0];
@@ -26,17 +26,17 @@ final class Batch {
     links = new long[MOST * m];
   }
 
-  /** Begins with the rows {@code order[from..to)}. */
+  /** Starts a batch with the rows {@code order[from..to)}. */
   void begin(int[] order, int from, int to) {
     System.arraycopy(order, from, rows, 0, to - from);
   }
 
-  /** A new row. */
+  /** Returns the new row at {@code index}. */
   int row(int index) {
     return rows[index];
   }
 
-  /** Takes the links of a new row; any thread. */
+  /** Stores the chosen neighbors of a new row. Safe concurrently for different rows. */
   void put(int index, Choice chosen) {
     for (int i = 0; i < chosen.count(); i++) {
       links[index * m + i] = chosen.get(i);
@@ -44,7 +44,10 @@ final class Batch {
     counts[index] = chosen.count();
   }
 
-  /** Takes rows to which a row is linked and that may be linked back to it; any thread. */
+  /**
+   * Stores a row's existing neighbors, as candidates for reverse links. Safe concurrently for
+   * different rows.
+   */
   void put(int index, int[] linked, int count) {
     for (int i = 0; i < count; i++) {
       links[index * m + i] = Beam.entry(0, linked[i]);
@@ -52,7 +55,7 @@ final class Batch {
     counts[index] = count;
   }
 
-  /** Puts the links of {@code size} rows in the order of those that they lead to. */
+  /** Groups the links of the first {@code size} rows by their target row. */
   void turn(int size) {
     if (byOld.length < size * m) {
       byOld = new long[size * m];
@@ -74,7 +77,7 @@ final class Batch {
     starts[olds] = count;
   }
 
-  /** How many old rows get new links. */
+  /** Returns the number of existing rows that receive reverse links. */
   int olds() {
     return olds;
   }
@@ -83,24 +86,24 @@ final class Batch {
     return (int) (byOld[starts[index]] >>> 32);
   }
 
-  /** How many new links an old row gets. */
+  /** Returns the number of reverse links that an existing row receives. */
   int added(int old) {
     return starts[old + 1] - starts[old];
   }
 
-  /** A link that leads to an old row; says nothing by itself. */
+  /** Returns the position in {@code links} of a link to an existing row. */
   private int link(int old, int index) {
     return (int) byOld[starts[old] + index];
   }
 
-  /** The new row, by its index, that is to be linked with an old one. */
+  /** Returns the batch index of the new row behind one of an existing row's reverse links. */
   int newIndex(int old, int index) {
     return link(old, index) / m;
   }
 
   /**
-   * The place of the link in the new row's record. Codes of places that are 16 apart share bytes,
-   * which two threads must not write to; so that every other 16 places stay free here.
+   * Returns the link's slot in the new row's record. Slots 16 apart share code bytes, which two
+   * threads must not write, so every other group of 16 slots is skipped.
    */
   int place(int old, int index) {
     int number = link(old, index) % m;

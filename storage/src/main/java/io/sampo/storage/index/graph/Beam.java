@@ -3,11 +3,11 @@ package io.sampo.storage.index.graph;
 import java.util.Arrays;
 
 /**
- * The best rows met so far, best first, each with whether it was expanded. A sorted array: for the
- * few hundred that a search keeps, moving them is faster than a heap. One thread.
+ * The candidate list of a beam search: the best rows so far, best first, each with an expanded
+ * flag. A sorted array, which beats a heap at a few hundred entries. Not thread-safe.
  *
- * <p>An entry is a {@code long} that is larger for a better score: the score in its upper half, the
- * row and the mark in the lower.
+ * <p>An entry is a {@code long} that sorts by score: the score is in the high half, the row and
+ * flag in the low half.
  */
 final class Beam {
   private static final long EXPANDED = 1;
@@ -16,10 +16,10 @@ final class Beam {
   private int capacity;
   private int size;
 
-  /** Every entry before this one is expanded. */
+  /** Index before which all entries are expanded. */
   private int next;
 
-  /** Empties it. */
+  /** Clears the beam and sets its capacity. */
   void reset(int most) {
     capacity = most;
     size = 0;
@@ -29,7 +29,7 @@ final class Beam {
     }
   }
 
-  /** Makes room for more without losing anything. */
+  /** Raises the capacity, retaining all entries. */
   void widen(int most) {
     capacity = most;
     if (entries.length < most) {
@@ -60,12 +60,12 @@ final class Beam {
     return entries[index];
   }
 
-  /** The score that an entry has to beat: that of the last one where the beam is full. */
+  /** Returns the score that a new entry must beat: the worst one if the beam is full. */
   float floor() {
     return size < capacity ? Float.NEGATIVE_INFINITY : score(entries[size - 1]);
   }
 
-  /** Takes an entry in if it is good enough. */
+  /** Inserts an entry if it is among the best so far. */
   void offer(long entry) {
     var all = entries;
     if (size == capacity && entry <= all[size - 1]) {
@@ -87,12 +87,12 @@ final class Beam {
     next = Math.min(next, low);
   }
 
-  /** The score of the row that was expanded last, if none was taken in since. */
+  /** Returns the score of the last expanded row. Valid only until the next insertion. */
   float lastScore() {
     return score(entries[next]);
   }
 
-  /** The best row that was not expanded, marked as such from now on; -1 if there is none. */
+  /** Marks the best unexpanded row as expanded and returns it, or -1 if there is none. */
   int expand() {
     var all = entries;
     int at = next;

@@ -4,15 +4,15 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /**
- * Reads a byte of each cache line that will be needed: all of them come at once, while a loop that
- * computes would ask for the next few only.
+ * Software prefetch: reads one byte of each cache line so that the misses overlap, which they would
+ * not in a compute loop.
  */
 final class CacheLines {
   private static final int LINE = 64;
 
   private CacheLines() {}
 
-  /** Returns a sum that somebody must use, or the compiler leaves the reads out. */
+  /** Touches a memory range. The caller must use the returned sum, or the JIT removes the reads. */
   static int touch(MemorySegment memory, long offset, long bytes) {
     int sum = 0;
     for (long at = offset; at < offset + bytes; at += LINE) {
