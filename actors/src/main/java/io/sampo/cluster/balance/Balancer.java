@@ -78,7 +78,6 @@ public final class Balancer {
    * @param listener whether the replicas of this peer answer nobody
    * @param hears whether that peer was heard of lately, and has its shards open
    * @param removed whether this peer has left the cluster, which its metadata may not say
-   * @param takeFiles whether all peers can move a replica by its files
    * @param propose asks the coordinator; done when this peer's catalog has it
    * @param uses asks all peers for size and use of their replicas
    * @param executor may wait for other peers
@@ -90,7 +89,6 @@ public final class Balancer {
       Metadata metadata,
       Predicate<PeerId> hears,
       BooleanSupplier removed,
-      BooleanSupplier takeFiles,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Supplier<CompletionStage<List<ReplicaUse>>> uses,
       LongSupplier nanoTime,
@@ -246,14 +244,7 @@ public final class Balancer {
 
   private CatalogCommand transfer(ReplicaId shard, PeerId from, PeerId to, boolean sync) {
     return new CatalogCommand.StartTransfer(
-        shard.collection(),
-        shard.shard(),
-        from,
-        to,
-        sync,
-        dependencies.takeFiles().getAsBoolean()
-            ? TransferMethod.SNAPSHOT
-            : TransferMethod.STREAM_RECORDS);
+        shard.collection(), shard.shard(), from, to, sync, TransferMethod.SNAPSHOT);
   }
 
   /** Done in any case: what failed is found again at the next look. */

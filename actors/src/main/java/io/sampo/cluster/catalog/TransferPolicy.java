@@ -27,9 +27,4 @@ public record TransferPolicy(
       @Nullable Integer limit, CollectionEntry entry, Predicate<TransferEntry> counted) {
     return limit == null || entry.transfers().stream().filter(counted).count() < limit;
   }
-
-  /** The same among peers of which some cannot take over files. */
-  public TransferPolicy withoutFiles() {
-    return method == TransferMethod.SNAPSHOT ? new TransferPolicy(incoming, outgoing, null) : this;
-  }
 }

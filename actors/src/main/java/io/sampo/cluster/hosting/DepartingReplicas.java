@@ -201,8 +201,8 @@ public final class DepartingReplicas {
     return line.bringUp(to, id, LONGEST_QUESTION)
         .thenCompose(
             all ->
-                all || !peers.joinsPoints(to)
-                    ? CompletableFuture.completedFuture(all)
+                all
+                    ? CompletableFuture.completedFuture(true)
                     : line.join(to, id, leaves.since(), LONGEST_JOIN))
         .thenCompose(all -> all ? clean(id, to) : CompletableFuture.completedFuture(false));
   }

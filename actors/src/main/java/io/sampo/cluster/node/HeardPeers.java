@@ -147,11 +147,6 @@ record HeardPeers(
   }
 
   @Override
-  public boolean allCopyPoints() {
-    return true;
-  }
-
-  @Override
   public boolean joinsPoints(PeerId peer) {
     return true;
   }

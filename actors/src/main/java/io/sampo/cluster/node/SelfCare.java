@@ -63,7 +63,6 @@ final class SelfCare {
                 metadata,
                 peer -> silence(peer).isPresent(),
                 peers::isRemoved,
-                peers::takeFiles,
                 propose,
                 uses,
                 settings.nanoTime(),
@@ -76,10 +75,7 @@ final class SelfCare {
   Recoveries.Dependencies recoveries() {
     var policy = settings.mode().transfers();
     return new Recoveries.Dependencies(
-        () -> peers.takeFiles() ? policy : policy.withoutFiles(),
-        this::silence,
-        propose::apply,
-        settings.nanoTime());
+        () -> policy, this::silence, propose::apply, settings.nanoTime());
   }
 
   /** Orders replicas in the place of those of a peer that is about to be removed. */

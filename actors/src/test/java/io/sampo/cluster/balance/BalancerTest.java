@@ -99,7 +99,6 @@ class BalancerTest {
             metadata,
             here::contains,
             () -> false,
-            () -> true,
             this::execute,
             () -> CompletableFuture.completedStage(uses()),
             () -> nanos,

@@ -69,7 +69,7 @@ class RecoverReplicaTest {
     assertThat(entry(after(state, second(wide))).transfers())
         .map(TransferEntry::method)
         .containsExactly(TransferMethod.WAL_DELTA, TransferMethod.SNAPSHOT);
-    assertThat(entry(after(state, second(wide.withoutFiles()))).transfers())
+    assertThat(entry(after(state, second(new TransferPolicy(null, 2, null)))).transfers())
         .map(TransferEntry::method)
         .containsExactly(TransferMethod.WAL_DELTA, TransferMethod.WAL_DELTA);
   }

@@ -112,9 +112,4 @@ final class SimulatedView implements PeerView {
   public boolean takeFiles() {
     return true;
   }
-
-  @Override
-  public boolean allCopyPoints() {
-    return true;
-  }
 }

@@ -75,9 +75,6 @@ public interface PeerView {
    */
   boolean takeFiles();
 
-  /** Whether every peer of the cluster, alive or not, can read of points for another shard. */
-  boolean allCopyPoints();
-
   /** Whether that peer's replica can take over points and keep its own. */
   boolean joinsPoints(PeerId peer);
 
@@ -127,11 +124,6 @@ public interface PeerView {
       @Override
       public boolean isRemoved() {
         return false;
-      }
-
-      @Override
-      public boolean allCopyPoints() {
-        return true;
       }
 
       @Override

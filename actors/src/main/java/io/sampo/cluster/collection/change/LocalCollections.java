@@ -293,8 +293,7 @@ public final class LocalCollections implements CollectionsApi {
                         entry,
                         change.orBy(dependencies.transfers().method()),
                         dependencies.peers().known(),
-                        dependencies.peers().takeFiles(),
-                        this::form),
+                        dependencies.filters()),
                     timeout));
   }
 
@@ -309,17 +308,6 @@ public final class LocalCollections implements CollectionsApi {
       String collection, ShardId shard, boolean wait, @Nullable Duration timeout) {
     return about(
         collection, entry -> dependencies.reshardings().clean(entry, shard, wait, timeout));
-  }
-
-  /** Of a transfer that peers of earlier builds would take for one of a whole replica. */
-  private String form(Filter filter) {
-    if (!dependencies.peers().allCopyPoints()) {
-      throw new RefusedException(
-          new Refusal.Precondition(
-              "Points are copied between shard keys when all peers run this version."
-                  + " Upgrade the others, or start them, and try again"));
-    }
-    return dependencies.filters().apply(filter);
   }
 
   @Override

@@ -26,7 +26,6 @@ final class ShardPlan {
    * The command.
    *
    * @param known all peers of the cluster
-   * @param takeFiles whether the peers can move a replica by its files
    * @param filters the form in which peers tell each other filters
    * @throws RefusedException where it would be refused anyway, or the coordinator could not tell
    */
@@ -34,15 +33,14 @@ final class ShardPlan {
       CollectionEntry entry,
       ShardChange change,
       List<PeerId> known,
-      boolean takeFiles,
       Function<Filter, String> filters) {
     return switch (change) {
-      case ShardChange.Transfer transfer -> start(entry, transfer, known, takeFiles);
+      case ShardChange.Transfer transfer -> start(entry, transfer, known);
       case ShardChange.CopyPoints copy -> copy(entry, copy, filters);
       case ShardChange.Abort(var way) ->
           new CatalogCommand.AbortTransfer(
               entry.uuid(), going(entry, way).number(), "user request");
-      case ShardChange.Restart(var way, var method) -> restart(entry, way, method, takeFiles);
+      case ShardChange.Restart(var way, var method) -> restart(entry, way, method);
       case ShardChange.Drop(var shard, var peer) -> {
         exists(entry, shard);
         if (!known.contains(peer) && entry.stateAt(peer, shard).isEmpty()) {
@@ -54,7 +52,7 @@ final class ShardPlan {
   }
 
   private static CatalogCommand start(
-      CollectionEntry entry, ShardChange.Transfer transfer, List<PeerId> known, boolean takeFiles) {
+      CollectionEntry entry, ShardChange.Transfer transfer, List<PeerId> known) {
     var way = transfer.way();
     exists(entry, way.shard());
     for (var peer : List.of(way.to(), way.from())) {
@@ -75,7 +73,7 @@ final class ShardPlan {
         way.from(),
         way.to(),
         transfer.keepsSource(),
-        method(transfer.method(), entry.stateAt(way.to(), way.shard()).isPresent(), takeFiles));
+        method(transfer.method(), entry.stateAt(way.to(), way.shard()).isPresent()));
   }
 
   private static CatalogCommand copy(
@@ -134,12 +132,11 @@ final class ShardPlan {
    *
    * @param exists whether the target has a replica
    */
-  private static TransferMethod method(
-      @Nullable TransferMethod asked, boolean exists, boolean takeFiles) {
+  private static TransferMethod method(@Nullable TransferMethod asked, boolean exists) {
     if (asked == TransferMethod.WAL_DELTA && exists) {
       return TransferMethod.WAL_DELTA;
     }
-    return asked == TransferMethod.STREAM_RECORDS || !takeFiles
+    return asked == TransferMethod.STREAM_RECORDS
         ? TransferMethod.STREAM_RECORDS
         : TransferMethod.SNAPSHOT;
   }
@@ -171,7 +168,7 @@ final class ShardPlan {
   }
 
   private static CatalogCommand restart(
-      CollectionEntry entry, ShardChange.Way way, TransferMethod asked, boolean takeFiles) {
+      CollectionEntry entry, ShardChange.Way way, TransferMethod asked) {
     var before = going(entry, way);
     notResharding(asked);
     if (before.toShard() != null && asked != TransferMethod.STREAM_RECORDS) {
@@ -180,7 +177,7 @@ final class ShardPlan {
                   + " records transfers")
               .formatted(before.toShard()));
     }
-    var method = method(asked, true, takeFiles);
+    var method = method(asked, true);
     if (method == before.method()) {
       throw refused(
           "Cannot restart transfer for shard %s from %s to %s, its configuration did not change"

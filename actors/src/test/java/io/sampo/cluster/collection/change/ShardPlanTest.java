@@ -54,13 +54,6 @@ class ShardPlanTest {
   }
 
   @Test
-  void pointsAreCopiedWhileAPeerOfAnEarlierBuildIsThere() {
-    var change = new Transfer(way(0, 1, 3), false, TransferMethod.SNAPSHOT);
-    assertThat(ShardPlan.command(ENTRY, change, KNOWN, false, Filter::toString))
-        .isEqualTo(start(3, false, TransferMethod.STREAM_RECORDS));
-  }
-
-  @Test
   void pointsGoFromTheShardOfOneKeyToThatOfAnother() {
     var shards = List.of(Map.of(1L, ACTIVE, 2L, ACTIVE), Map.of(2L, PARTIAL), Map.of(1L, ACTIVE));
     var spread = SpreadCollections.entry(SpreadCollections.with(shards, List.of()));
@@ -164,7 +157,7 @@ class ShardPlanTest {
   }
 
   private static CatalogCommand plan(CollectionEntry entry, ShardChange change) {
-    return ShardPlan.command(entry, change, KNOWN, true, Filter::toString);
+    return ShardPlan.command(entry, change, KNOWN, Filter::toString);
   }
 
   private static Way way(int shard, long from, long to) {
