@@ -30,8 +30,8 @@ record NodeExecutors(
     ExecutorService copies,
     ExecutorService moves) {
 
-  /** Two: one applies while another waits for a page. */
-  private static final int APPLY_THREADS = 2;
+  /** Flushes mostly wait for the disk, which gains little from more concurrent fsyncs. */
+  private static final int MAX_FLUSH_THREADS = 8;
 
   /** Two: a report of large shards may take a while. */
   private static final int MANAGEMENT_THREADS = 2;
@@ -42,17 +42,30 @@ record NodeExecutors(
   private static final Duration LONGEST_END = Duration.ofSeconds(5);
 
   static NodeExecutors start(int readThreads, int backgroundThreads, int buildThreads) {
-    var flushes = pool("flushes", 1);
-    flushes.prestartCoreThread(); // else a rewrite may start it, and pass on its low priority
+    return start(
+        Runtime.getRuntime().availableProcessors(), readThreads, backgroundThreads, buildThreads);
+  }
+
+  /**
+   * Sizes the pools for that many processors. A shard submits one apply task and one flush at a
+   * time, so larger pools serve more shards at once and never reorder the work of one.
+   */
+  static NodeExecutors start(
+      int processors, int readThreads, int backgroundThreads, int buildThreads) {
+    // At least two, so that one shard proceeds while another waits for a page from the disk.
+    int shardThreads = Math.max(2, processors);
+    var flushes = pool("flushes", Math.clamp(processors / 2, 1, MAX_FLUSH_THREADS));
+    // A thread inherits the priority of the thread that starts it, which could be an optimizer.
+    flushes.prestartAllCoreThreads();
     return new NodeExecutors(
         pool("reads", readThreads),
         pool("management", MANAGEMENT_THREADS),
-        pool("applies", APPLY_THREADS, ThreadPriority.BULK),
+        pool("applies", shardThreads, ThreadPriority.BULK),
         flushes,
         pool("background", backgroundThreads, ThreadPriority.BACKGROUND),
         pool("background-idle", Math.max(1, buildThreads - 1), ThreadPriority.BACKGROUND),
         pool("chores", 1, ThreadPriority.BULK),
-        pool("opens", 2),
+        pool("opens", Math.max(2, processors / 2)),
         pool("joins", 1),
         Executors.newVirtualThreadPerTaskExecutor(),
         pool("copies", COPY_THREADS, ThreadPriority.BULK),

@@ -6,10 +6,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @EnabledOnOs(OS.LINUX)
 class NodeExecutorsTest {
@@ -30,6 +33,16 @@ class NodeExecutorsTest {
 
   private static int nice(ExecutorService pool) throws Exception {
     return pool.submit(() -> nice()).get();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2, 1", "2, 2, 1", "8, 8, 4", "64, 64, 8"})
+  void applyAndFlushPoolsFollowTheProcessors(int processors, int applies, int flushes) {
+    var sized = NodeExecutors.start(processors, 1, 1, 1);
+    sized.stop();
+
+    assertThat(((ThreadPoolExecutor) sized.applies()).getCorePoolSize()).isEqualTo(applies);
+    assertThat(((ThreadPoolExecutor) sized.flushes()).getCorePoolSize()).isEqualTo(flushes);
   }
 
   @Test
