@@ -35,7 +35,6 @@
     <protobuf.version>3.25.8</protobuf.version>
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.18</logback.version>
-    <asm.version>9.11.1</asm.version>
     <microraft.version>0.7</microraft.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <s3proxy.version>2.6.0</s3proxy.version>
@@ -75,7 +74,6 @@
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-node</artifactId><version>${project.version}</version></dependency>
 
       <!-- Its one compile dependency beside SLF4J is a build plug-in that brings an old Maven and more along. -->
-      <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></dependency>
       <dependency>
         <groupId>io.microraft</groupId><artifactId>microraft</artifactId><version>${microraft.version}</version>
         <exclusions>
@@ -127,6 +125,12 @@
       <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>78.3</version></dependency>
       <!-- Checks access tokens; needs nothing but Jackson, which is here. -->
       <dependency><groupId>com.auth0</groupId><artifactId>java-jwt</artifactId><version>4.5.0</version></dependency>
+      <!-- PEM files and private keys. -->
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.84</version></dependency>
+      <!-- Tar headers of snapshots. Test libraries would bring older versions of the two that it needs. -->
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version></dependency>
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version></dependency>
+      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.20.0</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>2.10</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>

@@ -52,6 +52,7 @@ public final class Main {
   private static void start(Arguments arguments, Loaded.Usable loaded, Path workingFolder) {
     var log = LoggerFactory.getLogger(Main.class);
     log.info("Sampo {}, built from {}", Version.SAMPO, Version.commit());
+    log.info("The JVM's warning about incubator modules is expected: Sampo uses the Vector API");
     if (lacksItsCache()) {
       log.info(
           "This start is slow: the AOT cache does not fit the JVM's options or the jars, of which"

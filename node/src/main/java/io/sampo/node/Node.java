@@ -13,7 +13,6 @@ import io.sampo.http.ServedApis;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.config.StorageSettings;
-import io.sampo.node.tls.DefaultTls;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
 import java.net.BindException;
@@ -108,8 +107,7 @@ final class Node {
   }
 
   private static ActorSystem<Void> dataPlane(NodeSettings settings) {
-    return ActorSystem.create(
-        Behaviors.empty(), "sampo-data", PekkoConfig.setup(PekkoConfig.data(settings)));
+    return ActorSystem.create(Behaviors.empty(), "sampo-data", PekkoConfig.data(settings));
   }
 
   private static Peering peering(NodeSettings settings, ClusterArguments arguments)
@@ -154,7 +152,6 @@ final class Node {
               port);
       LOG.info("gRPC on {}:{}", service.host(), grpc.localAddress().getPort());
     }
-    DefaultTls.defer();
     var rest =
         bound(
             RestServer.start(

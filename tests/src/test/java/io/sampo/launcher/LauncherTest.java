@@ -347,7 +347,7 @@ class LauncherTest {
       search(server);
       assertThat(server.output())
           .containsPattern("vectors are compared by \\d+ numbers at a time")
-          .doesNotContain("jdk.incubator.vector");
+          .contains("warning about incubator modules is expected");
     }
   }
 

@@ -76,22 +76,17 @@ public final class PekkoConfig {
           "replicated-event-sourcing");
 
   /** Read once: both actor systems of a peer begin with it. */
-  private static final Config BASE = without(UNUSED_SERIALIZERS, LibraryDefaults.load());
+  private static final Config BASE = without(UNUSED_SERIALIZERS, ConfigFactory.load());
 
   private PekkoConfig() {}
-
-  /** Has an actor system begin with that configuration. */
-  public static BootstrapSetup setup(Config config) {
-    return BootstrapSetup.create(config).withClassloader(LibraryDefaults.loader());
-  }
 
   /** Has a control plane begin with that configuration, and demand the network's API keys. */
   public static ActorSystemSetup setup(Config control, NetworkSettings network) {
     if (network.auth().keys().isEmpty()) {
-      return ActorSystemSetup.create(setup(control));
+      return ActorSystemSetup.create(BootstrapSetup.create(control));
     }
     return ActorSystemSetup.create(
-        setup(compose(Map.of("pekko.remote.artery.transport", "tls-tcp"), control)),
+        BootstrapSetup.create(compose(Map.of("pekko.remote.artery.transport", "tls-tcp"), control)),
         SSLEngineProviderSetup.create(_ -> new KeyedEngines(network.auth(), network.security())));
   }
 

@@ -42,6 +42,15 @@ class PemFilesTest {
   }
 
   @Test
+  void blocksMayBeIndentedOrJoinedWithoutALineBreak() throws Exception {
+    var issued = issued("EC");
+    var file = file((issued.pem().strip() + issued.keyPem()).indent(4));
+
+    assertThat(PemFiles.belong(PemFiles.key(file), issued.keys().getPublic())).isTrue();
+    assertThat(PemFiles.certificates(file)).hasSize(1);
+  }
+
+  @Test
   void anEdwardsKeyIsReadToo() throws Exception {
     var keys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
     var read =

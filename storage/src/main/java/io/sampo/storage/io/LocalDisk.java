@@ -165,15 +165,9 @@ public final class LocalDisk implements Disk {
   }
 
   private static final class Deleting extends SimpleFileVisitor<Path> {
-    private static final SpaceReclaimer RECLAIMER = SpaceReclaimer.inBackground();
-
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-      if (attributes.size() < SpaceReclaimer.LARGE_BYTES) {
-        Files.deleteIfExists(file);
-      } else {
-        RECLAIMER.delete(file);
-      }
+      Files.deleteIfExists(file);
       return FileVisitResult.CONTINUE;
     }
 

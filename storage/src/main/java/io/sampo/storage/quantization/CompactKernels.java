@@ -95,7 +95,7 @@ interface CompactKernels {
   /** Made at first use. */
   final class Holder {
     private static final CompactKernels BEST =
-        VectorModule.loadForConversions()
+        VectorModule.isUsableForConversions()
             ? new VectorApiCompactKernels()
             : new ScalarCompactKernels();
 

@@ -55,7 +55,9 @@ public interface SignKernels {
   /** Made at first use. */
   final class Holder {
     private static final SignKernels BEST =
-        VectorModule.loadForConversions() ? new VectorApiSignKernels() : new ScalarSignKernels();
+        VectorModule.isUsableForConversions()
+            ? new VectorApiSignKernels()
+            : new ScalarSignKernels();
     private static final WarmingSignKernels WARMING =
         new WarmingSignKernels(BEST, System::nanoTime);
 

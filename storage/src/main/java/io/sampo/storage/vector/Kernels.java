@@ -72,7 +72,7 @@ public interface Kernels {
     private Holder() {}
 
     private static Kernels choose() {
-      if (!VectorModule.load()) {
+      if (!VectorModule.isUsable()) {
         return new ScalarKernels();
       }
       LOG.info("vectors are compared by {} numbers at a time", VectorApiKernels.LANES);
