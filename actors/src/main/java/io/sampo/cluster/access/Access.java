@@ -1,22 +1,22 @@
 package io.sampo.cluster.access;
 
-/** What a request needs; every route and every RPC declares it once. */
+/** The permission that a request requires. Every REST route and gRPC method declares one. */
 public enum Access {
-  /** Nothing: health, and who answers here. */
+  /** Requires no authentication: health checks and version information. */
   OPEN(false, false, false),
-  /** To be let in at all; the answer shows what the client may see. */
+  /** Requires any valid credentials; the response is filtered by the client's rights. */
   ANY(false, false, false),
-  /** To read a collection and its points. */
+  /** Requires read access to a collection and its points. */
   READ(false, false, false),
-  /** To see how a collection is kept: its shards and snapshots. */
+  /** Requires access to a collection's shards and snapshots. */
   INSPECT(false, false, true),
-  /** To change points of a collection. */
+  /** Requires write access to a collection's points. */
   CHANGE_POINTS(true, false, false),
-  /** To change indexes, vector names and snapshots of a collection. */
+  /** Requires write access to a collection's indexes, vector names and snapshots. */
   CHANGE_COLLECTION(true, false, true),
-  /** To read what is about the node, or about all collections. */
+  /** Requires global read access, for the node or all collections. */
   READ_ALL(false, true, false),
-  /** To change which collections there are, or the cluster. */
+  /** Requires global manage access, to create or delete collections or change the cluster. */
   MANAGE(true, true, false);
 
   /** The largest body or message that an {@link #OPEN} endpoint accepts. */
@@ -32,17 +32,17 @@ public enum Access {
     this.beyondPoints = beyondPoints;
   }
 
-  /** Whether something is other than before when it is done. */
+  /** Returns true if the request modifies state. */
   public boolean changes() {
     return changes;
   }
 
-  /** Whether it is about more than one collection. */
+  /** Returns true if the request requires global access. */
   boolean isEverywhere() {
     return everywhere;
   }
 
-  /** Whether it is about more than the points of a collection. */
+  /** Returns true if the request requires more than access to points. */
   boolean isBeyondPoints() {
     return beyondPoints;
   }

@@ -12,12 +12,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that clients may show, and tokens that are signed with them. Only digests of keys are
- * compared, and all of them to the end: how long it takes tells neither how long a key is nor how
- * much of a guess is right. Any thread.
+ * Authenticates clients by API key or by a JWT signed with one. To prevent timing attacks, it
+ * compares digests in constant time and always checks every key. Thread-safe.
  */
 public final class ApiKeys {
-  /** Without keys everybody may do everything. */
+  /** No keys: authentication is off and every client has full access. */
   public static final ApiKeys NONE = new ApiKeys(List.of(), null);
 
   private static final CompletionStage<Verdict> ADMITTED =
@@ -25,7 +24,7 @@ public final class ApiKeys {
 
   private final List<Known> all;
 
-  /** Signed with one of the keys; {@code null} = not taken. */
+  /** The JWT verifier, or {@code null} if JWTs are disabled. */
   private final @Nullable Tokens tokens;
 
   private record Known(byte[] digest, Rights rights) {}
@@ -36,11 +35,11 @@ public final class ApiKeys {
   }
 
   /**
-   * Keys that are let in.
+   * Creates an authenticator.
    *
-   * @param full for everything
-   * @param readOnly for what changes nothing
-   * @param tokens whether tokens that are signed with a full key are let in, too
+   * @param full the keys that grant full access
+   * @param readOnly the key that grants read-only access
+   * @param tokens true to also accept JWTs signed with a full-access key
    */
   public static ApiKeys of(Collection<String> full, Optional<String> readOnly, boolean tokens) {
     var all = new ArrayList<Known>();
@@ -49,22 +48,23 @@ public final class ApiKeys {
     return all.isEmpty() ? NONE : new ApiKeys(all, tokens ? new Tokens(full) : null);
   }
 
-  /** Whether tokens are let in that are signed with one of them. */
+  /** Returns true if JWTs are accepted. */
   public boolean admitTokens() {
     return tokens != null;
   }
 
-  /** Whether there are any. */
+  /** Returns true if authentication is required. */
   public boolean areNeeded() {
     return !all.isEmpty();
   }
 
   /**
-   * Judges a client by what it shows.
+   * Authenticates a client by its request headers.
    *
-   * @param apiKey the header {@code api-key}
-   * @param authorization the header of that name; another scheme than {@code Bearer} counts as none
-   * @param existence asked where a token holds for as long as some point is there
+   * @param apiKey the {@code api-key} header
+   * @param authorization the {@code Authorization} header; schemes other than {@code Bearer} are
+   *     ignored
+   * @param existence evaluates a token's {@code value_exists} claim
    */
   public CompletionStage<Verdict> judge(
       Optional<String> apiKey, Optional<String> authorization, Existence existence) {
@@ -95,7 +95,7 @@ public final class ApiKeys {
     return rights;
   }
 
-  /** How many there are; nothing of what they are. */
+  /** Returns only the number of keys, so that it is safe to log. */
   @Override
   public String toString() {
     return all.size() + " keys";

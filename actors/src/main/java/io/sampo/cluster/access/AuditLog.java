@@ -6,22 +6,22 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Who asked for what, and whether it was done. Any thread. */
+/** Records each request with its client and outcome. Thread-safe. */
 public interface AuditLog extends AutoCloseable {
-  /** Of a server that keeps none. */
+  /** The disabled audit log. */
   AuditLog NONE = new NoAuditLog();
 
-  /** Whether anything is kept: only then it is worth to find out who asks. */
+  /** Returns true if auditing is on. Callers can skip identifying the client otherwise. */
   boolean isKept();
 
   /**
-   * Takes note of a request that was answered.
+   * Records a completed request.
    *
-   * @param operation the route or the gRPC method
-   * @param collection that it was about; {@code null} = none, or none that is known
-   * @param status of HTTP or of gRPC
-   * @param from where the connection comes from
-   * @param headers of the request, by their names in lower case
+   * @param operation the REST route or gRPC method
+   * @param collection the target collection, or {@code null} if there is none or it is unknown
+   * @param status the HTTP or gRPC status
+   * @param from the client's address
+   * @param headers looks up request headers by lower-case name
    */
   void record(
       String operation,
@@ -30,7 +30,7 @@ public interface AuditLog extends AutoCloseable {
       Optional<InetAddress> from,
       Function<String, Optional<String>> headers);
 
-  /** How much of it there is; empty where none is kept. */
+  /** Returns the log's size on disk, or empty if auditing is off. */
   OptionalLong bytes();
 
   @Override

@@ -15,26 +15,26 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a token says of its bearer. */
+/** The parsed access claims of a JWT. */
 sealed interface Claims {
   ObjectMapper JSON = new ObjectMapper();
 
   /**
-   * Rights that hold.
+   * Valid claims.
    *
-   * @param condition a point that must be there; {@code null} = none
+   * @param condition the {@code value_exists} claim, or {@code null} if absent
    */
   record Given(Rights rights, @Nullable Point condition) implements Claims {}
 
-  /** A point by what its payload is. */
+  /** A {@code value_exists} claim: the token is valid only while a point matches this filter. */
   record Point(String collection, Filter filter) {}
 
-  /** Something that no token may say; the text is for clients. */
+  /** Invalid claims, with the error message for the client. */
   record Wrong(String text) implements Claims {
     static final Wrong SHAPE = new Wrong(((Verdict.Unknown) Verdict.WRONG_KEY).text());
   }
 
-  /** Reads those that count; who says nothing of rights has all. */
+  /** Parses a token's claims. A token without an {@code access} claim has full access. */
   static Claims of(DecodedJWT token) {
     JsonNode claims;
     try {

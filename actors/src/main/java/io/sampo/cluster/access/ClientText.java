@@ -2,7 +2,7 @@ package io.sampo.cluster.access;
 
 import java.nio.charset.StandardCharsets;
 
-/** Bounds text that may quote a request, before it goes into an error or a log. */
+/** Truncates text that may quote a request before it is put into an error or a log. */
 public final class ClientText {
   private static final String GAP = " [...] ";
   private static final int MAX_UTF8_BYTES_PER_CHAR = 3;

@@ -10,13 +10,13 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients pass before they are heard, and who takes note of them.
+ * The security and accounting settings shared by the REST and gRPC listeners.
  *
- * @param keys one of which they show
- * @param existence for tokens that hold as long as some point is there
- * @param tls makes an engine for each connection; empty = connections are not encrypted
- * @param audit takes note of all that is asked for, but for health
- * @param reportsUsage whether answers tell what a request took
+ * @param keys authenticates clients
+ * @param existence evaluates the {@code value_exists} claim of JWTs
+ * @param tls creates an engine per connection; empty means plaintext
+ * @param audit records every request except health checks
+ * @param reportsUsage true if responses include hardware usage
  */
 public record Entrance(
     ApiKeys keys,
@@ -24,10 +24,10 @@ public record Entrance(
     Optional<Supplier<SSLEngine>> tls,
     AuditLog audit,
     boolean reportsUsage) {
-  /** For everybody. */
+  /** Settings without authentication, TLS or auditing. */
   public static final Entrance OPEN = of(ApiKeys.NONE);
 
-  /** With keys alone. */
+  /** Returns settings with API keys only. */
   public static Entrance of(ApiKeys keys) {
     return new Entrance(
         keys,
@@ -37,12 +37,12 @@ public record Entrance(
         false);
   }
 
-  /** Judges a client, as {@link ApiKeys#judge} does. */
+  /** Authenticates a client with {@link ApiKeys#judge}. */
   public CompletionStage<Verdict> judge(Optional<String> apiKey, Optional<String> authorization) {
     return keys.judge(apiKey, authorization, existence);
   }
 
-  /** One for a request; {@code null} where answers tell no usage. */
+  /** Returns a usage account for one request, or {@code null} if usage reporting is off. */
   public @Nullable UsageAccount newAccount() {
     return reportsUsage ? new UsageSums() : null;
   }

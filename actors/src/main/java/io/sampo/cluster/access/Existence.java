@@ -8,13 +8,16 @@ import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.VectorSelector;
 import java.util.concurrent.CompletionStage;
 
-/** Tells whether some point is there: a token may hold only as long as it is. */
+/**
+ * Evaluates a JWT's {@code value_exists} claim, which makes the token valid only while a matching
+ * point exists.
+ */
 @FunctionalInterface
 public interface Existence {
-  /** Whether a point of the collection matches; fails where there is no such collection. */
+  /** Completes with true if a point matches the filter. Fails if the collection does not exist. */
   CompletionStage<Boolean> isAny(String collection, Filter filter);
 
-  /** Looks among these points, which should not be subject to strict mode. */
+  /** Returns a lookup backed by {@code points}, which should bypass strict mode. */
   static Existence among(PointsApi points) {
     return (collection, filter) ->
         points

@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Forgets all. */
+/** An audit log that discards all records. */
 final class NoAuditLog implements AuditLog {
   @Override
   public boolean isKept() {

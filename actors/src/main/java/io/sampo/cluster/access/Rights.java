@@ -6,18 +6,18 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a client may do. */
+/** The permissions of an authenticated client. */
 public sealed interface Rights {
-  /** Everything. */
+  /** Full access. */
   Rights ALL = new Everywhere(true);
 
-  /** What changes nothing. */
+  /** Global read-only access. */
   Rights READ = new Everywhere(false);
 
   /**
-   * Rights to a node with all of its collections.
+   * Access to the node and all collections.
    *
-   * @param changes whether to change them, too
+   * @param changes true if writes are allowed
    */
   record Everywhere(boolean changes) implements Rights {
     @Override
@@ -48,7 +48,7 @@ public sealed interface Rights {
     }
   }
 
-  /** Rights to some collections, by their names. */
+  /** Access to specific collections, by name. */
   record Chosen(Map<String, Level> levels) implements Rights {
     public Chosen {
       levels = Map.copyOf(levels);
@@ -95,30 +95,33 @@ public sealed interface Rights {
     }
   }
 
-  /** What is allowed in one collection. */
+  /** The access level within one collection. */
   enum Level {
     READ,
-    /** To read and change points, and nothing else. */
+    /** Read and write access to points only. */
     POINTS,
     ALL
   }
 
   /**
-   * Why a request is refused; empty where it is allowed.
+   * Returns the reason for denying a request, or empty if it is allowed.
    *
-   * @param collection that the request is about, as it names it; {@code null} = none
+   * @param collection the collection or alias that the request names, or {@code null}
    */
   Optional<String> refusal(Access need, @Nullable String collection);
 
-  /** Collections that may be read, {@code null} = all. */
+  /** Returns the readable collections, or {@code null} for all. */
   @Nullable Set<String> readable();
 
-  /** Whether that collection may be read. */
+  /** Returns true if the client may read the collection. */
   boolean sees(String collection);
 
-  /** Whether an alias is listed: the rights must cover both its name and its collection. */
+  /**
+   * Returns true if the client may list an alias, which requires access to both its name and its
+   * collection.
+   */
   boolean sees(Alias alias);
 
-  /** Whether the rights cover the node itself, and not only some collections. */
+  /** Returns true if the rights cover the whole node rather than specific collections. */
   boolean isGlobal();
 }

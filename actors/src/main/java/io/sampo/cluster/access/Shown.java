@@ -7,12 +7,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client showed to be let in; whether it was, is another question.
+ * The unverified credentials that a client presented, as recorded in the audit log.
  *
- * @param subject whom a token names
+ * @param subject the JWT's {@code sub} claim
  */
 public record Shown(Kind kind, @Nullable String subject) {
-  /** What it was. */
+  /** The type of credentials. */
   public enum Kind {
     NOTHING,
     API_KEY,
@@ -21,14 +21,14 @@ public record Shown(Kind kind, @Nullable String subject) {
 
   private static final String BEARER = "Bearer ";
 
-  /** Reads the headers in which clients show it. */
+  /** Reads the credentials from the request headers. */
   public static Shown in(Function<String, Optional<String>> headers) {
     return of(headers.apply("api-key"), headers.apply("authorization"))
         .map(Shown::of)
         .orElse(new Shown(Kind.NOTHING, null));
   }
 
-  /** The key or token itself; another scheme than {@code Bearer} counts as none. */
+  /** Extracts the raw key or token. Authorization schemes other than {@code Bearer} are ignored. */
   static Optional<String> of(Optional<String> apiKey, Optional<String> authorization) {
     return apiKey.or(
         () ->

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tokens (JWT) that whoever has a full key has signed with it (HS256), for clients that may do
- * less. Any thread.
+ * Verifies JWTs signed with a full-access API key (HS256), which can grant restricted access.
+ * Thread-safe.
  */
 final class Tokens {
   private static final int LEEWAY_SECONDS = 30;
@@ -27,12 +27,12 @@ final class Tokens {
 
   private final List<JWTVerifier> verifiers;
 
-  /** Signed with one of these keys. */
+  /** Creates a verifier that accepts tokens signed with any of the keys. */
   Tokens(Collection<String> keys) {
     verifiers = keys.stream().map(Tokens::verifier).toList();
   }
 
-  /** What a token says of when it begins is of no account, as in the reference. */
+  /** Builds a verifier that ignores the {@code nbf} and {@code iat} claims, as Qdrant does. */
   private static JWTVerifier verifier(String key) {
     return JWT.require(Algorithm.HMAC256(key))
         .acceptLeeway(LEEWAY_SECONDS)
@@ -50,7 +50,7 @@ final class Tokens {
     } catch (TokenExpiredException _) {
       return done(new Verdict.Rejected("ExpiredSignature"));
     } catch (RuntimeException _) {
-      // The library also fails with other exceptions than its own, such as for a huge `exp`.
+      // The library also throws unrelated runtime exceptions, for example for a huge `exp`.
       return done(Verdict.WRONG_KEY);
     }
     return switch (Claims.of(verified)) {
@@ -84,7 +84,7 @@ final class Tokens {
       try {
         return verifier.verify(token);
       } catch (SignatureVerificationException e) {
-        failure = e; // perhaps it is signed with another one
+        failure = e; // try the next key
       }
     }
     throw failure;

@@ -1,20 +1,20 @@
 package io.sampo.cluster.access;
 
-/** Whether a client is let in by what it shows. */
+/** The result of authenticating a client. */
 public sealed interface Verdict {
-  /** It shows nothing. */
+  /** The client sent no credentials. */
   Verdict WITHOUT_KEY = new Unknown("Must provide an API key or an Authorization bearer token");
 
-  /** It shows what is not known here. */
+  /** The client sent an unknown key or a malformed token. */
   Verdict WRONG_KEY = new Unknown("Invalid API key or JWT");
 
-  /** It is, with these rights. */
+  /** The client is authenticated with these rights. */
   record Admitted(Rights rights) implements Verdict {}
 
-  /** Nobody knows who it is; the text is one that clients know. */
+  /** The client is not authenticated. The message matches Qdrant's. */
   record Unknown(String text) implements Verdict {}
 
-  /** It shows a token that does not hold, or not any more. */
+  /** The token is well-formed but rejected, for example because it has expired. */
   record Rejected(String text) implements Verdict {}
 
   /** The token could not be checked, because its {@code value_exists} lookup failed. */

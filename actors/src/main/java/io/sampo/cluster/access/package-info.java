@@ -1,6 +1,6 @@
 /**
- * Who may ask for what, the same over REST and gRPC. Knows keys, tokens and what a request needs;
- * must not know either protocol.
+ * Authentication and authorization shared by REST and gRPC: API keys, JWTs and per-request
+ * permissions. Independent of both protocols.
  */
 @NullMarked
 package io.sampo.cluster.access;

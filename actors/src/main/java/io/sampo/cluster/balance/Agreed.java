@@ -19,14 +19,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all peers agree on about the spread of replicas. It lies among the free-form keys of the
- * metadata, which peers of every release keep, so that whoever acts next goes on with it. Clients
- * can write these keys too: what makes no sense is passed over.
+ * The balancer's cluster-wide state. It is stored in the free-form cluster metadata keys, which
+ * every release preserves, so it survives a coordinator failover. Clients can write these keys too,
+ * so malformed values are ignored.
  *
- * @param auto what was set for all peers
- * @param traits what peers say of themselves; most have none to tell
- * @param draining peers that are to be emptied
- * @param orders shards that are to have a certain number of replicas, by the name of who wants that
+ * @param auto the cluster-wide balancing mode, if set
+ * @param traits the zone and listener flag of the peers that have either
+ * @param draining the peers being drained
+ * @param orders pending target replica counts per shard, keyed by the collection or peer that
+ *     caused them
  */
 record Agreed(
     Optional<Auto> auto,
@@ -41,15 +42,15 @@ record Agreed(
   private static final String ORDERS = "sampo/replicas/";
 
   /**
-   * What a peer says of itself.
+   * The placement attributes that a peer publishes.
    *
-   * @param listener whether its replicas answer nobody
+   * @param listener true if its replicas receive writes but serve no reads
    */
   record Traits(String zone, boolean listener) {
     static final Traits NONE = new Traits("", false);
   }
 
-  /** Whether that key is one of these. */
+  /** Returns true if the metadata key belongs to the balancer. */
   static boolean isOwn(String key) {
     return key.equals(AUTO)
         || key.startsWith(TRAITS)
@@ -117,14 +118,17 @@ record Agreed(
             replicas.put(id, shard.getValue().asInt());
           }
         } catch (IllegalArgumentException _) {
-          // no shard
+          // ignore a malformed shard id
         }
       }
     }
     return replicas;
   }
 
-  /** How many replicas that shard was ordered to have; its collection's own order comes first. */
+  /**
+   * Returns a shard's pending target replica count. A target set for its collection takes
+   * precedence.
+   */
   Optional<Integer> ordered(ReplicaId shard) {
     var own = orders.getOrDefault(shard.collection().toString(), Map.of()).get(shard);
     return own != null
@@ -134,7 +138,7 @@ record Agreed(
             .max(Integer::compare);
   }
 
-  /** Whether there is an order of that name. */
+  /** Returns true if replica targets are pending under that name. */
   static boolean isOrdered(Map<String, String> keys, String name) {
     return keys.containsKey(ORDERS + name);
   }
@@ -143,7 +147,10 @@ record Agreed(
     return traits.getOrDefault(peer, Traits.NONE);
   }
 
-  /** Sets it for all peers; {@code null}: each has its own again. */
+  /**
+   * Returns the command that sets the cluster-wide mode; {@code null} restores each peer's
+   * configured mode.
+   */
   static SetKey set(@Nullable Auto auto) {
     return new SetKey(AUTO, auto == null ? null : JSON.valueToTree(auto.label()).toString());
   }
@@ -163,7 +170,7 @@ record Agreed(
     return new SetKey(DRAINING + peer, drains ? "true" : null);
   }
 
-  /** Orders so many replicas; none: the order is carried out. */
+  /** Returns the command that stores replica targets under a name; an empty map removes them. */
   static SetKey order(String name, Map<ReplicaId, Integer> replicas) {
     var json = JSON.createObjectNode();
     replicas.forEach(
@@ -173,7 +180,7 @@ record Agreed(
     return new SetKey(ORDERS + name, replicas.isEmpty() ? null : json.toString());
   }
 
-  /** What is left over from peers that are gone, and is to be removed. */
+  /** Returns the commands that delete the keys of removed peers. */
   List<SetKey> leftOver(Set<PeerId> known) {
     var left = new HashSet<SetKey>();
     traits.keySet().stream()

@@ -4,21 +4,21 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What is done to spread replicas evenly without being asked. */
+/** The automatic rebalancing mode. */
 public enum Auto {
-  /** Nothing, and nothing is proposed. */
+  /** Rebalancing is neither planned nor run. */
   OFF,
-  /** It is proposed, and left to operators. */
+  /** Rebalancing steps are reported to operators but not run. */
   PLAN,
-  /** All that is proposed. */
+  /** Rebalancing steps run automatically. */
   ON;
 
-  /** In configurations and JSON. */
+  /** Returns the name used in configuration and JSON. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Reads a label. */
+  /** Parses a label. */
   public static Optional<Auto> of(String label) {
     return Arrays.stream(values()).filter(auto -> auto.label().equals(label)).findFirst();
   }

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * What is done and what could be done to keep the cluster whole and balanced.
+ * The balancer's status and planned steps, as reported to operators.
  *
- * @param collections names of those that steps are about
- * @param transfers how many go on
- * @param draining peers that are to be emptied, with the replicas that they still have
+ * @param collections the collection name of each shard
+ * @param transfers the number of running transfers
+ * @param draining the peers being drained, with their remaining replica counts
  */
 public record BalanceReport(
     Auto auto,
@@ -22,9 +22,9 @@ public record BalanceReport(
     SortedMap<PeerId, Integer> draining) {
 
   /**
-   * A step.
+   * A planned step.
    *
-   * @param automatic whether it is going to be taken; if not, operators may
+   * @param automatic true if the balancer will run it; false if it is only a suggestion
    */
   public record Planned(Step step, boolean automatic) {}
 }

@@ -3,13 +3,13 @@ package io.sampo.cluster.balance;
 import java.time.Duration;
 
 /**
- * How a peer looks after the cluster, and where it stands itself.
+ * The balancer configuration of this peer.
  *
- * @param auto what holds until something else is agreed on
- * @param grace how long a peer may be silent before its replicas are made anew elsewhere; zero =
- *     for ever
- * @param transfers most transfers that may go on when another is begun
- * @param zone of this peer; empty = none
+ * @param auto the mode to use unless one is set cluster-wide
+ * @param grace how long a peer may be unreachable before its replicas are rebuilt elsewhere; zero
+ *     means never
+ * @param transfers the balancer starts no transfer while this many are running
+ * @param zone this peer's availability zone; empty if none
  */
 public record BalanceSettings(Auto auto, Duration grace, int transfers, String zone) {
   public static final BalanceSettings DEFAULTS =

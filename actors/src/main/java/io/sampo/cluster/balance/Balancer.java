@@ -41,31 +41,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the spread of replicas. Every peer observes who is there, so that each can tell the
- * plan and go on with it; only the one beside the coordinator acts. What has to outlive it is in
- * the metadata. Any thread.
+ * Maintains the number and placement of replicas. Every peer tracks liveness, so that any peer can
+ * report the plan or take over, but only the peer that hosts the coordinator acts. Durable state is
+ * in the cluster metadata. Thread-safe.
  */
 public final class Balancer {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /** Sizes change slowly, and to ask for them costs every peer a look at all of its shards. */
+  /**
+   * How long shard sizes are cached. They change slowly, and fetching them makes every peer scan
+   * its shards.
+   */
   private static final Duration SIZES_LAST = Duration.ofSeconds(30);
 
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration USUAL_WAIT = Duration.ofSeconds(10);
   private static final int MOST_TOLD = 200;
 
-  /** More than begin at a time, since some have to wait for others. */
+  /** Steps planned per round; more than can start at once, since some are blocked by others. */
   private static final int MOST_LOOKED_AT = 50;
 
   private final Dependencies dependencies;
   private final Presence presence;
 
-  /** Collections whose factor was changed, until that is an order. */
+  /**
+   * Collections whose replication factor changed and whose replica targets are not committed yet.
+   */
   private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
 
-  /** A moment at which there was nothing to do. */
+  /** The last cluster state that needed no action, used to skip planning. */
   private volatile @Nullable Survey idle;
 
   private volatile CatalogState last;
@@ -102,7 +107,7 @@ public final class Balancer {
     dependencies.metadata().catalog().listen(this::follow);
   }
 
-  /** Observes again and again, for as long as the process lives. */
+  /** Starts tracking peer liveness periodically, until the process exits. */
   public void start() {
     CompletableFuture.delayedExecutor(
             PERIOD.toMillis(), TimeUnit.MILLISECONDS, dependencies.executor())
@@ -116,7 +121,7 @@ public final class Balancer {
             });
   }
 
-  /** On the thread that applies the log. */
+  /** Records replication factor changes. Runs on the thread that applies the Raft log. */
   private void follow(CatalogState next) {
     var before = last;
     last = next;
@@ -133,7 +138,7 @@ public final class Balancer {
     return entry.config().params().replicationFactor();
   }
 
-  /** What is known now; takes note of who is there. */
+  /** Updates the liveness tracker and returns the current cluster state. */
   private synchronized Survey survey() {
     var state = dependencies.metadata().state();
     var known =
@@ -155,7 +160,7 @@ public final class Balancer {
         weights);
   }
 
-  /** Tells all where this peer stands, where they believe something else. */
+  /** Publishes this peer's zone and listener flag if the metadata differs. */
   private void introduce(Survey now) {
     var traits = new Agreed.Traits(dependencies.settings().zone(), dependencies.listener());
     if (now.known().contains(dependencies.self())
@@ -165,8 +170,8 @@ public final class Balancer {
   }
 
   /**
-   * Does what may be done now, and is done when that is agreed on. Only one peer is to do so, but
-   * two do no harm: who comes second is refused.
+   * Runs one balancing round and completes once its commands are committed or rejected. Only one
+   * peer should call this, but a second is harmless because its duplicate commands are rejected.
    */
   public CompletionStage<Void> act() {
     var now = survey();
@@ -192,7 +197,10 @@ public final class Balancer {
     return now.agreed().auto().orElse(dependencies.settings().auto());
   }
 
-  /** What has to be agreed on before anything is done, so that the next to act knows of it. */
+  /**
+   * Returns the state changes to commit before any step, so that a successor can resume after
+   * failover.
+   */
   private List<CatalogCommand> orders(Survey now) {
     var commands = new ArrayList<CatalogCommand>(now.agreed().leftOver(now.known()));
     now.carriedOut().forEach(name -> commands.add(Agreed.order(name, Map.of())));
@@ -212,7 +220,10 @@ public final class Balancer {
     return commands;
   }
 
-  /** Orders as many replicas as there are now of all shards on a peer that will not come back. */
+  /**
+   * Returns a command that sets the current replica count as the target for every shard on a lost
+   * peer.
+   */
   private static Optional<CatalogCommand> replacement(Survey now, PeerId peer) {
     var held = now.heldBy(peer);
     return held.keySet().stream().allMatch(shard -> now.agreed().ordered(shard).isPresent())
@@ -247,7 +258,7 @@ public final class Balancer {
         shard.collection(), shard.shard(), from, to, sync, TransferMethod.SNAPSHOT);
   }
 
-  /** Done in any case: what failed is found again at the next look. */
+  /** Submits a command and never fails, because the next round plans a failed step again. */
   private CompletionStage<Void> propose(CatalogCommand command, String why) {
     return dependencies
         .propose()
@@ -270,7 +281,7 @@ public final class Balancer {
             .toArray(CompletableFuture[]::new));
   }
 
-  /** What is done and could be done, with the sizes of this moment. */
+  /** Fetches current shard sizes and returns the balancer's status and plan. */
   public CompletionStage<BalanceReport> report() {
     return dependencies.uses().get().thenAccept(this::weigh).thenApply(_ -> report(survey()));
   }
@@ -299,16 +310,16 @@ public final class Balancer {
     return new BalanceReport(auto, steps, names, now.transfers().size(), draining);
   }
 
-  /** Sets for all peers what is done without being asked; {@code null}: as each is configured. */
+  /** Sets the cluster-wide balancing mode; {@code null} restores each peer's configured mode. */
   public CompletionStage<Boolean> change(@Nullable Auto auto) {
     return dependencies.propose().apply(Agreed.set(auto));
   }
 
   /**
-   * Has all replicas taken from a peer, and it removed then; may be asked again.
+   * Moves all replicas off a peer and then removes it from the cluster. Idempotent.
    *
-   * @param timeout how long the answer may wait for the end; {@code null} = ten seconds
-   * @return whether it is removed
+   * @param timeout how long to wait for the removal; {@code null} means ten seconds
+   * @return true if the peer has been removed
    */
   public CompletionStage<Boolean> drain(PeerId peer, @Nullable Duration timeout) {
     var now = survey();
@@ -353,35 +364,36 @@ public final class Balancer {
         .execute(() -> awaitRemoval(peer, deadlineNanos, removed));
   }
 
-  /** Lets a peer keep what it has, and gives it replicas again. */
+  /** Cancels draining, so that the peer retains its replicas and can receive new ones. */
   public CompletionStage<Boolean> keep(PeerId peer) {
     return dependencies.propose().apply(endOfDrain(peer));
   }
 
-  /** The command that takes a peer off the list of those being drained. */
+  /** Returns the command that cancels draining a peer. */
   public static CatalogCommand endOfDrain(PeerId peer) {
     return Agreed.drain(peer, false);
   }
 
   /**
-   * What is to be agreed on before a peer goes with its replicas, so that others take their place.
+   * Returns the command to commit before a peer is removed with its replicas, so that they are
+   * rebuilt elsewhere.
    */
   public Optional<CatalogCommand> replacement(PeerId peer) {
     var held = survey().heldBy(peer);
     return held.isEmpty() ? Optional.empty() : Optional.of(Agreed.order(peer.toString(), held));
   }
 
-  /** Whether lost replicas are replaced without being asked. */
+  /** Returns true if lost replicas are replaced automatically. */
   public boolean replaces() {
     return !dependencies.settings().grace().isZero();
   }
 
-  /** Peers that are being emptied. */
+  /** Returns the peers being drained. */
   public static Set<PeerId> draining(CatalogState state) {
     return Agreed.of(state.keys()).draining();
   }
 
-  /** Whether that key of the metadata is one of those by which peers agree on balance. */
+  /** Returns true if the metadata key belongs to the balancer. */
   public static boolean isOwn(String key) {
     return Agreed.isOwn(key);
   }

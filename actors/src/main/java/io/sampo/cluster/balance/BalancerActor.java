@@ -7,31 +7,28 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/**
- * Has the balancer of its peer act, again and again, one time after the other. The control cluster
- * hosts one of it.
- */
+/** A cluster singleton that runs balancing rounds periodically, one at a time. */
 public final class BalancerActor {
   /**
-   * A replica that is missing waits this long before each step. A look at an unchanged cluster
-   * costs little.
+   * The pause between rounds. It delays each repair step, and a round on an unchanged cluster is
+   * cheap.
    */
   private static final Duration PERIOD = Duration.ofMillis(250);
 
-  /** What it tells itself. */
+  /** The actor's messages to itself. */
   public enum Command {
-    /** Time to look. */
+    /** Starts a balancing round. */
     LOOK,
-    /** What was asked for is agreed on, or was refused. */
+    /** The round's commands were committed or rejected. */
     DONE
   }
 
   private BalancerActor() {}
 
   /**
-   * Its behavior.
+   * Creates the behavior.
    *
-   * @param act see {@link Balancer#act}
+   * @param act runs one round, see {@link Balancer#act}
    */
   public static Behavior<Command> create(Supplier<CompletionStage<Void>> act) {
     return Behaviors.supervise(acting(act))

@@ -7,24 +7,27 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** Which peers are there, and for how long. Not thread-safe. */
+/** Tracks how long each peer has been reachable or unreachable. Not thread-safe. */
 final class Presence {
-  /** A peer that has just come may go again, as one does whose start fails. */
+  /** How long a peer must be reachable before it gets replicas, in case its startup fails. */
   private static final Duration STEADY = Duration.ofSeconds(2);
 
-  /** A peer that has lost its disk is removed first, and joins within this time. */
+  /**
+   * How long to wait after a membership change, because a peer that lost its disk is removed and
+   * then rejoins.
+   */
   private static final Duration REJOINING = Duration.ofSeconds(5);
 
   private final Since<PeerId> heard;
   private final Since<PeerId> silent;
   private final Since<Set<PeerId>> members;
 
-  /** Also those that have left since this process began. */
+  /** All members seen since this process started, including removed ones. */
   private final Set<PeerId> everKnown = new HashSet<>();
 
   private Set<PeerId> known = Set.of();
 
-  /** Whether the latest change of members has brought a peer. */
+  /** True if the latest membership change added a peer. */
   private boolean hasNewcomer;
 
   Presence(LongSupplier nanoTime) {
@@ -34,10 +37,10 @@ final class Presence {
   }
 
   /**
-   * Takes note of this moment.
+   * Records the current membership and reachability.
    *
-   * @param all members of the cluster
-   * @param away members that are not {@code here}, and former ones that still have replicas
+   * @param all the members of the cluster
+   * @param away unreachable members, and former members that still have replicas
    */
   void follow(Set<PeerId> all, Set<PeerId> here, Set<PeerId> away) {
     if (!all.equals(known)) {
@@ -50,17 +53,17 @@ final class Presence {
     silent.follow(away);
   }
 
-  /** Peers that may get replicas; none while a newcomer is awaited. */
+  /** Returns the peers that may receive replicas; empty while a joining peer is expected. */
   Set<PeerId> steady() {
     var steady = heard.lasting(STEADY);
     boolean isComplete = hasNewcomer && steady.equals(known);
     return isComplete || members.lasting(REJOINING).contains(known) ? steady : Set.of();
   }
 
-  /** Peers whose replicas are to be made anew. */
+  /** Returns the peers whose replicas must be rebuilt elsewhere. */
   Set<PeerId> lost(Duration grace) {
     var lost = new HashSet<>(silent.lasting(grace));
-    // A command that was under way may give a replica to a peer that has just left.
+    // A command in flight may assign a replica to a peer that has just left.
     silent.lasting(Duration.ZERO).stream()
         .filter(peer -> everKnown.contains(peer) && !known.contains(peer))
         .forEach(lost::add);

@@ -4,9 +4,9 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 
 /**
- * What a peer tells of one of its replicas.
+ * The size and search load that a peer reports for one replica.
  *
- * @param bytes of its vectors and payloads
- * @param searchedBytes of the vectors that searches have compared since it was opened
+ * @param bytes the size of its vectors and payloads
+ * @param searchedBytes vector bytes compared by searches since the replica was opened
  */
 public record ReplicaUse(ReplicaId shard, PeerId peer, long bytes, long searchedBytes) {}

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * How large shards are, and how much they are searched. Immutable.
+ * The size and search load of each shard, for balancing. Immutable.
  *
- * @param replicas as their peers told last
- * @param bytes of one replica, by shard
- * @param traffic searched bytes a second of all replicas together, by shard: a moving average
+ * @param replicas the latest report of each replica
+ * @param bytes the size of one replica, by shard
+ * @param traffic a moving average of searched bytes per second over all replicas, by shard
  */
 record ShardWeights(
     long atNanos,
@@ -21,11 +21,12 @@ record ShardWeights(
     Map<ReplicaId, Double> traffic) {
   static final ShardWeights UNKNOWN = new ShardWeights(0, List.of(), Map.of(), Map.of());
 
-  /** A burst of searches is over before a shard has moved. */
+  /** The averaging period. It is long because a short burst would end before a shard could move. */
   private static final Duration AVERAGED_OVER = Duration.ofMinutes(10);
 
   /**
-   * With what the peers tell now. A replica that is new, or was opened anew, counts from now on.
+   * Returns the weights updated with new reports. A new or reopened replica's load counts from now
+   * on.
    */
   ShardWeights next(List<ReplicaUse> told, long nowNanos) {
     double seconds = Math.max(1, nowNanos - atNanos) / 1e9;

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** Since when something has been so without a break. Not thread-safe. */
+/** Tracks for how long a condition has held continuously for each key. Not thread-safe. */
 final class Since<K> {
   private final LongSupplier nanoTime;
   private final Map<K, Long> nanos = new HashMap<>();
@@ -17,13 +17,13 @@ final class Since<K> {
     this.nanoTime = nanoTime;
   }
 
-  /** These are so now, all others are not. */
+  /** Records the keys for which the condition holds now, and resets all others. */
   void follow(Collection<K> now) {
     nanos.keySet().retainAll(now);
     now.forEach(key -> nanos.putIfAbsent(key, nanoTime.getAsLong()));
   }
 
-  /** Those that have been so for at least that long. */
+  /** Returns the keys for which the condition has held for at least the given time. */
   Set<K> lasting(Duration least) {
     long now = nanoTime.getAsLong();
     return nanos.entrySet().stream()

@@ -23,13 +23,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The cluster at one moment, as the planner needs it. Pure.
+ * An immutable snapshot of the cluster, from which the balance planner's input is derived.
  *
  * @param known all peers of the cluster
- * @param heard those that were heard of lately, and have their shards open
- * @param steady those of them that have been there for a while
- * @param lost peers that have been silent for too long
- * @param weights shards that are missing in them are small and idle
+ * @param heard the peers that are reachable and have opened their shards
+ * @param steady the peers that have been reachable long enough to receive replicas
+ * @param lost the peers that have been unreachable for longer than the grace period
+ * @param weights shard sizes and load; missing shards count as small and idle
  */
 record Survey(
     CatalogState catalog,
@@ -41,10 +41,10 @@ record Survey(
     ShardWeights weights) {
 
   /**
-   * Peers and shards.
+   * Builds the planner's input.
    *
-   * @param strict whether every shard is to have as many replicas as its collection says, and not
-   *     as many as it was given
+   * @param strict true to target each collection's replication factor rather than each shard's
+   *     current replica count
    */
   Layout layout(boolean strict) {
     var sites = known.stream().sorted(ReplicaSet.BY_ID).map(this::site).toList();
@@ -72,7 +72,7 @@ record Survey(
     var id = entry.replica(shard);
     var replicas = new TreeMap<PeerId, Held>(ReplicaSet.BY_ID);
     states(entry, shard).forEach((peer, state) -> replicas.put(peer, held(peer, state)));
-    // A resharding ends only when lost replicas have been replaced.
+    // Resharding cannot finish until lost replicas are replaced, so it must not block that.
     boolean busy = entry.resharding() != null && !replicas.containsValue(Held.LOST);
     for (var transfer : entry.transfers()) {
       busy |= transfer.shard() == shard.value() || transfer.target() == shard.value();
@@ -81,7 +81,7 @@ record Survey(
       }
     }
     var ordered = agreed.ordered(id);
-    // A shard key may have been given a factor of its own, which nobody knows any more.
+    // A shard key may have its own replication factor, which is not stored.
     boolean byFactor = strict && !entry.isKeyed();
     int otherwise = byFactor ? entry.config().params().replicationFactor() : replicas.size();
     return new Placed(
@@ -114,7 +114,7 @@ record Survey(
     };
   }
 
-  /** Transfers that go on, of all collections. */
+  /** Returns the running transfers of all collections. */
   List<Link> transfers() {
     return catalog.collections().values().stream()
         .flatMap(entry -> entry.transfers().stream())
@@ -122,7 +122,7 @@ record Survey(
         .toList();
   }
 
-  /** How many replicas each shard on that peer has, or was ordered to have. */
+  /** Returns the target or else current replica count of each shard on a peer. */
   Map<ReplicaId, Integer> heldBy(PeerId peer) {
     var held = new HashMap<ReplicaId, Integer>();
     for (var entry : catalog.collections().values()) {
@@ -137,7 +137,10 @@ record Survey(
     return held;
   }
 
-  /** Names of orders whose shards all have just as many replicas, all of them good, or are gone. */
+  /**
+   * Returns the names of the replica targets that are met: each shard has exactly that many healthy
+   * replicas or was deleted.
+   */
   List<String> carriedOut() {
     if (agreed.orders().isEmpty()) {
       return List.of();

@@ -1,7 +1,6 @@
 /**
- * Keeps the replicas of all shards as many as they are to be, and evenly spread: observes the
- * cluster, has the plan made, and asks the coordinator for its steps. Must not know how replicas
- * are filled, nor how operators ask.
+ * Replica repair and rebalancing: observes the cluster, runs the planner and submits its steps to
+ * the coordinator. Independent of the transfer mechanics and the REST API.
  */
 @NullMarked
 package io.sampo.cluster.balance;

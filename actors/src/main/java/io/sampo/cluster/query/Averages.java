@@ -8,13 +8,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * One vector for several examples: the mean of the positive ones, moved away from that of the
- * negative ones. All of one kind and size.
+ * Computes the query vector of the {@code average_vector} recommend strategy: the mean of the
+ * positive examples, moved away from the mean of the negative ones. All examples must have the same
+ * type and dimension.
  */
 final class Averages {
   private Averages() {}
 
-  /** Vectors count as they are: those of points under the cosine distance have length 1. */
+  /**
+   * Combines the examples without normalizing them. Stored cosine vectors already have length 1.
+   */
   static VectorValue of(List<VectorValue> positive, List<VectorValue> negative) {
     if (Stream.concat(positive.stream(), negative.stream())
         .anyMatch(VectorValue.Multi.class::isInstance)) {
@@ -25,7 +28,10 @@ final class Averages {
         : sparse(positive, negative);
   }
 
-  /** What an example of one list weighs: together mean(positive) · 2 − mean(negative). */
+  /**
+   * Returns the weight of one example, so that the sum is 2 · mean(positive) − mean(negative), or
+   * mean(positive) without negatives.
+   */
   private static float weight(List<?> list, boolean isPositive, boolean isAlone) {
     return (isPositive ? isAlone ? 1f : 2f : -1f) / list.size();
   }
@@ -69,7 +75,7 @@ final class Averages {
     }
   }
 
-  /** Of matrices there is no mean: rows of negative ones count against a point. */
+  /** Concatenates multivectors, which have no mean. Rows of negative examples are negated. */
   private static VectorValue rows(List<VectorValue> positive, List<VectorValue> negative) {
     var parts = new ArrayList<float[]>();
     positive.forEach(matrix -> parts.add(matrix(matrix).flat()));
@@ -89,7 +95,7 @@ final class Averages {
     return new VectorValue.Multi(flat, matrix(positive.getFirst()).dimension());
   }
 
-  /** A single row is one, too. */
+  /** Returns the value as a multivector; a dense vector becomes a single row. */
   private static VectorValue.Multi matrix(VectorValue value) {
     return value instanceof VectorValue.Dense(var values)
         ? new VectorValue.Multi(values, values.length)

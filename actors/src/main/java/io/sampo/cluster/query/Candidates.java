@@ -8,14 +8,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What inner stages have found, with what each of them gave it. */
+/** Collects the distinct points of several prefetch results, with their score in each. */
 public final class Candidates {
   private Candidates() {}
 
-  /** A point, as the first list has it, and its score in each list; NaN where it is not. */
+  /** A point's first hit and its score in each prefetch; NaN where a prefetch lacks it. */
   public record Scored(ScoredPoint hit, float[] scores) {}
 
-  /** Every point once. */
+  /** Returns the candidates by point id, in order of first appearance. */
   public static Map<PointId, Scored> of(List<List<ScoredPoint>> lists, Deadline deadline) {
     var points = new LinkedHashMap<PointId, Scored>();
     for (int list = 0; list < lists.size(); list++) {

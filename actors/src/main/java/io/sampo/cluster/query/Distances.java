@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The nearest neighbours of some points among each other. The cells are numbered row by row and
- * computed in blocks of rows, of which only the latest is in memory. One thread at a time.
+ * Computes the distance matrix API's result: each sampled point's nearest neighbors among the
+ * sample. Cells are numbered row by row and computed in blocks of rows, with only the latest block
+ * in memory. Not thread-safe.
  */
 public final class Distances {
-  /** A {@link Cell} in its lists. */
+  /** Estimated heap for one {@link Cell} and its list slots. */
   public static final long CELL_BYTES = 32;
 
   /** A matrix up to this size is computed completely before its first cell is returned. */
@@ -35,13 +36,17 @@ public final class Distances {
   private final int[] columns;
   private final float[] scores;
 
-  /** The number of the first cell in {@link #columns} and {@link #scores}; -1 = none yet. */
+  /**
+   * The number of the first cell in {@link #columns} and {@link #scores}, or -1 before the first
+   * block.
+   */
   private long blockStart = -1;
 
   /**
-   * At most {@code limit} neighbours for each point. Fewer than two points give an empty matrix.
+   * Prepares a matrix with up to {@code limit} neighbors per point. Fewer than two points give an
+   * empty matrix.
    *
-   * @param points with their vector named {@code using}
+   * @param points the sample, with the vector {@code using} loaded
    */
   public Distances(
       List<ScoredPoint> points, String using, Distance distance, int limit, Reservation memory) {
@@ -61,12 +66,12 @@ public final class Distances {
     scores = new float[blockCells];
   }
 
-  /** The number of cells. */
+  /** Returns the total number of cells. */
   public long size() {
     return (long) ids.size() * cellsPerRow;
   }
 
-  /** All ids, and a bounded number of cells beginning with cell number {@code from}. */
+  /** Returns all ids and one page of cells, starting at cell number {@code from}. */
   public DistanceMatrix page(long from, Deadline deadline) {
     var cells = new ArrayList<Cell>();
     if (from < size()) {
@@ -104,7 +109,10 @@ public final class Distances {
     blockStart = start;
   }
 
-  /** Ascends as the similarity descends, and then with the column, which is its lower half. */
+  /**
+   * Packs a key that sorts by descending similarity and then by column, which is in the low 32
+   * bits.
+   */
   private static long sortKey(float similarity, int column) {
     int bits = Float.floatToIntBits(-similarity);
     bits ^= (bits >> 31) & Integer.MAX_VALUE;

@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Maximal marginal relevance (Carbonell and Goldstein 1998): hits that are near to the query and
- * far from each other.
+ * Maximal marginal relevance (Carbonell and Goldstein 1998): selects hits that are close to the
+ * query but far from each other.
  *
- * @param using the vector by which hits are compared
- * @param share 0 = relevance alone counts, 1 = diversity alone
+ * @param using the name of the vector by which hits are compared
+ * @param share the diversity weight, from 0 (relevance only) to 1 (diversity only)
  */
 public record Diversity(String using, Distance distance, float share) {
 
-  /** At most so many of the candidates, which have their vectors; scores stay as they are. */
+  /** Selects up to {@code limit} candidates, whose vectors must be loaded. Scores are unchanged. */
   public List<ScoredPoint> choose(List<ScoredPoint> candidates, int limit, Deadline deadline) {
     try (var vectors = new VectorSet(distance, candidates.stream().map(this::vector).toList())) {
       return choose(candidates, vectors, limit, deadline);

@@ -7,15 +7,17 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/** How several lists of hits become one; the larger sum of scores is first. */
+/**
+ * A method for fusing several ranked lists into one, by summing a per-list score for each point.
+ */
 public sealed interface Fusion {
-  /** Of what place a hit has in which list, or how its score lies among the others. */
+  /** Returns each hit's contribution to the fused score; {@code list} is the index of its list. */
   float[] scores(List<ScoredPoint> hits, int list);
 
   /**
-   * Reciprocal ranks.
+   * Reciprocal rank fusion (RRF).
    *
-   * @param weights of each list, none = 1 for all
+   * @param weights one weight per list; empty means 1 for all
    */
   record Ranks(long k, List<Float> weights) implements Fusion {
     private static final long DEFAULT_K = 2;
@@ -37,7 +39,10 @@ public sealed interface Fusion {
     }
   }
 
-  /** Where scores lie between three standard deviations below their mean and three above. */
+  /**
+   * Distribution-based score fusion (DBSF): normalizes each list's scores to the range of their
+   * mean ± 3 standard deviations.
+   */
   record Distributions() implements Fusion {
     private static final float UNDECIDED = 0.5f;
 
@@ -60,7 +65,10 @@ public sealed interface Fusion {
     }
   }
 
-  /** One list, best first; of a point that is in several, all but the score is the first one's. */
+  /**
+   * Fuses the lists, best first. A point that is in several lists takes all fields but the score
+   * from its first hit.
+   */
   default List<ScoredPoint> merge(List<List<ScoredPoint>> lists) {
     var sums = new LinkedHashMap<PointId, ScoredPoint>();
     for (int list = 0; list < lists.size(); list++) {

@@ -8,7 +8,7 @@ import io.sampo.storage.payload.PathReader;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** To which groups a point belongs: one for each string and integer at a path. */
+/** Extracts a point's group ids: one for each string or integer at the {@code group_by} path. */
 final class GroupIds {
   private final PathReader path;
 
@@ -16,14 +16,16 @@ final class GroupIds {
     path = new PathReader(groupBy);
   }
 
-  /** None where something else stands among them. */
+  /** Returns the group ids in a payload, or none if any value at the path has another type. */
   Set<PointGroup.Id> of(Payload payload) {
     var ids = new LinkedHashSet<PointGroup.Id>();
     var outcome = path.visit(payload.cbor(), 0, (bytes, at) -> !addAll(bytes, at, ids));
     return outcome == PathReader.Outcome.STOPPED ? Set.of() : ids;
   }
 
-  /** Arrays are several values, one level deep; {@code false} = one is of no use. */
+  /**
+   * Adds a value or the elements of an array. Returns {@code false} if one cannot be a group id.
+   */
   private static boolean addAll(byte[] bytes, int at, Set<PointGroup.Id> ids) {
     if (!Cbor.isArray(bytes, at)) {
       return add(bytes, at, ids);

@@ -22,24 +22,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups of hits, gathered in rounds: each asks for more hits than the last one, first of groups
- * that are not full to find enough of them, then of those found to fill them. Ends when nothing
- * better can come, so that the groups are the best there are.
+ * Collects the groups of a grouped query in rounds with growing limits. Early rounds discover
+ * enough groups and later rounds fill them. It stops when no further hit can improve the result, so
+ * the groups are exact.
  *
  * <p>A query with a prefetch sees only the prefetch's candidates, so a higher limit finds no more.
  * Each of its rounds takes all candidates and excludes the hits of earlier rounds, and the number
- * of rounds is bounded as in Qdrant. One thread at a time.
+ * of rounds is bounded as in Qdrant. Not thread-safe.
  */
 public final class Grouping {
-  /** By how many times more hits are asked for in each round. */
+  /** The factor by which the limit grows in each round. */
   private static final int GROWTH = 4;
 
   private static final int MOST = Integer.MAX_VALUE - 1;
 
-  /** Over a prefetch: rounds to find groups, and as many again to fill them. */
+  /** With a prefetch, the maximum number of rounds to discover groups, and again to fill them. */
   private static final int MAX_PREFETCH_ROUNDS = 5;
 
-  /** A group without its hits and the text of its id, up to the response. */
+  /** Estimated heap per group through to the response, excluding its hits and id text. */
   private static final long GROUP_BYTES = 400;
 
   private final JsonPath groupBy;
@@ -50,22 +50,22 @@ public final class Grouping {
   private final Reservation memory;
   private final Map<PointGroup.Id, Map<PointId, ScoredPoint>> groups = new LinkedHashMap<>();
 
-  /** The hits of all rounds over a prefetch. */
+  /** The ids returned by earlier rounds; used only with a prefetch. */
   private final Set<PointId> seen = new HashSet<>();
 
   private int limit;
   private int rounds;
 
-  /** Rounds that began with enough groups. */
+  /** The number of rounds spent filling groups rather than discovering them. */
   private int fillRounds;
 
   private boolean isFilling;
   private boolean isExhausted;
 
   /**
-   * Groups by that field.
+   * Starts grouping by a payload field.
    *
-   * @param wanted how many, each with up to {@code size} hits
+   * @param wanted the number of groups, each with up to {@code size} hits
    */
   public Grouping(
       JsonPath groupBy, int wanted, int size, boolean overPrefetch, Reservation memory) {
@@ -82,17 +82,17 @@ public final class Grouping {
     return (int) Math.min(MOST, (long) one * other);
   }
 
-  /** How many hits to ask for in this round. */
+  /** Returns the query limit for the current round. */
   public int limit() {
     return limit;
   }
 
-  /** Whether another round can change anything. */
+  /** Returns true if another round cannot change the result. */
   public boolean isDone() {
     return isExhausted || ((isFilling || groups.size() >= wanted) && unfilled().isEmpty());
   }
 
-  /** What the hits of this round must be like, beside what the query says. */
+  /** Returns the filter that the current round adds to the query's own. */
   public Filter filter() {
     return seen.isEmpty()
         ? groupFilter()
@@ -112,7 +112,10 @@ public final class Grouping {
         : new Filter(null, others, null, null);
   }
 
-  /** Takes in the next hits of this round, best first, with the payload at the path. */
+  /**
+   * Adds the next hits of the current round. They must be ordered best first and include the {@code
+   * group_by} field.
+   */
   public void add(List<ScoredPoint> hits) {
     for (var hit : hits) {
       if (overPrefetch && seen.add(hit.id())) {
@@ -128,7 +131,10 @@ public final class Grouping {
     }
   }
 
-  /** The hits of a group, {@code null} if enough groups have better hits. */
+  /**
+   * Returns a group's hits, creating the group if there is room, or {@code null} if enough better
+   * groups exist.
+   */
   private @Nullable Map<PointId, ScoredPoint> group(PointGroup.Id id) {
     if (groups.size() < wanted && !groups.containsKey(id)) {
       memory.grow(
@@ -148,9 +154,10 @@ public final class Grouping {
   }
 
   /**
-   * The groups, that with the best hit first.
+   * Returns the groups, ordered by their best hit.
    *
-   * @param order of the query; over a prefetch a later round may find better hits
+   * @param order the query's order; needed with a prefetch, where a later round may find better
+   *     hits
    */
   public List<PointGroup> groups(Comparator<ScoredPoint> order) {
     var result = new ArrayList<PointGroup>(groups.size());
@@ -186,7 +193,7 @@ public final class Grouping {
         .toList();
   }
 
-  /** Points with at least one value that is none of these. */
+  /** Returns conditions that match points with at least one value outside the known groups. */
   private List<Condition> others(Set<PointGroup.Id> known) {
     var conditions = new ArrayList<Condition>();
     var texts = texts(known);

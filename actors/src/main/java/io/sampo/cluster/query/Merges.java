@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** One list from those of all shards. */
+/** Merges per-shard results into one result. */
 public final class Merges {
   private Merges() {}
 
   /**
-   * The best hits, best first; among equal ones the larger id, and the smaller where small scores
-   * are best.
+   * Returns the top hits, best first. Ties go to the larger id, or to the smaller id if lower
+   * scores are better.
    */
   public static List<ScoredPoint> best(
       List<List<ScoredPoint>> shards, boolean largerIsBetter, int limit) {
@@ -37,7 +37,10 @@ public final class Merges {
     return distinct(shards, order, ScoredPoint::id, limit);
   }
 
-  /** Compares hits of that request, best first; all are equal if their values do not order them. */
+  /**
+   * Returns the best-first comparator for a query's hits. For unordered queries, all hits compare
+   * equal.
+   */
   static Comparator<ScoredPoint> order(Question question) {
     return switch (question) {
       case Question.Nearest nearest -> byScore(nearest.largerIsBetter());
@@ -55,7 +58,7 @@ public final class Merges {
     return Comparator.comparingDouble(hit -> largerIsBetter ? -hit.score() : hit.score());
   }
 
-  /** A page by id; each shard was asked for one more than {@code limit}. */
+  /** Merges scroll pages in id order. Each shard must have been read with {@code limit + 1}. */
   public static ScrollPage page(List<List<PointRecord>> shards, int limit) {
     int withNext = (int) Math.min(limit + 1L, Integer.MAX_VALUE);
     var merged =
@@ -67,7 +70,10 @@ public final class Merges {
         : new ScrollPage(merged, null);
   }
 
-  /** The most frequent values of all; each shard has told all of its own. */
+  /**
+   * Sums the shards' facet counts and returns the most frequent values. Several shards must each
+   * report all their values.
+   */
   public static List<FacetHit> facets(List<List<FacetHit>> shards, int limit) {
     if (shards.size() == 1) {
       return first(shards.getFirst(), limit);
@@ -83,13 +89,16 @@ public final class Merges {
         .toList();
   }
 
-  /** The first in the order of a seed, each once. */
+  /** Returns the first distinct hits in the pseudo-random order defined by the seed. */
   public static List<ScoredPoint> sampled(List<List<ScoredPoint>> lists, long seed, int limit) {
     var order = Comparator.comparingLong((ScoredPoint hit) -> SampleOrder.place(seed, hit.id()));
     return distinct(lists, order, ScoredPoint::id, limit);
   }
 
-  /** By value, then by id, both in the direction asked for; a point may be there several times. */
+  /**
+   * Merges by order value and then by id, both in the given direction. A point appears once per
+   * value.
+   */
   public static List<PointRecord> ordered(
       List<List<PointRecord>> shards, OrderBy.Direction direction, int limit) {
     if (shards.size() == 1) {

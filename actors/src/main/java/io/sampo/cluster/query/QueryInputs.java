@@ -17,23 +17,26 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Points that stand for their vectors, at all stages of a query. */
+/**
+ * Finds the point ids that a query uses as vector inputs at any stage, and substitutes their
+ * vectors.
+ */
 public final class QueryInputs {
   private QueryInputs() {}
 
   /**
-   * Where vectors of such points are.
+   * The collection and vector name in which input ids are looked up.
    *
-   * @param lookup the other collection, {@code null} = the one that is asked
+   * @param lookup the {@code lookup_from} location, or {@code null} for the queried collection
    */
   public record Place(@Nullable LookupLocation lookup, String vector) {}
 
-  /** Gives the vector of a point, or takes note that it will be needed. */
+  /** Visits one vector input and returns its replacement. */
   private interface Change {
     VectorInput apply(Place place, VectorInput input);
   }
 
-  /** The points to be looked up. */
+  /** Returns the point ids to look up, grouped by location. */
   public static Map<Place, Set<PointId>> of(QueryRequest request) {
     var points = new LinkedHashMap<Place, Set<PointId>>();
     changed(
@@ -47,7 +50,7 @@ public final class QueryInputs {
     return points;
   }
 
-  /** The collections that {@code lookup_from} names at any stage, whether or not it is used. */
+  /** Returns the collections that {@code lookup_from} names at any stage, even if unused. */
   public static Set<String> lookups(QueryRequest request) {
     var collections = new LinkedHashSet<String>();
     addLookups(request.lookupFrom(), request.prefetch(), collections);
@@ -62,7 +65,7 @@ public final class QueryInputs {
     prefetches.forEach(inner -> addLookups(inner.lookupFrom(), inner.prefetch(), collections));
   }
 
-  /** The same query by the vectors that were found for all of them. */
+  /** Returns the query with every input id replaced by its vector. */
   public static QueryRequest resolved(
       QueryRequest request, Map<Place, Map<PointId, VectorValue>> found) {
     return changed(

@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The stages of a query whose inputs are all vectors. */
+/** Translates a query, with its input ids already resolved to vectors, into a tree of stages. */
 public final class QueryPlan {
   private static final float DEFAULT_DIVERSITY = 0.5f;
   private static final float DEFAULT_K = 1.2f;
@@ -38,10 +38,10 @@ public final class QueryPlan {
   }
 
   /**
-   * What to do; refused where a vector cannot be compared.
+   * Plans a query, and rejects vectors that do not match the collection.
    *
-   * @param without what no answer may be, beside what the request's own filter says
-   * @param seeds of random samples
+   * @param without an extra filter that excludes the input points
+   * @param seeds supplies seeds for random sampling
    */
   public static Stage of(
       QueryRequest request, VectorQueries vectors, Filter without, LongSupplier seeds) {
@@ -59,10 +59,10 @@ public final class QueryPlan {
   }
 
   /**
-   * The same query as a round of groups asks it.
+   * Rewrites a query for one round of grouping.
    *
-   * @param filter what hits must be like, too
-   * @param groupSize inner stages deliver so many times more
+   * @param filter an additional filter for this round
+   * @param groupSize the factor applied to prefetch limits
    */
   public static QueryRequest round(QueryRequest request, Filter filter, int limit, int groupSize) {
     return new QueryRequest(
@@ -97,8 +97,8 @@ public final class QueryPlan {
   }
 
   /**
-   * The offset is skipped at the very end; of diversified hits no more are chosen for it, as in the
-   * reference.
+   * Returns the limit plus the offset, which is skipped last. As in Qdrant, MMR selects no extra
+   * hits for the offset.
    */
   private static int wanted(QueryRequest request) {
     if (request.query() instanceof Query.Nearest(_, var mmr) && mmr != null) {
@@ -107,7 +107,9 @@ public final class QueryPlan {
     return (int) Math.min(Integer.MAX_VALUE - 1L, (long) request.limit() + offset(request));
   }
 
-  /** How many of the best hits are skipped. A random sample of all points has no order to skip. */
+  /**
+   * Returns the number of top hits to skip. It is 0 for a plain random sample, which has no order.
+   */
   public static int offset(QueryRequest request) {
     return request.query() instanceof Query.Sample && request.prefetch().isEmpty()
         ? 0
@@ -115,7 +117,7 @@ public final class QueryPlan {
   }
 
   /**
-   * Filters hold for all that a stage is made from, so that they matter where shards are searched.
+   * Plans one stage. Its filter is pushed down into its prefetches, where the shards are searched.
    */
   private Stage stage(Prefetch asked) {
     var inner =
@@ -154,7 +156,10 @@ public final class QueryPlan {
         : new Stage.Rescore(inner, question, asked.limit());
   }
 
-  /** Candidates are as many as the client says, and no fewer than hits if it says nothing. */
+  /**
+   * Plans a nearest-neighbor search with optional MMR, whose candidate limit defaults to the
+   * query's limit.
+   */
   private Stage nearest(Prefetch asked, List<Stage> inner, @Nullable Mmr mmr) {
     if (mmr == null) {
       return asking(asked, inner);
@@ -180,7 +185,7 @@ public final class QueryPlan {
 
   private static Stage computed(Prefetch asked, List<Stage> inner, Query.Formula query) {
     var defaults = Payloads.encode(query.defaults());
-    // So that a formula which has no value for any point is refused, whatever there is.
+    // Compile the formula now, so that an invalid one is rejected even without candidates.
     Formula.of(query.expression(), defaults);
     return new Stage.Compute(
         inner, query.expression(), defaults, asked.scoreThreshold(), asked.limit());
@@ -272,7 +277,7 @@ public final class QueryPlan {
   }
 
   private Question nearest(Prefetch asked, VectorValue vector, Filter filter) {
-    // What inner stages have found is few, and compared as it is.
+    // Prefetch results are few, so rescore them exactly.
     var params = asked.prefetch().isEmpty() ? asked.params() : exact(asked.params());
     return new Question.Nearest(
         new VectorSearch(

@@ -9,7 +9,7 @@ import io.sampo.storage.model.RefusedException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What makes a query senseless, whatever the data. */
+/** Validates the structure of a query, independently of any collection. */
 public final class QueryRules {
   private static final int MAX_PREFETCH_DEPTH = 64;
 

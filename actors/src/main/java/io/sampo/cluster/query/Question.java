@@ -11,30 +11,30 @@ import io.sampo.storage.shard.TextSearch;
 import io.sampo.storage.shard.VectorSearch;
 import java.util.List;
 
-/** What every shard is asked for itself, and how the answers become one list. */
+/** The part of a query stage that each shard executes on its own points. */
 public sealed interface Question {
-  /** Outside of which nothing is looked for. */
+  /** Returns the filter that restricts the search. */
   Filter filter();
 
-  /** Points by id; nothing scores them. */
+  /** Lists points in id order, without scores. */
   record ById(Filter filter) implements Question {}
 
-  /** Points by a payload value, once for each value. */
+  /** Lists points ordered by a payload field, once per value. */
   record Ordered(OrderBy order, Filter filter) implements Question {}
 
-  /** Any points, the same for the same seed. */
+  /** Samples random points, reproducibly for a given seed. */
   record Sampled(long seed, Filter filter) implements Question {}
 
-  /** One whose hits are the better the larger their scores are, whatever the distance. */
+  /** A query in which higher scores are always better, regardless of the distance metric. */
   sealed interface Scored extends Question {
-    /** As one shard is asked. */
+    /** Builds the read request for one shard. */
     ShardRead<List<ScoredPoint>> read(Filter filter, int limit);
   }
 
   /**
-   * The best points by several vectors.
+   * A recommend, discover, context or feedback search over several example vectors.
    *
-   * @param search its limit is not looked at
+   * @param search the search; its limit is ignored
    */
   record ByExamples(ExampleSearch search) implements Scored {
     @Override
@@ -56,9 +56,9 @@ public sealed interface Question {
   }
 
   /**
-   * The best points by the words of a text.
+   * A full-text search ranked by BM25.
    *
-   * @param search its limit is not looked at
+   * @param search the search; its limit is ignored
    */
   record Ranked(TextSearch search) implements Scored {
     @Override
@@ -82,9 +82,9 @@ public sealed interface Question {
   }
 
   /**
-   * The nearest points.
+   * A nearest-neighbor search.
    *
-   * @param search its limit is not looked at
+   * @param search the search; its limit is ignored
    */
   record Nearest(VectorSearch search, boolean largerIsBetter) implements Question {
     @Override
@@ -92,7 +92,7 @@ public sealed interface Question {
       return search.filter();
     }
 
-    /** As one shard is asked. */
+    /** Builds the read request for one shard. */
     public ShardRead.Search read(
         Filter filter, int limit, PayloadSelector payload, VectorSelector vectors) {
       var asked =
@@ -106,7 +106,7 @@ public sealed interface Question {
       return new ShardRead.Search(asked, payload, vectors);
     }
 
-    /** The best of all shards. */
+    /** Merges the shards' hits into the overall top {@code limit}. */
     public List<ScoredPoint> merge(List<List<ScoredPoint>> shards, int limit) {
       return Merges.best(shards, largerIsBetter, limit);
     }

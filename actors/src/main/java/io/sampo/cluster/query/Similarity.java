@@ -8,10 +8,10 @@ import io.sampo.storage.vector.Kernels;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/** Compares vectors of points with each other, as they are answered; larger is more similar. */
+/** Computes the similarity between two vectors loaded from points. Higher means more similar. */
 record Similarity(Distance distance) {
 
-  /** The inner similarity. */
+  /** Returns the internal similarity, before conversion to the score that clients see. */
   float between(VectorValue one, VectorValue other) {
     return switch (one) {
       case VectorValue.Dense(var values) ->
@@ -32,7 +32,10 @@ record Similarity(Distance distance) {
     }
   }
 
-  /** Of each row the similarity to the other's nearest one, together. */
+  /**
+   * Computes MaxSim: the sum over all rows of the similarity to the closest row of the other
+   * multivector.
+   */
   private float nearestRows(float[] flat, int dimension, VectorValue.Multi other) {
     try (var arena = Arena.ofConfined()) {
       return nearestRows(

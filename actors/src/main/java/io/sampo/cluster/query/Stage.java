@@ -8,14 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a query. The innermost ones ask shards; those above work on what has been found, of
- * all shards together, so that answers do not depend on how many there are.
+ * One step of a query plan. Leaf stages search the shards. Outer stages work on the merged results
+ * of all shards, so the result does not depend on the number of shards.
  */
 public sealed interface Stage {
-  /** The most hits that this stage returns. */
+  /** Returns the maximum number of hits that this stage returns. */
   int limit();
 
-  /** The most hits that this stage and the stages inside it return together. */
+  /** Returns the sum of the limits of this stage and all its nested stages. */
   default long totalLimit() {
     var inner =
         switch (this) {
@@ -29,7 +29,10 @@ public sealed interface Stage {
     return limit() + inner.stream().mapToLong(Stage::totalLimit).sum();
   }
 
-  /** Compares hits of this stage, best first; all are equal if their values do not order them. */
+  /**
+   * Returns the best-first comparator for this stage's hits. For unordered stages, all hits compare
+   * equal.
+   */
   default Comparator<ScoredPoint> order() {
     return switch (this) {
       case Find(var question, _) -> Merges.order(question);
@@ -39,20 +42,20 @@ public sealed interface Stage {
     };
   }
 
-  /** The best that there are. */
+  /** A leaf stage that searches all selected shards. */
   record Find(Question question, int limit) implements Stage {}
 
-  /** What inner stages have found, by another question. */
+  /** Rescores the prefetch results with another query. */
   record Rescore(List<Stage> inner, Question question, int limit) implements Stage {}
 
   /**
-   * One list of several.
+   * Fuses the prefetch results into one list.
    *
-   * @param scoreThreshold lower scores are left out
+   * @param scoreThreshold hits with lower scores are dropped
    */
   record Fuse(List<Stage> inner, Fusion fusion, @Nullable Float scoreThreshold, int limit)
       implements Stage {
-    /** Of what the inner stages have found, in their order. */
+    /** Fuses the prefetch results, which must be in the order of the inner stages. */
     public List<ScoredPoint> merge(List<List<ScoredPoint>> lists) {
       return fusion.merge(lists).stream()
           .filter(hit -> scoreThreshold == null || hit.score() >= scoreThreshold)
@@ -62,10 +65,10 @@ public sealed interface Stage {
   }
 
   /**
-   * What inner stages have found, by a formula.
+   * Rescores the prefetch results with a formula.
    *
-   * @param defaults by the variable's name
-   * @param scoreThreshold lower scores are left out
+   * @param defaults default values by variable name
+   * @param scoreThreshold hits with lower scores are dropped
    */
   record Compute(
       List<Stage> inner,
@@ -75,12 +78,12 @@ public sealed interface Stage {
       int limit)
       implements Stage {}
 
-  /** Candidates that differ from each other. */
+  /** Reranks candidates by maximal marginal relevance. */
   record Diversify(Stage candidates, Diversity diversity, int limit) implements Stage {}
 
-  /** Some of what inner stages have found, in any order that depends on the seed alone. */
+  /** Draws a random sample from the prefetch results, determined only by the seed. */
   record Shuffle(List<Stage> inner, long seed, int limit) implements Stage {
-    /** Of what the inner stages have found. */
+    /** Samples the prefetch results. */
     public List<ScoredPoint> choose(List<List<ScoredPoint>> lists) {
       return Merges.sampled(lists, seed, limit).stream()
           .map(hit -> ScoredPoint.unscored(hit.id()).of(hit.shardKey()))

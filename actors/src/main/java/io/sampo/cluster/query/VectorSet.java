@@ -12,11 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Vectors of points that are compared with each other; dense ones lie together, beside the heap.
- * One thread.
+ * A set of vectors prepared for pairwise comparison. Dense vectors are stored contiguously
+ * off-heap. Confined to one thread.
  */
 final class VectorSet implements AutoCloseable {
-  /** Comparing two sparse vectors takes little longer than reading the clock. */
+  /** Sparse comparisons between deadline checks. One costs little more than reading the clock. */
   private static final int SPARSE_CHECK_EVERY = 64;
 
   private final Arena arena = Arena.ofConfined();
@@ -30,7 +30,7 @@ final class VectorSet implements AutoCloseable {
     rows = rows(vectors, arena);
   }
 
-  /** {@code null} where they are not all dense. */
+  /** Copies the vectors into off-heap rows, or returns {@code null} unless all are dense. */
   private static @Nullable MemorySegment rows(List<VectorValue> vectors, Arena arena) {
     if (vectors.isEmpty() || !vectors.stream().allMatch(VectorValue.Dense.class::isInstance)) {
       return null;
@@ -45,7 +45,7 @@ final class VectorSet implements AutoCloseable {
     return rows;
   }
 
-  /** The inner similarities of all to one of them. */
+  /** Computes the internal similarity of every vector to the one at index {@code with}. */
   void compare(int with, float[] similarities, Deadline deadline) {
     deadline.check();
     if (rows != null && vectors.get(with) instanceof VectorValue.Dense(var values)) {

@@ -1,6 +1,6 @@
 /**
- * What a query does, decided before anything is read: what shards are asked, and how their answers
- * become one. Pure; must not know where shards are, nor how they are asked.
+ * Query planning and result merging. The code is free of IO and does not know where shards are or
+ * how they are reached.
  */
 @NullMarked
 package io.sampo.cluster.query;

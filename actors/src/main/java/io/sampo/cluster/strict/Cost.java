@@ -6,19 +6,19 @@ import io.sampo.storage.model.UpdateRequest;
 import java.util.List;
 import java.util.Optional;
 
-/** How many rate limit tokens a request costs; for queries see {@link QueryCost}. */
+/** Computes the rate limit tokens that a request costs. For queries, see {@link QueryCost}. */
 public final class Cost {
   private Cost() {}
 
-  /** One for each stage of a read, and one more for each condition of its filter. */
+  /** Returns the cost of a read: one token per stage, plus one per filter condition. */
   public static long of(List<Filter> stages) {
     return stages.stream().mapToLong(filter -> 1 + FilterLimits.conditions(filter)).sum();
   }
 
   /**
-   * One for each point that an update changes, and at least one.
+   * Returns the cost of an update: one token per point, and at least one.
    *
-   * @param matching about how many points its {@link #filter} selects
+   * @param matching the estimated number of points that its {@link #filter} selects
    */
   public static long of(UpdateRequest request, long matching) {
     long named =
@@ -39,7 +39,7 @@ public final class Cost {
     return points instanceof PointSelector.Ids(var ids) ? ids.size() : 0;
   }
 
-  /** The filter by which an update selects points that it does not name. */
+  /** Returns the filter by which an update selects points, if it has one. */
   public static Optional<Filter> filter(UpdateRequest request) {
     return switch (request) {
       case UpdateRequest.Upsert _, UpdateRequest.UpdateVectors _ -> Optional.empty();

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What strict mode demands of filters: how large they are, and which indexes there must be.
+ * Enforces strict mode's limits on filters: their size and the payload indexes that they require.
  *
- * @param indexes by field, without {@code []} at its end
+ * @param indexes the payload indexes by field path, without a trailing {@code []}
  */
 record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> indexes) {
   private static final String OTHER_FILTER =
@@ -43,7 +43,7 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     }
   }
 
-  /** Checks the size of a filter alone. */
+  /** Checks only the number and size of a filter's conditions. */
   void checkSize(Filter filter) {
     var most = limits.filterMaxConditions();
     long conditions = conditions(filter);
@@ -67,12 +67,12 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     }
   }
 
-  /** Checks a condition within a formula. */
+  /** Checks that a condition in a formula has the indexes that it needs. */
   void need(Condition condition, String help) {
     leaves(condition, null, leaf -> missing(leaf, (key, need) -> refuse(key, need, help)));
   }
 
-  /** Refuses where none of these indexes is there. */
+  /** Rejects the request unless the field has one of the required indexes. */
   void need(JsonPath key, IndexNeed need, String help) {
     if (!has(key, need)) {
       refuse(key, need, help);
@@ -86,7 +86,7 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
         help);
   }
 
-  /** Tells each field of a filter that has no index for its condition. */
+  /** Reports each field of a filter that lacks an index for its condition. */
   void missing(Filter filter, BiConsumer<JsonPath, IndexNeed> each) {
     leaves(filter, null, leaf -> missing(leaf, each));
   }
@@ -95,12 +95,12 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     return need.isMetBy(of(key));
   }
 
-  /** The indexes of a field. */
+  /** Returns the payload indexes of a field. */
   List<FieldSchema> of(JsonPath key) {
     return indexes.getOrDefault(key.each(), List.of());
   }
 
-  /** Tests of a filter, those of its inner filters too. */
+  /** Counts the leaf conditions of a filter, including nested filters. */
   static long conditions(@Nullable Filter filter) {
     if (filter == null) {
       return 0;
@@ -110,7 +110,7 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     return found[0];
   }
 
-  /** Fields that a filter looks at. */
+  /** Returns the payload fields that a filter's field conditions refer to. */
   static List<JsonPath> keys(Filter filter) {
     var keys = new ArrayList<JsonPath>();
     leaves(
@@ -125,9 +125,9 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
   }
 
   /**
-   * A condition that is no filter.
+   * A leaf condition of a filter.
    *
-   * @param array in whose elements it looks, {@code null} = in the whole payload
+   * @param array the path of the enclosing nested condition, or {@code null} at the top level
    */
   private record Leaf(Condition condition, @Nullable JsonPath array) {
     JsonPath key(JsonPath inner) {
@@ -187,7 +187,7 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     }
   }
 
-  /** How many values a point is compared with. */
+  /** Returns the number of values in a condition. */
   private static long size(Condition condition) {
     return switch (condition) {
       case Condition.HasId(var ids) -> ids.size();

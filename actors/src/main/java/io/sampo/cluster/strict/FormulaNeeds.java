@@ -7,10 +7,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Finds what a formula reads of a payload.
+ * Walks a formula and reports the payload fields and conditions that it uses, for strict mode's
+ * index checks.
  *
- * @param fields gets each field with the indexes of which it needs one
- * @param conditions gets each condition
+ * @param fields receives each field with the index types that can serve it
+ * @param conditions receives each condition
  */
 record FormulaNeeds(BiConsumer<JsonPath, IndexNeed> fields, Consumer<Condition> conditions) {
   private static final String SCORE = "$score";

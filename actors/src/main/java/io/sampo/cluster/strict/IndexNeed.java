@@ -14,15 +14,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One of these payload indexes answers a condition. */
+/** The payload index types that can serve a condition. Any one of them suffices. */
 record IndexNeed(List<Kind> kinds) {
-  /** A formula only reads the number, which any integer index can supply. */
+  /**
+   * The requirement of a formula variable. It only reads the number, which any integer index can
+   * supply.
+   */
   static final IndexNeed VARIABLE = new IndexNeed(Kind.FLOAT, Kind.INTEGER);
 
   static final IndexNeed DATETIME = new IndexNeed(Kind.DATETIME);
   static final IndexNeed GEO = new IndexNeed(Kind.GEO);
 
-  /** What gives a point to groups. */
+  /** The requirement of a {@code group_by} field. */
   static final IndexNeed MATCH =
       new IndexNeed(Kind.KEYWORD, Kind.UUID, Kind.INTEGER_LOOKUP, Kind.BOOL);
 
@@ -50,7 +53,7 @@ record IndexNeed(List<Kind> kinds) {
     this(List.of(kinds));
   }
 
-  /** An index that can do something, by the name that clients read. */
+  /** An index type with a required capability, and its label in error messages. */
   private enum Kind {
     BOOL("bool", FieldType.BOOL, _ -> true),
     DATETIME("datetime", FieldType.DATETIME, _ -> true),
@@ -88,12 +91,12 @@ record IndexNeed(List<Kind> kinds) {
     }
   }
 
-  /** Whether one of these indexes will do. */
+  /** Returns true if one of the indexes meets this requirement. */
   boolean isMetBy(Collection<FieldSchema> indexes) {
     return indexes.stream().anyMatch(index -> kinds.stream().anyMatch(kind -> kind.is(index)));
   }
 
-  /** Names of the indexes, in brackets. */
+  /** Returns the index labels in brackets, for error messages. */
   @Override
   public String toString() {
     return kinds.stream()
@@ -102,7 +105,10 @@ record IndexNeed(List<Kind> kinds) {
         .collect(Collectors.joining(", ", "[", "]"));
   }
 
-  /** What a condition needs, if anything. As in Qdrant, an index for any of its clauses will do. */
+  /**
+   * Returns the requirement of a condition, if any. As in Qdrant, an index for any of its clauses
+   * suffices.
+   */
   static Optional<IndexNeed> of(Condition.Field field) {
     var needs = new ArrayList<IndexNeed>();
     if (field.match() != null) {
@@ -124,12 +130,12 @@ record IndexNeed(List<Kind> kinds) {
     return kinds.isEmpty() ? Optional.empty() : Optional.of(new IndexNeed(kinds));
   }
 
-  /** The type of index that serves it best. */
+  /** Returns the index type to recommend. */
   FieldType best() {
     return kinds.getFirst().type;
   }
 
-  /** For questions whether there are values at all. */
+  /** Returns the requirement of {@code is_empty} and {@code is_null}, which any index meets. */
   static IndexNeed any() {
     return ANY;
   }

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many rate limit tokens a query costs, by Qdrant's rules. Each stage that searches the
- * collection costs its vectors and the conditions that apply to it; a stage that rescores or fuses
- * prefetches is free. Each point that is looked up by id costs one more.
+ * Computes the rate limit tokens that a query costs, by Qdrant's rules. Each stage that searches
+ * the collection costs its vectors plus its conditions; rescoring and fusion stages are free. Each
+ * point that is looked up by id costs one more.
  */
 public final class QueryCost {
   /** Qdrant counts this many dimensions of a sparse vector like one dense vector. */
@@ -28,7 +28,7 @@ public final class QueryCost {
   private long searches;
   private long searchTokens;
 
-  /** A vector of the queried collection that a search names by the id of its point. */
+  /** A stored vector of the queried collection that a search references by point id. */
   public record StoredVector(String name, PointId id) {}
 
   private QueryCost() {}
@@ -39,7 +39,7 @@ public final class QueryCost {
     return cost;
   }
 
-  /** The cost of comparing a point with this vector. */
+  /** Returns the tokens for searching with this vector. */
   public static long of(VectorValue vector) {
     return switch (vector) {
       case VectorValue.Dense _ -> 1;
@@ -49,13 +49,13 @@ public final class QueryCost {
     };
   }
 
-  /** The cost, with one token for each of the {@link #stored} vectors. */
+  /** Returns the cost, counting one token for each {@link #stored} vector. */
   public long tokens() {
     // Each search gets one more condition, which excludes the points that were looked up.
     return searchTokens + (lookedUp.isEmpty() ? 0 : lookedUp.size() + searches);
   }
 
-  /** The vectors whose size the request does not tell. */
+  /** Returns the vectors referenced by id, whose size is unknown until they are read. */
   public List<StoredVector> stored() {
     return List.copyOf(stored);
   }
@@ -94,7 +94,7 @@ public final class QueryCost {
     };
   }
 
-  /** Such a recommendation is one search for the average of its examples. */
+  /** Returns true for an average-vector recommendation, which costs a single search. */
   private static boolean isAverage(@Nullable Query query) {
     return query instanceof Query.Recommend recommend
         && recommend.strategy() == Query.Strategy.AVERAGE_VECTOR;

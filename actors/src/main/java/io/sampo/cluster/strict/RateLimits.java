@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What is left of the rates of each collection at this peer. Thread-safe. */
+/** The read and write token buckets of each collection on this peer. Thread-safe. */
 public final class RateLimits {
   private final LongSupplier nanoTime;
   private final Map<UUID, TokenBucket> reads = new ConcurrentHashMap<>();
@@ -18,17 +18,17 @@ public final class RateLimits {
     this.nanoTime = nanoTime;
   }
 
-  /** Takes what a read costs; refused where it is not left. */
+  /** Charges a read, or throws if the rate limit is exceeded. */
   public void read(UUID collection, StrictMode mode, long cost) {
     take(reads, "Read", collection, mode.readsPerMinute(), cost);
   }
 
-  /** Takes what a change costs; refused where it is not left. */
+  /** Charges a write, or throws if the rate limit is exceeded. */
   public void write(UUID collection, StrictMode mode, long cost) {
     take(writes, "Write", collection, mode.writesPerMinute(), cost);
   }
 
-  /** Another rate begins with all its tokens. */
+  /** Takes tokens from a collection's bucket. A changed limit starts a new, full bucket. */
   private void take(
       Map<UUID, TokenBucket> buckets,
       String kind,
@@ -53,7 +53,7 @@ public final class RateLimits {
             });
   }
 
-  /** Forgets all others. */
+  /** Evicts the buckets of all collections except the given ones. */
   public void keep(Set<UUID> collections) {
     reads.keySet().retainAll(collections);
     writes.keySet().retainAll(collections);

@@ -8,25 +8,33 @@ import io.sampo.storage.model.VectorValue;
 import java.util.Collection;
 import java.util.function.LongUnaryOperator;
 
-/** How much a collection holds, or how much a request may add to it at most. */
+/**
+ * A point count with vector and payload bytes: the size of a collection, or an upper bound on what
+ * a request adds.
+ */
 public record Sizes(long points, long vectorBytes, long payloadBytes) {
   public static final Sizes NONE = new Sizes(0, 0, 0);
 
-  /** Of bytes, where a filter says how many points get them: more than any limit. */
+  /**
+   * The byte estimate for a payload update by filter, whose point count is unknown. It exceeds any
+   * limit.
+   */
   private static final long ANY_NUMBER = 1L << 50;
 
-  /** Both together. */
   public Sizes plus(Sizes other) {
     return new Sizes(
         points + other.points, vectorBytes + other.vectorBytes, payloadBytes + other.payloadBytes);
   }
 
-  /** What a request may add, {@link #NONE} if it cannot add anything. */
+  /** Returns an upper bound on what a request adds, or {@link #NONE} if it cannot add data. */
   public static Sizes of(UpdateRequest request) {
     return of(request, _ -> ANY_NUMBER);
   }
 
-  /** Tells an account the vectors and payloads of a request; a filter counts as one point. */
+  /**
+   * Charges a request's vector and payload bytes to its usage account. A filter counts as one
+   * point.
+   */
   public static void charge(UpdateRequest request, UsageAccount account) {
     var sizes = of(request, bytes -> bytes);
     account.add(UsageAccount.Counter.VECTOR_IO_WRITE, sizes.vectorBytes);

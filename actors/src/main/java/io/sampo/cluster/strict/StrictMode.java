@@ -29,8 +29,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a collection's limits allow a request. Pure: says no by a {@link RefusedException},
- * before anything is done.
+ * Checks requests against a collection's strict mode limits before they run, and throws {@link
+ * RefusedException} on a violation. Has no side effects.
  */
 public final class StrictMode {
   private static final double MEBIBYTE = 1 << 20;
@@ -48,7 +48,9 @@ public final class StrictMode {
     this.filters = FilterLimits.of(limits, indexes);
   }
 
-  /** The limits of a collection with these payload indexes, empty where none hold. */
+  /**
+   * Returns the checker for a collection and its payload indexes, or empty if strict mode is off.
+   */
   public static Optional<StrictMode> of(CollectionConfig config, Map<String, FieldSchema> indexes) {
     var limits = config.strictMode();
     return limits == null || !Boolean.TRUE.equals(limits.enabled())
@@ -56,7 +58,10 @@ public final class StrictMode {
         : Optional.of(new StrictMode(config, limits, indexes));
   }
 
-  /** Indexes for which a filter has to look at payloads; of two for a field the first. */
+  /**
+   * Returns the unindexed fields of a filter, each with the index type that its first condition
+   * needs.
+   */
   public static Map<JsonPath, FieldType> missing(Map<String, FieldSchema> indexes, Filter filter) {
     var missing = new LinkedHashMap<JsonPath, FieldType>();
     FilterLimits.of(StrictModeConfig.UNSET, indexes)
@@ -88,7 +93,7 @@ public final class StrictMode {
     }
   }
 
-  /** Only a limit that was given counts. */
+  /** Checks a scroll. Only an explicit limit is checked, not the default. */
   public void check(ReadRequest.Scroll scroll) {
     if (scroll.givenLimit() != null) {
       atMost(limits.maxQueryLimit(), scroll.givenLimit(), "limit");
@@ -126,7 +131,7 @@ public final class StrictMode {
     check(groups.query(), (long) groups.query().limit() * groups.groupSize());
   }
 
-  /** Several queries of one request. */
+  /** Checks the size of a batch and each of its queries. */
   public void checkBatch(List<QueryRequest> queries) {
     atMost(limits.searchMaxBatchsize(), queries.size(), "search batch size");
     queries.forEach(this::check);
@@ -136,7 +141,7 @@ public final class StrictMode {
     check(root(query), limit);
   }
 
-  /** The outermost stage of a query, in the form of its inner ones. */
+  /** Returns the query's top level as a prefetch, so that all stages can be handled alike. */
   static Prefetch root(QueryRequest query) {
     return new Prefetch(
         query.prefetch(),
@@ -203,7 +208,10 @@ public final class StrictMode {
     };
   }
 
-  /** A vector without a graph can only be found by comparing all, save within one tenant. */
+  /**
+   * Rejects a search on a vector without an HNSW graph if exact search is disabled, unless it
+   * filters by a tenant that has its own graph.
+   */
   private void indexed(String name, @Nullable Filter filter) {
     var vector = config.params().vectors().byName().get(name);
     if (vector == null || !Boolean.FALSE.equals(limits.searchAllowExact())) {
@@ -242,7 +250,7 @@ public final class StrictMode {
     }
   }
 
-  // ---- Changes
+  // ---- Updates
 
   public void check(UpdateRequest request) {
     switch (request) {
@@ -275,7 +283,9 @@ public final class StrictMode {
     filters.check(filter, limits.unindexedFilteringUpdate());
   }
 
-  /** It is asked of points that the request names, which needs no index. */
+  /**
+   * Checks only the size of an update condition. It applies to listed points, so it needs no index.
+   */
   private void guarded(@Nullable Filter filter) {
     if (filter != null) {
       filters.checkSize(filter);
@@ -315,7 +325,7 @@ public final class StrictMode {
                 .formatted(kind, name, most, parts, given)));
   }
 
-  /** Before a payload index is made, also one that is there already. */
+  /** Checks the payload index limit before an index is created or replaced. */
   public void checkNewIndex(int indexes) {
     var most = limits.maxPayloadIndexCount();
     if (most != null && indexes >= most) {
@@ -325,14 +335,14 @@ public final class StrictMode {
     }
   }
 
-  /** Whether it matters how much the collection holds. */
+  /** Returns true if a limit on the collection's size is set. */
   public boolean limitsSizes() {
     return limits.maxPointsCount() != null
         || limits.maxCollectionVectorSizeBytes() != null
         || limits.maxCollectionPayloadSizeBytes() != null;
   }
 
-  /** Why a collection that holds so much takes no more, if it does not. */
+  /** Returns the error if a collection of this size has reached a limit. */
   public Optional<Refusal> full(Sizes held) {
     if (reached(limits.maxPointsCount(), held.points())) {
       return full("Max points count limit of " + limits.maxPointsCount());
@@ -360,12 +370,12 @@ public final class StrictMode {
     return number((float) (bytes == null ? 0 : bytes / MEBIBYTE)) + "MB";
   }
 
-  /** Without an exponent, and without a point where it is whole. */
+  /** Formats a number without an exponent or trailing zeros. */
   private static String number(Number value) {
     return new BigDecimal(value.toString()).stripTrailingZeros().toPlainString();
   }
 
-  /** The collection's own quota of memory, in percent. */
+  /** Returns the collection's own resident memory limit, in percent. */
   public @Nullable Long maxResidentMemoryPercent() {
     return limits.maxResidentMemoryPercent();
   }

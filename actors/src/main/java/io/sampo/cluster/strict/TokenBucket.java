@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Tokens that come back evenly over a minute; full at the beginning. Thread-safe.
+ * A rate limiter that starts full and refills evenly over one minute. Thread-safe.
  *
  * @see <a href="https://en.wikipedia.org/wiki/Token_bucket">Token bucket</a>
  */
@@ -19,9 +19,9 @@ final class TokenBucket {
   private long filledAt;
 
   /**
-   * A full one.
+   * Creates a full bucket.
    *
-   * @param kind of requests, for the texts of refusals
+   * @param kind the request type, for error messages
    */
   TokenBucket(String kind, long perMinute, long now) {
     this.kind = kind;
@@ -34,14 +34,14 @@ final class TokenBucket {
     return perMinute;
   }
 
-  /** Takes so many tokens, or none and says why. */
+  /** Takes {@code cost} tokens, or takes none and returns the rate limit error. */
   synchronized Optional<Refusal> take(long cost, long now) {
     if (cost > perMinute) {
       return refused(
           ", request larger than rate limiter capacity, please try to split your request",
           Duration.ofMinutes(1));
     }
-    long passed = Math.max(0, now - filledAt); // others may have read the clock later
+    long passed = Math.max(0, now - filledAt); // another thread may have passed a later timestamp
     tokens = Math.min((double) perMinute, tokens + (double) passed * perMinute / NANOS_PER_MINUTE);
     filledAt += passed;
     if (tokens >= cost) {

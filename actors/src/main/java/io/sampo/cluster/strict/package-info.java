@@ -1,6 +1,6 @@
 /**
- * Strict mode: whether a collection's limits allow a request, and what it costs of the rates. Pure
- * but for the budgets of {@link io.sampo.cluster.strict.RateLimits}; must not know routes or
+ * Strict mode: checks requests against a collection's limits and computes their rate limit cost.
+ * Stateless except for {@link io.sampo.cluster.strict.RateLimits}, and independent of routing and
  * shards.
  */
 @NullMarked

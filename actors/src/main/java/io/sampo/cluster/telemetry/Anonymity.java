@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** How names and counts are told: as they are, or so that they give nothing away. */
+/** Controls whether telemetry reports names and counts verbatim or anonymized. */
 public enum Anonymity {
-  /** As they are. */
+  /** Reports names and counts verbatim. */
   NONE {
     @Override
     public String name(String name) {
@@ -20,7 +20,7 @@ public enum Anonymity {
     }
   },
 
-  /** Names as numbers that are always the same for a name, counts by their first digit. */
+  /** Replaces names with stable hashes and rounds counts to one significant digit. */
   FULL {
     @Override
     public String name(String name) {
@@ -43,13 +43,13 @@ public enum Anonymity {
     }
   };
 
-  /** A name of the user's. */
+  /** Returns a user-defined name as it is to be reported. */
   public abstract String name(String name);
 
-  /** A count that tells of the user's data; at least 0. */
+  /** Returns a non-negative count of user data as it is to be reported. */
   public abstract long count(long count);
 
-  /** The one that a client asks for. */
+  /** Returns the mode for a request's {@code anonymize} flag. */
   public static Anonymity of(boolean wanted) {
     return wanted ? FULL : NONE;
   }

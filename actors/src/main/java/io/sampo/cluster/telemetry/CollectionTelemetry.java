@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection as one peer sees it.
+ * The telemetry of one collection on this peer.
  *
- * @param opening how long this peer took to open all of its replicas; empty until it has
- * @param transfers those that go on, in order of their shards
- * @param snapshots that this peer makes, restores and has made
- * @param resharding that goes on; {@code null} = none does
+ * @param opening how long this peer took to open the collection; empty until it has
+ * @param transfers the running transfers, ordered by shard
+ * @param snapshots this peer's counts of running and finished snapshot operations
+ * @param resharding the running resharding, or {@code null}
  */
 public record CollectionTelemetry(
     String name,
@@ -38,7 +38,7 @@ public record CollectionTelemetry(
     transfers = List.copyOf(transfers);
   }
 
-  /** Without snapshots. */
+  /** Creates telemetry without snapshot or resharding activity. */
   public CollectionTelemetry(
       String name,
       CollectionConfig config,
@@ -49,12 +49,12 @@ public record CollectionTelemetry(
   }
 
   /**
-   * One shard.
+   * The telemetry of one shard.
    *
-   * @param key without shard keys {@code null}
-   * @param local its replica here, if there is one and it is open
-   * @param remote its replicas elsewhere
-   * @param states of all of its replicas, by peer
+   * @param key the shard key, or {@code null} with automatic sharding
+   * @param local the local replica, if it exists and is open
+   * @param remote the replicas on other peers
+   * @param states the state of every replica, by peer id
    */
   public record Shard(
       int id,
@@ -67,12 +67,12 @@ public record CollectionTelemetry(
       states = Collections.unmodifiableSortedMap(new TreeMap<>(states));
     }
 
-    /** Replicas that hold all that was acknowledged and may be asked. */
+    /** Counts the active replicas. */
     public long active() {
       return states.values().stream().filter(ReplicaState::isActive).count();
     }
 
-    /** Replicas that should be active and are not; listeners never will be. */
+    /** Counts the replicas that are neither active nor listeners. */
     public long dead() {
       return states.values().stream()
           .filter(state -> !state.isActive() && state != ReplicaState.LISTENER)
@@ -81,18 +81,18 @@ public record CollectionTelemetry(
   }
 
   /**
-   * A replica here.
+   * The telemetry of a local replica.
    *
-   * @param pendingUpdates that are not visible yet
-   * @param lastOperation number of the last one that was logged
+   * @param pendingUpdates updates that are not visible yet
+   * @param lastOperation the sequence number of the last logged operation
    */
   public record Local(
       ShardInfo info, ShardFigures figures, int pendingUpdates, long lastOperation) {}
 
-  /** A replica elsewhere, and how this peer's calls fared there since it was started. */
+  /** A remote replica, with statistics of this peer's calls to it since startup. */
   public record Remote(PeerId peer, ReplicaCalls.Calls calls) {}
 
-  /** The replicas here. */
+  /** Returns the telemetry of all local replicas. */
   public List<Local> local() {
     return shards.stream().flatMap(shard -> shard.local().stream()).toList();
   }

@@ -9,14 +9,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Takes down how long something took. Any thread, without waiting for another. */
+/** Records latencies in a histogram. Thread-safe and lock-free. */
 public final class DurationRecorder {
   private static final long[] LIMITS_MICROS =
       Durations.LIMITS_SECONDS.stream().mapToLong(limit -> Math.round(limit * 1e6)).toArray();
 
   private final InstantSource clock;
 
-  /** One for each limit, and one for what took longer than all of them. */
+  /** One counter per bucket limit, plus an overflow bucket. */
   private final LongAdder[] buckets = new LongAdder[LIMITS_MICROS.length + 1];
 
   private final LongAdder failures = new LongAdder();
@@ -33,9 +33,9 @@ public final class DurationRecorder {
   }
 
   /**
-   * It was done once more.
+   * Records one operation.
    *
-   * @param well whether it was not in vain
+   * @param well true if it succeeded
    */
   public void record(long nanos, boolean well) {
     long micros = Math.max(0, TimeUnit.NANOSECONDS.toMicros(nanos));
@@ -57,7 +57,7 @@ public final class DurationRecorder {
     return bucket;
   }
 
-  /** What was taken down; what is being taken down meanwhile may be there in part. */
+  /** Returns the statistics so far. Concurrent recordings may be only partly included. */
   public Durations durations() {
     List<Long> upTo = new ArrayList<>();
     long count = 0;

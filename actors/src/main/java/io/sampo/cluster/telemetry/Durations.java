@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How long something took, over all times that it was done.
+ * Latency statistics and histogram of one kind of operation.
  *
- * @param count how often it was done, also in vain
- * @param failures how often in vain
- * @param minMicros shortest time; 0 if it was never done
- * @param maxMicros longest time; 0 if it was never done
- * @param totalMicros sum of all times
- * @param last when it was done last
- * @param upTo for each of {@link #LIMITS_SECONDS}, how often it took no longer than that
+ * @param count the number of operations, including failed ones
+ * @param failures the number of failed operations
+ * @param minMicros the minimum latency; 0 without operations
+ * @param maxMicros the maximum latency; 0 without operations
+ * @param totalMicros the sum of all latencies
+ * @param last the time of the latest operation
+ * @param upTo the cumulative count for each of {@link #LIMITS_SECONDS}
  */
 public record Durations(
     long count,
@@ -25,11 +25,11 @@ public record Durations(
     Optional<Instant> last,
     List<Long> upTo) {
 
-  /** Upper limits of a histogram's buckets, without the last one, which has none. */
+  /** The upper bounds of the histogram buckets, excluding the overflow bucket. */
   public static final List<Double> LIMITS_SECONDS =
       List.of(0.001, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5, 1.0, 5.0, 10.0, 50.0);
 
-  /** It was never done. */
+  /** Statistics without any operation. */
   public static final Durations NONE =
       new Durations(
           0, 0, 0, 0, 0, Optional.empty(), Collections.nCopies(LIMITS_SECONDS.size(), 0L));
@@ -38,7 +38,7 @@ public record Durations(
     upTo = List.copyOf(upTo);
   }
 
-  /** Mean time; 0 if it was never done. */
+  /** Returns the mean latency, or 0 without operations. */
   public double avgMicros() {
     return count == 0 ? 0 : (double) totalMicros / count;
   }

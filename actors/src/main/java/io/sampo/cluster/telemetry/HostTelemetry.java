@@ -3,12 +3,12 @@ package io.sampo.cluster.telemetry;
 import java.util.OptionalLong;
 
 /**
- * The machine, or the container, as far as it is known.
+ * Information about the host machine or container.
  *
- * @param distribution of the operating system, in lower case
- * @param ramKib memory of the machine
- * @param diskKib size of the file system with the storage folder
- * @param cpuFlags of those that vector search profits from, with commas
+ * @param distribution the operating system distribution, in lower case
+ * @param ramKib the total memory
+ * @param diskKib the size of the file system that holds the storage folder
+ * @param cpuFlags the comma-separated CPU features relevant to vector search
  */
 public record HostTelemetry(
     String distribution,
@@ -20,7 +20,7 @@ public record HostTelemetry(
     String cpuFlags,
     boolean isLittleEndian) {
 
-  /** What the process runs in. */
+  /** The container runtime that the process runs in. */
   public enum ContainerRuntime {
     NONE,
     DOCKER,

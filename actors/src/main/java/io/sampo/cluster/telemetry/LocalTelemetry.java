@@ -22,14 +22,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** What this peer tells of collections, of its own replicas more than of others. Any thread. */
+/** Collects collection telemetry on this peer, with details for its local replicas. Thread-safe. */
 public final class LocalTelemetry implements TelemetrySource {
   private final Dependencies dependencies;
 
   /**
-   * What it looks at.
+   * The sources of collection telemetry.
    *
-   * @param management where figures of replicas are added up
+   * @param management the executor that aggregates replica statistics
    */
   public record Dependencies(
       PeerId self,

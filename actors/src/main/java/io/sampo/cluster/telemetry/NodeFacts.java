@@ -7,16 +7,16 @@ import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * What does not change while a node runs.
+ * Node properties that are constant for the life of the process.
  *
- * @param id of this run
- * @param version that clients check
- * @param distribution what this program really is, with its version
- * @param recoveryMode whether data are left as they are
- * @param tokens whether clients may show tokens, with rights of their own
- * @param maxCollections how many there may be; empty = any number
- * @param readThreads threads that read and search
- * @param cluster how it takes part in one; empty = it does not
+ * @param id a unique id of this process run
+ * @param version the Qdrant version that clients check
+ * @param distribution the actual product name and version
+ * @param recoveryMode true if the node runs in recovery mode
+ * @param tokens true if JWT access control is enabled
+ * @param maxCollections the limit on collections; empty means unlimited
+ * @param readThreads the number of threads for reads and searches
+ * @param cluster the cluster settings; empty on a single node
  */
 public record NodeFacts(
     UUID id,

@@ -11,22 +11,22 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/** How long it took until the first replicas of a collection were open here. Any thread. */
+/** Measures how long each collection took to open its first local replica. Thread-safe. */
 public final class OpeningTimes {
   private final Map<UUID, Long> begun = new ConcurrentHashMap<>();
   private final Map<UUID, Long> opened = new ConcurrentHashMap<>();
   private final LongSupplier nanoTime;
 
   /**
-   * A new one.
+   * Creates an empty tracker.
    *
-   * @param nanoTime a clock that is never set
+   * @param nanoTime a monotonic clock
    */
   public OpeningTimes(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
-  /** These are the collections now; those that are new begin to open. */
+  /** Starts timing new collections and forgets deleted ones. */
   public void know(CatalogState state) {
     var there = new HashSet<UUID>();
     for (CollectionEntry entry : state.collections().values()) {
@@ -37,14 +37,14 @@ public final class OpeningTimes {
     opened.keySet().retainAll(there);
   }
 
-  /** A replica is open. Later ones of a collection are not counted when one has served since. */
+  /** Records that a replica has opened. Only the first replica of a collection counts. */
   public void opened(ReplicaId replica) {
     if (begun.containsKey(replica.collection())) {
       opened.computeIfAbsent(replica.collection(), _ -> nanoTime.getAsLong());
     }
   }
 
-  /** From when this peer knew the collection to its first open replica. */
+  /** Returns the time from learning of the collection to opening its first replica. */
   public Optional<Duration> of(UUID collection) {
     var from = begun.get(collection);
     var to = opened.get(collection);

@@ -3,13 +3,13 @@ package io.sampo.cluster.telemetry;
 import java.util.OptionalLong;
 
 /**
- * What the operating system and the JVM say of this process. What the system does not tell is
- * empty.
+ * Process statistics from the operating system and the JVM. Values that the platform does not
+ * provide are empty.
  *
- * @param openMaps parts of the address space that are mapped
- * @param mostMaps how many a process may have
- * @param minorFaults pages that were there and had only to be mapped
- * @param majorFaults pages that had to be read
+ * @param openMaps the number of memory mappings
+ * @param mostMaps the limit on memory mappings
+ * @param minorFaults page faults served without disk IO
+ * @param majorFaults page faults that required disk IO
  */
 public record ProcessTelemetry(
     Memory memory,
@@ -22,13 +22,13 @@ public record ProcessTelemetry(
     OptionalLong majorFaults) {
 
   /**
-   * Memory, in bytes.
+   * Memory statistics in bytes.
    *
-   * @param active what the JVM has of the system for its heap and its own needs, and direct buffers
-   * @param allocated what of that is in use
-   * @param metadata what classes take of it
-   * @param resident what of the process is in memory, mapped files too
-   * @param retained what the heap holds beyond its use
+   * @param active committed heap and non-heap memory, plus direct buffers
+   * @param allocated the part of {@code active} that is in use
+   * @param metadata the part used for class metadata
+   * @param resident the resident set size, including mapped files
+   * @param retained committed but unused heap
    */
   public record Memory(long active, long allocated, long metadata, long resident, long retained) {}
 }

@@ -15,15 +15,20 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.ToDoubleFunction;
 
-/** A layout on which steps are tried out: each is done at once and has succeeded. */
+/**
+ * A mutable copy of the layout on which the planner simulates steps, as if each succeeded
+ * immediately.
+ */
 final class Draft {
-  /** Shards below this size weigh little, however small the others are. */
+  /**
+   * Lower bound for the typical shard size, so that tiny shards weigh little even if all are tiny.
+   */
   private static final long SMALL_BYTES = 64L << 20;
 
-  /** The same of searched bytes a second: about a hundredth of what a processor does. */
+  /** Lower bound for typical traffic in searched bytes per second: about 1% of one core. */
   private static final double LITTLE_TRAFFIC = 20 << 20;
 
-  /** Traffic varies, so a difference up to this share of two peers' sum is no reason to move. */
+  /** Traffic differences below this fraction of two peers' total are treated as noise. */
   private static final double NOISE = 0.15;
 
   private static final Site GONE = new Site(new PeerId(0), "", false, false, false, false);
@@ -37,18 +42,18 @@ final class Draft {
   private final Map<PeerId, Integer> sources = new HashMap<>();
   private final Map<Share, Integer> shares = new HashMap<>();
 
-  /** What a peer holds of a collection. */
+  /** The key for counting a peer's replicas of one collection. */
   private record Share(PeerId peer, UUID collection) {}
 
-  /** A shard whose replicas change. */
+  /** A shard and its simulated replicas. */
   static final class Shard {
     final Placed placed;
     final TreeMap<PeerId, Held> replicas;
 
-    /** Size of a replica, in parts of the usual size. */
+    /** Replica size relative to the typical size. */
     final double weight;
 
-    /** Its traffic, in parts of the usual one. */
+    /** Replica traffic relative to the typical traffic. */
     final double heat;
 
     Shard(Placed placed, double weight, double heat) {
@@ -79,7 +84,7 @@ final class Draft {
     }
   }
 
-  /** Over all replicas. */
+  /** Returns the mean of a value over all replicas. */
   private static double mean(Layout layout, ToDoubleFunction<Placed> figure) {
     long replicas = layout.shards().stream().mapToLong(shard -> shard.replicas().size()).sum();
     return layout.shards().stream()
@@ -96,12 +101,12 @@ final class Draft {
     return sites.values();
   }
 
-  /** A peer that is in no book holds nothing that could be used. */
+  /** Returns a peer's attributes. An unknown peer counts as unreachable. */
   Site site(PeerId peer) {
     return sites.getOrDefault(peer, GONE);
   }
 
-  /** Number, size and traffic of what it holds, in usual replicas. */
+  /** Returns a peer's load: its replica count plus their relative size and traffic. */
   double load(PeerId peer) {
     return count(peer) + weight(peer) + heat(peer);
   }
@@ -123,9 +128,9 @@ final class Draft {
   }
 
   /**
-   * By how much the cluster is more even when that replica moves: the fall of the sum of squares of
-   * what each peer holds, in replicas, in bytes, in traffic, and in replicas of each collection.
-   * Two replicas more than another peer has are worth a gain of 2.
+   * Returns how much a move improves balance: the decrease in the sum of squares of each peer's
+   * replica count, bytes, traffic and per-collection replica count. Evening out a difference of two
+   * replicas gains 2.
    */
   double gain(Shard shard, PeerId from, PeerId to) {
     var collection = shard.id().collection();
@@ -135,7 +140,10 @@ final class Draft {
         + fall(share(from, collection) - share(to, collection), 1);
   }
 
-  /** A loss counts in full, a gain only beyond the noise: so a shard does not go back and forth. */
+  /**
+   * Returns the traffic part of the gain. Losses count fully but gains only beyond the noise, which
+   * prevents oscillation.
+   */
   double trafficGain(Shard shard, PeerId from, PeerId to) {
     double gap = heat(from) - heat(to);
     double sure = fall(gap - NOISE * (heat(from) + heat(to)), shard.heat);
@@ -146,13 +154,14 @@ final class Draft {
     return 2 * moved * (gap - moved);
   }
 
-  /** How many replicas of that shard are in that zone. */
+  /** Counts the shard's replicas in a zone. */
   long inZone(Shard shard, String zone) {
     return shard.replicas.keySet().stream().filter(peer -> site(peer).zone().equals(zone)).count();
   }
 
   /**
-   * The best peer for one more replica: in a zone with few of that shard, then with little load.
+   * Selects the peer for a new replica: first by the fewest replicas of the shard in its zone, then
+   * by load.
    */
   Optional<PeerId> target(Shard shard) {
     return sites.values().stream()
@@ -164,19 +173,22 @@ final class Draft {
         .map(Site::peer);
   }
 
-  /** Whether an empty peer has just come, which will be the best target in a few seconds. */
+  /** Returns true if an empty peer has just joined and will be the best target in a few seconds. */
   boolean hasNewcomer() {
     return sites.values().stream()
         .anyMatch(site -> site.later() && site.heard() && count(site.peer()) == 0);
   }
 
-  /** Whether there will be a target though there is none now. */
+  /** Returns true if a peer that cannot receive the shard yet will be able to later. */
   boolean hasLaterTarget(Shard shard) {
     return sites.values().stream()
         .anyMatch(site -> site.later() && !shard.replicas.containsKey(site.peer()));
   }
 
-  /** A complete replica to copy, of a peer from which little else is copied. */
+  /**
+   * Selects an in-sync replica as transfer source, on the peer with the fewest planned outgoing
+   * transfers.
+   */
   Optional<PeerId> source(Shard shard) {
     return shard.replicas.entrySet().stream()
         .filter(replica -> replica.getValue() == Held.COMPLETE && site(replica.getKey()).heard())

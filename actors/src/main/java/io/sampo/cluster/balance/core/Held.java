@@ -1,19 +1,19 @@
 package io.sampo.cluster.balance.core;
 
-/** What a replica is worth. */
+/** The health of a replica, as the balance planner sees it. */
 public enum Held {
-  /** It has everything and answers. */
+  /** The replica is in sync and serves reads. */
   COMPLETE,
-  /** It follows all writes and answers nobody. */
+  /** The replica receives all writes but serves no reads. */
   LISTENING,
-  /** It is being made or filled. */
+  /** The replica is being created or filled. */
   ARRIVING,
-  /** It lacks something and is to be brought back, or its peer is away for the moment. */
+  /** The replica is stale and awaits recovery, or its peer is temporarily unreachable. */
   BEHIND,
-  /** It has been so for too long: another is to take its place. */
+  /** The replica's peer has been unreachable past the grace period, so it must be replaced. */
   LOST;
 
-  /** Whether it has all acknowledged writes, as far as is known. */
+  /** Returns true if the replica is believed to have all acknowledged writes. */
   public boolean isGood() {
     return switch (this) {
       case COMPLETE, LISTENING -> true;

@@ -8,35 +8,39 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Which steps of a plan may begin while transfers go on.
+ * Throttles a balance plan by selecting the steps that can start alongside the running transfers.
  *
- * @param transfers that go on, whoever asked for them
- * @param most transfers at a time. No peer sends two of them, and none receives two unless a shard
- *     lacks a replica.
+ * @param transfers all running transfers, including manual ones
+ * @param most the limit on concurrent transfers. In addition, a peer sends only one at a time, and
+ *     receives only one unless a shard is under-replicated.
  */
 public record Pace(List<Link> transfers, int most) {
-  /** Each is a change of the metadata, and the next look is soon. */
+  /**
+   * Maximum replica drops per round. Each is a metadata change, and the next round follows soon.
+   */
   private static final int MOST_DROPS = 20;
 
-  /** From a peer to another. */
+  /** The source and target peer of a transfer. */
   public record Link(PeerId from, PeerId to) {}
 
   public Pace {
     transfers = List.copyOf(transfers);
   }
 
-  /** Those that may; of one shard only the first, since the second counts on it. */
+  /**
+   * Returns the steps that can start now: at most one per shard, since later steps depend on it.
+   */
   public List<Step> next(List<Step> plan) {
     var round = new Round();
     return plan.stream().filter(round::mayBegin).toList();
   }
 
-  /** What is taken as the steps are gone through. */
+  /** The transfer slots and shards claimed while one plan is scanned. */
   private final class Round {
     private final List<Link> links = new ArrayList<>(transfers);
     private final Set<ReplicaId> shards = new HashSet<>();
 
-    /** Peers that are to give something away before they hold nothing. */
+    /** Peers with pending moves or drops, which cannot be removed yet. */
     private final Set<PeerId> giving = new HashSet<>();
 
     private int drops;

@@ -9,14 +9,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A shard and where its replicas are.
+ * A shard with its replica placement and load.
  *
- * @param wanted how many replicas it is to have
- * @param exact whether more are too many
- * @param replicas as they will be when the transfers that go on are over
- * @param bytes of one replica, as far as is known
- * @param traffic bytes that searches compare in one replica each second
- * @param busy whether a transfer goes on, so that it is left alone
+ * @param wanted the target number of replicas
+ * @param exact true if surplus replicas are to be dropped
+ * @param replicas the replicas as they will be once running transfers finish
+ * @param bytes the size of one replica, if known
+ * @param traffic searched bytes per second on one replica
+ * @param busy true if a transfer is running, so the planner skips the shard
  */
 public record Placed(
     ReplicaId shard,

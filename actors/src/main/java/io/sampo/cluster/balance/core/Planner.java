@@ -15,22 +15,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be done, in this order:
+ * Plans replica changes in three phases.
  *
  * <ol>
- *   <li>Each shard gets as many replicas as it is to have, on peers that stay. Then those go that
- *       are lost, too many, or on a peer that is to be emptied.
- *   <li>Replicas of a shard are spread over the zones, as evenly as these allow.
- *   <li>Peers with much give to peers with little, by number, bytes and traffic, where it is worth
- *       it.
+ *   <li>Repair: brings each shard to its target replica count on peers that are staying, then drops
+ *       replicas that are lost, surplus or on a draining peer.
+ *   <li>Zones: spreads each shard's replicas as evenly as possible over the zones.
+ *   <li>Load: moves replicas from busy to idle peers, by count, bytes and traffic, if the gain is
+ *       large enough.
  * </ol>
  *
- * <p>A replica goes only while as many good ones stay as there are to be, or as there can be. Each
- * step of the second kind makes zones more even, none of the third makes them less so, and each of
- * the third lowers a sum of squares: so it ends.
+ * <p>A replica is dropped only if the target number of healthy replicas remains, or as many as are
+ * possible. Planning terminates, because each zone step improves the zone spread and each load step
+ * lowers a sum of squares without worsening that spread.
  */
 public final class Planner {
-  /** What a move has to gain, see {@link Draft#gain}: less than evening out two replicas. */
+  /** The minimum {@link Draft#gain} of a move; less than the gain of evening out two replicas. */
   private static final double WORTH_IT = 1;
 
   private final Draft draft;
@@ -43,10 +43,10 @@ public final class Planner {
   }
 
   /**
-   * The steps to take, each as if those before it were done.
+   * Returns the steps in order; each assumes that the earlier ones succeeded.
    *
-   * @param spreads whether replicas also move for the sake of zones and loads
-   * @param most steps to find
+   * @param spreads true to also balance zones and load; false to only repair
+   * @param most the maximum number of steps
    */
   public static List<Step> plan(Layout layout, boolean spreads, int most) {
     var planner = new Planner(layout, most);
@@ -154,7 +154,10 @@ public final class Planner {
     return Optional.of(new Drop(shard.id(), peer, why));
   }
 
-  /** One that lacks something goes first, then one in a crowded zone, then one on a full peer. */
+  /**
+   * Selects a surplus replica to drop: first a stale one, then one in a crowded zone, then one on a
+   * loaded peer.
+   */
   private Optional<Step> surplus(
       Shard shard, List<Map.Entry<PeerId, Held>> staying, List<Map.Entry<PeerId, Held>> good) {
     int wanted = shard.placed.wanted();
@@ -181,7 +184,8 @@ public final class Planner {
   }
 
   /**
-   * Nothing moves for the sake of balance while a peer is away that may come back with its data.
+   * Returns false while a peer is unreachable but not lost. Rebalancing waits, since it may return
+   * with its data.
    */
   private boolean isCalm() {
     return draft.shards().stream()
@@ -190,7 +194,7 @@ public final class Planner {
             replica -> replica.getValue() == Held.LOST || draft.site(replica.getKey()).heard());
   }
 
-  /** Whether all is well with it. */
+  /** Returns true if the shard has no transfer and all its replicas are healthy and staying. */
   private boolean isSettled(Shard shard) {
     return shard.isQuiet()
         && shard.replicas.entrySet().stream()
@@ -219,7 +223,7 @@ public final class Planner {
                         .formatted(site.zone(), draft.inZone(shard, site.zone()), into, there)));
   }
 
-  /** The move that makes most more even. */
+  /** Returns the move with the highest gain, if any is worthwhile. */
   private Optional<Step> overPeers() {
     var takers = draft.sites().stream().filter(Site::takes).toList();
     @Nullable Step best = null;

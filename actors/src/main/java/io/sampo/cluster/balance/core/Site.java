@@ -3,13 +3,13 @@ package io.sampo.cluster.balance.core;
 import io.sampo.storage.model.PeerId;
 
 /**
- * A peer as a place for replicas.
+ * A peer as a candidate for replica placement.
  *
- * @param zone where it stands: what fails together has one zone
- * @param heard whether it was heard of lately, and has its shards open
- * @param takes whether it may get replicas
- * @param later whether it may get some once it has been there for a while
- * @param leaves whether all replicas are to be taken from it
+ * @param zone its failure domain
+ * @param heard true if it is reachable and has opened its shards
+ * @param takes true if it may receive replicas now
+ * @param later true if it may receive replicas once it has been reachable long enough
+ * @param leaves true if it is being drained
  */
 public record Site(
     PeerId peer, String zone, boolean heard, boolean takes, boolean later, boolean leaves) {}

@@ -3,20 +3,20 @@ package io.sampo.cluster.balance.core;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 
-/** One thing to do, and why. */
+/** One action of a balance plan, with its reason. */
 public sealed interface Step {
-  /** For operators: a sentence without its full stop. */
+  /** Returns the reason for operators, as a sentence without a final period. */
   String why();
 
-  /** The shard gets one more replica. */
+  /** Adds a replica of a shard. */
   record Replicate(ReplicaId shard, PeerId from, PeerId to, String why) implements Step {}
 
-  /** A replica gives way to one on another peer. */
+  /** Moves a replica to another peer. */
   record Move(ReplicaId shard, PeerId from, PeerId to, String why) implements Step {}
 
-  /** A replica goes that is not needed. */
+  /** Drops a replica that is not needed. */
   record Drop(ReplicaId shard, PeerId peer, String why) implements Step {}
 
-  /** A peer that was to be emptied holds nothing, and leaves the cluster. */
+  /** Removes a fully drained peer from the cluster. */
   record Remove(PeerId peer, String why) implements Step {}
 }

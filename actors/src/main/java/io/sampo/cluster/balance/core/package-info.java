@@ -1,7 +1,6 @@
 /**
- * Which replicas are to be made, moved and dropped so that every shard has as many as it is to
- * have, spread evenly: pure functions. Must not know how the cluster is observed, nor how a step is
- * carried out.
+ * Pure planning of replica additions, moves and drops, so that every shard has its target replica
+ * count, evenly spread. Independent of how the cluster is observed and how steps are run.
  */
 @NullMarked
 package io.sampo.cluster.balance.core;

@@ -63,16 +63,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What clients do with collections, on this peer's catalog and through the coordinator. */
+/**
+ * Implements the collections API: reads use the local catalog, and changes go through the
+ * coordinator.
+ */
 public final class LocalCollections implements CollectionsApi {
   private static final Logger LOG = LoggerFactory.getLogger(LocalCollections.class);
 
-  /** As the configuration allows; each costs files, threads' time and memory on its peers. */
+  /**
+   * Maximum shards per collection, as in the configuration. Each shard costs files, CPU and memory.
+   */
   private static final int MOST_SHARDS = 1024;
 
   private static final Duration LONGEST_COUNT = Duration.ofSeconds(10);
 
-  /** What it works with. */
+  /** The collaborators of the collections API. */
   public record Dependencies(
       Catalog catalog,
       RoutingTable routes,
@@ -132,7 +137,10 @@ public final class LocalCollections implements CollectionsApi {
         : info.thenCombine(count(entry), CollectionInfo::withPoints);
   }
 
-  /** Shards hold points of others while their number changes, and each counts once. */
+  /**
+   * Counts points exactly. During resharding a point can be in two shards, so shard sizes cannot be
+   * summed.
+   */
   private CompletionStage<Long> count(CollectionEntry entry) {
     return Scatter.over(dependencies.routes().of(entry.name()).readers(null), ReadOptions.DEFAULT)
         .ask(
@@ -171,7 +179,7 @@ public final class LocalCollections implements CollectionsApi {
         timeout);
   }
 
-  /** The same with all that is to be said. */
+  /** Creates a collection from a complete configuration, without applying defaults. */
   public CompletionStage<Boolean> create(
       String collection, CollectionConfig config, @Nullable Duration timeout) {
     int wanted = CollectionDefaults.initialShards(config);
@@ -205,8 +213,8 @@ public final class LocalCollections implements CollectionsApi {
   }
 
   /**
-   * Waits until every replica of a new collection is active and every living peer knows it; a
-   * collection that takes longer is there nevertheless.
+   * Waits until all replicas of a new collection are Active and all live peers know it. A timeout
+   * is not an error, because the collection exists anyway.
    */
   private CompletionStage<Void> usable(UUID uuid, Duration limit) {
     var group = NewShards.Group.all(uuid);
@@ -325,7 +333,7 @@ public final class LocalCollections implements CollectionsApi {
     return putFieldIndex(collection, field, schema, options);
   }
 
-  /** The same without the limits of strict mode, for a definition that is known to be valid. */
+  /** Creates a payload index from a validated definition, bypassing strict mode. */
   public CompletionStage<UpdateResult> putFieldIndex(
       String collection, JsonPath field, FieldSchema schema, WriteOptions options) {
     dependencies.quotas().check(Optional.empty());
@@ -367,7 +375,7 @@ public final class LocalCollections implements CollectionsApi {
         options);
   }
 
-  /** The schema is agreed on first, then every shard logs and applies the change. */
+  /** Commits a schema change to the catalog, then writes it to every shard. */
   private CompletionStage<UpdateResult> agreeThenApply(
       String collection, CatalogCommand command, UpdateOperation operation, WriteOptions options) {
     return dependencies

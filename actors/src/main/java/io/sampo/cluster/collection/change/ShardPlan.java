@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What is asked of the coordinator for a change of replicas, purely. */
+/** Builds the coordinator command for a shard transfer or replica drop. Has no side effects. */
 final class ShardPlan {
   private ShardPlan() {}
 
@@ -127,10 +127,10 @@ final class ShardPlan {
   }
 
   /**
-   * The method that does it: files where none is named, and where a log is, which tells only what a
-   * replica lacks that was there before.
+   * Chooses the transfer method. Defaults to a snapshot, which also replaces a WAL delta if the
+   * target has no replica to catch up.
    *
-   * @param exists whether the target has a replica
+   * @param exists true if the target already has a replica
    */
   private static TransferMethod method(@Nullable TransferMethod asked, boolean exists) {
     if (asked == TransferMethod.WAL_DELTA && exists) {
