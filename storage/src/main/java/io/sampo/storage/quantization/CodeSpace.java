@@ -3,14 +3,14 @@ package io.sampo.storage.quantization;
 import io.sampo.storage.schema.Distance;
 
 /**
- * The coordinates in which a set of vectors is encoded and queried. Immutable.
+ * The coordinate space in which vectors are quantized and queried. Immutable.
  *
- * <p>A query is rounded to a few bits, with an error proportional to its length. If the vectors are
- * far from the origin, that error exceeds the differences between them. Such a space is
- * <em>centred</em>: the middle is subtracted from vectors and queries before they are rotated.
+ * <p>Quantizing a query causes an error proportional to its length. If the vectors are far from the
+ * origin, that error exceeds the differences between them, so the space is <em>centred</em>: the
+ * centroid is subtracted from vectors and queries before rotation.
  */
 public final class CodeSpace {
-  /** Above this ratio of the middle's length to the radius, rounding a query costs recall. */
+  /** Ratio of the centroid's length to the data's radius above which the space is centred. */
   private static final double MAX_OFFSET = 1.5;
 
   private final Rotation rotation;
@@ -20,15 +20,17 @@ public final class CodeSpace {
   private final boolean isCentred;
   private final float maxLength;
 
-  /** The middle in this space: zeros if the space is centred. */
+  /** The centroid in this space: all zeros if the space is centred. */
   private final float[] encodedMiddle;
 
-  /** The middle, rotated but not shifted. */
+  /** The centroid, rotated but not shifted. */
   private final float[] rotatedMiddle;
 
   /**
-   * @param distance of the vectors; estimates for Manhattan are those for Euclid
-   * @param maxLength of the longest vector; only dot products depend on it
+   * Creates a space.
+   *
+   * @param distance the metric; Manhattan is estimated as Euclid
+   * @param maxLength length of the longest vector, used only for dot products
    */
   public CodeSpace(Distance distance, float[] middle, boolean isCentred, float maxLength) {
     this.distance = distance == Distance.MANHATTAN ? Distance.EUCLID : distance;
@@ -42,7 +44,7 @@ public final class CodeSpace {
     encodedMiddle = isCentred ? new float[rotation.size()] : rotatedMiddle;
   }
 
-  /** Returns the space that suits the vectors from which a sample was drawn. */
+  /** Fits a space to a sample of the vectors. */
   public static CodeSpace fitting(Distance distance, VectorSample sample, float maxLength) {
     var middle = sample.middle();
     boolean isFar =
@@ -50,12 +52,12 @@ public final class CodeSpace {
     return new CodeSpace(distance, middle, isFar, maxLength);
   }
 
-  /** Numbers of a vector. */
+  /** Returns the dimension of the original vectors. */
   public int dimension() {
     return rotation.dimension();
   }
 
-  /** Numbers of a vector in this space. */
+  /** Returns the padded dimension of vectors in this space. */
   public int size() {
     return rotation.size();
   }
@@ -91,13 +93,13 @@ public final class CodeSpace {
   /**
    * Converts a vector to this space.
    *
-   * @param spare overwritten; as long as {@code encoded}
+   * @param spare scratch array, as long as {@code encoded}
    */
   public void apply(float[] vector, float[] encoded, float[] spare) {
     apply(vector, 1, encoded, spare);
   }
 
-  /** Converts a query, from which a centred space subtracts {@code weight} times the middle. */
+  /** Converts a query. A centred space subtracts {@code weight} times the centroid. */
   void apply(float[] vector, float weight, float[] encoded, float[] spare) {
     if (!isCentred) {
       rotation.apply(vector, encoded, spare);
@@ -110,8 +112,8 @@ public final class CodeSpace {
   }
 
   /**
-   * The part of a dot product that centring removes: the middle times {@code vector - base}, both
-   * in this space. Zero for Euclid, which does not depend on the origin.
+   * Returns the part of a dot product that centring removes: the centroid times {@code vector -
+   * base}, both in this space. Zero for Euclid, which is translation-invariant.
    */
   float shift(float[] base, float[] vector) {
     if (!isCentred || isEuclid()) {

@@ -4,28 +4,27 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// A vector in 1, 2, 4 or 8 bits a dimension: what it differs by from a middle one, rotated, in
-/// equal steps, and two numbers that make the estimated similarity to a query right on average (as
-/// "RaBitQ" does for one bit, SIGMOD 2024):
+/// Encodes a vector at 1, 2, 4 or 8 bits per dimension: its rotated residual from the centroid,
+/// quantized uniformly, plus two factors that make the similarity estimate unbiased (as "RaBitQ"
+/// does for one bit, SIGMOD 2024):
 ///
-/// `similarity(query, vector) ≈ similarity(query, middle) + weight * add + times * Σ level *
-/// rotated query`
+/// `sim(query, vector) ≈ sim(query, centroid) + weight * add + times * Σ level * rotated query`
 ///
 /// Levels are the odd numbers around zero: -1 and 1, or -3, -1, 1 and 3, and so on.
 ///
-/// | byte | holds |
+/// | offset | content |
 /// |---|---|
 /// | 0 | `add`, a float |
 /// | 4 | `times`, a float |
-/// | 8 | the levels, counted from 0 on, which {@link CompactKernels} describe |
+/// | 8 | the level indexes, packed as {@link CompactKernels} describes |
 ///
-/// One thread.
+/// Not thread-safe.
 final class CompactCodes {
   static final int ADD = 0;
   static final int TIMES = 4;
   static final int LEVELS = 8;
 
-  /** Bytes of what {@link #putGaps} writes. */
+  /** Size of the error bounds that {@link #putGaps} writes. */
   static final int GAPS = 8;
 
   static final ValueLayout.OfFloat FLOAT =
@@ -47,7 +46,7 @@ final class CompactCodes {
     return LEVELS + (long) size * bits / Byte.SIZE;
   }
 
-  /** Half of the best distance of levels for normally distributed numbers (Max, 1960). */
+  /** Returns half the optimal quantization step for a standard normal distribution (Max, 1960). */
   static float half(int bits) {
     return switch (bits) {
       case 1 -> 0.798f;
@@ -58,9 +57,9 @@ final class CompactCodes {
   }
 
   /**
-   * Writes a vector, which is rotated.
+   * Encodes a rotated vector.
    *
-   * @return by how much levels are to be multiplied
+   * @return the scale factor of the levels
    */
   float put(MemorySegment memory, long offset, float[] vector) {
     float squares = 0;
@@ -93,8 +92,8 @@ final class CompactCodes {
   }
 
   /**
-   * Writes how far the vector that was put last is from the middle, and its levels from it: two
-   * floats, which limit how far off an estimate can be.
+   * Writes two floats that bound the estimation error of the last encoded vector: the length of its
+   * residual and of its quantization error.
    */
   void putGaps(MemorySegment memory, long offset, float[] vector, float times) {
     int most = (1 << bits) - 1;

@@ -5,36 +5,35 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// Sums of products of whole numbers: the levels of {@link CompactCodes} and a query. Stateless;
-/// any thread; all come to the same sums.
+/// Integer dot products between the levels of {@link CompactCodes} and a quantized query. Stateless
+/// and thread-safe; all implementations return identical sums.
 ///
-/// | bits | how levels lie |
+/// | bits | layout of the levels |
 /// |---|---|
-/// | 1 | in order, 64 in a long |
-/// | 2, 4 | sixteen bytes hold the first sixteen dimensions in their lowest bits, the next sixteen above them, and so on |
-/// | 8 | in order, less 128 each |
+/// | 1 | in order, 64 per long |
+/// | 2, 4 | in groups of 16 bytes: the lowest bits hold 16 dimensions, the next bits the next 16 |
+/// | 8 | in order, minus 128 |
 interface CompactKernels {
-  /** Levels of 8 bits are signed bytes. */
+  /** Bias that turns 8-bit levels into signed bytes. */
   int SIGNED = 128;
 
   int GROUP = 16;
 
   ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /** Σ level * number, of 2 or 4 bits; numbers are from -127 to 127. */
+  /** Returns Σ level * number for 2-bit or 4-bit levels. Numbers range from -127 to 127. */
   int fields(int bits, short[] numbers, MemorySegment levels, long offset);
 
-  /** Σ (level - 128) * number. */
+  /** Returns Σ (level - 128) * number for 8-bit levels. */
   int bytes(short[] numbers, MemorySegment levels, long offset);
 
-  /** Puts {@code middle + times * (2 * level - 255)} into {@code vector}, of levels of 8 bits. */
+  /** Decodes 8-bit levels into {@code vector} as {@code middle + times * (2 * level - 255)}. */
   void decode(float[] middle, float times, MemorySegment levels, long offset, float[] vector);
 
   /**
-   * Σ level * number, of 1 bit.
+   * Returns Σ level * number for 1-bit levels.
    *
-   * @param planes {@link #PLANES} longs for each 64 numbers: their lowest bits, the next ones, and
-   *     last those that count negative
+   * @param planes {@link #PLANES} bit planes per 64 numbers, from the lowest bit to the sign bit
    */
   static int signs(long[] planes, MemorySegment levels, long offset) {
     int ones = 0;
@@ -54,7 +53,7 @@ interface CompactKernels {
 
   int PLANES = 4;
 
-  /** Writes levels as they are read here. */
+  /** Packs levels into the layout that the kernels read. */
   static void pack(int bits, int[] levels, MemorySegment memory, long offset) {
     switch (bits) {
       case 8 -> {
@@ -87,12 +86,12 @@ interface CompactKernels {
     }
   }
 
-  /** The fastest there is on this machine. */
+  /** Returns the fastest implementation for this machine. */
   static CompactKernels best() {
     return Holder.BEST;
   }
 
-  /** Made at first use. */
+  /** Lazy initialization holder. */
   final class Holder {
     private static final CompactKernels BEST =
         VectorModule.isUsableForConversions()

@@ -1,29 +1,31 @@
 package io.sampo.storage.quantization;
 
 /**
- * Says what the similarity of a row to a query cannot be above, whatever was rounded: by the
- * inequality of Cauchy and Schwarz an estimate is off by at most what was cut off of both vectors,
- * times their lengths. One thread, one query.
+ * Computes a guaranteed upper bound on a row's similarity to one query. By Cauchy-Schwarz, an
+ * estimate's error is at most each side's quantization error times the other's length. Not
+ * thread-safe.
  */
 public final class CompactLimits {
-  /** Of sums of single floats in any order, for each number that is added. */
+  /** Bound on the relative float rounding error per summed term, in any order. */
   private static final float ROUNDING = 0x1p-22f;
 
   private final CompactRows rows;
   private final CompactQuery query;
 
-  /** How far the query is from the middle, and from what it is rounded to. */
+  /** The query's distance from the centroid, and its quantization error. */
   private final float gap;
 
   private final float error;
 
-  /** Bounds on the lengths of both factors of any product that is summed, less a row's own. */
+  /** Bounds on the lengths of the factors in any summed product, excluding the row's residual. */
   private final float queryLength;
 
   private final float middleLength;
 
   /**
-   * @param rows that are {@linkplain CompactRows#limited limited}
+   * Prepares the bounds for one query.
+   *
+   * @param rows quantized rows {@linkplain CompactRows#limited with error bounds}
    */
   public CompactLimits(CompactRows rows, SignQuery query) {
     if (!rows.areLimited()) {
@@ -49,7 +51,7 @@ public final class CompactLimits {
     return (float) Math.sqrt(VectorSample.squaredLength(vector));
   }
 
-  /** What the similarity of a row is not above. */
+  /** Returns an upper bound on the row's similarity. */
   public float most(int row) {
     long at = rows.gaps(row);
     float far = rows.memory().get(CompactCodes.FLOAT, at);

@@ -3,36 +3,36 @@ package io.sampo.storage.quantization;
 import java.util.Arrays;
 
 /**
- * Estimates the similarity of a query to {@link CompactRows}. Reused for the next query; between
- * two, any thread may read it.
+ * A quantized query that estimates its similarity to {@link CompactRows}. Reusable; once set, any
+ * thread may score with it.
  */
 public final class CompactQuery {
   private static final int MOST = 127;
 
   /**
-   * Largest number that {@link CompactKernels#signs} takes. Rounding to so few steps adds a
-   * thirtieth to the error that one bit has anyway.
+   * Largest query value for {@link CompactKernels#signs}. This coarse rounding adds only a
+   * thirtieth to the error of 1-bit codes.
    */
   private static final int MOST_IN_PLANES = 7;
 
   /**
-   * The standard error of one bit, as a share of {@code times} and of the query's distance from the
-   * middle: √(1 - g²), where the signs of normally distributed numbers say g = √(2/π) of them.
+   * Standard error of a 1-bit estimate, relative to {@code times} and the query's distance from the
+   * centroid: √(1 - g²), where g = √(2/π) is the correlation of a normal variable with its sign.
    */
   private static final float ONE_BIT_ERROR = 0.603f;
 
-  /** The best rows that {@link #canRank} needs at least. */
+  /** Minimum number of top rows that {@link #canRank} needs. */
   public static final int MIN_RANKED = 12;
 
-  /** Standard errors that the scores of the best rows must span: recall is then above 0.95. */
+  /** Standard errors that the top rows' scores must span for a recall above 0.95. */
   private static final float MIN_SPREAD = 8;
 
-  /** Standard errors that the distance of the best rows must measure. */
+  /** Minimum distance of the top rows from the query, in standard errors. */
   private static final float MIN_DISTANCE = 20;
 
   /**
-   * With fewer than 8 bits the ranking is always rough, and users oversample. That fails only if
-   * the best rows are this many times closer to the query than the middle is.
+   * Limit for codes below 8 bits, whose coarse ranking users offset by oversampling. That fails
+   * only if the top rows are this many times closer to the query than the centroid is.
    */
   private static final float MAX_CROWDING = 5;
 
@@ -47,10 +47,10 @@ public final class CompactQuery {
   private float weight;
   private float middleDistance;
 
-  /** What one step of the numbers stands for. */
+  /** The quantization step of the query. */
   private float step;
 
-  /** What is too much in twice a sum, as levels are counted from 0 on. */
+  /** Correction subtracted from twice the kernel's sum, as levels are stored as indexes from 0. */
   private long excess;
 
   public CompactQuery(CompactRows rows) {
@@ -59,7 +59,7 @@ public final class CompactQuery {
     planes = new long[rows.bits() == 1 ? numbers.length / Long.SIZE * CompactKernels.PLANES : 0];
   }
 
-  /** For one query, prepared as points are. */
+  /** Quantizes one query, which is preprocessed like the stored vectors. */
   public CompactQuery(CompactRows rows, float[] query) {
     this(rows);
     var rotated = new SignQuery(rows.space());
@@ -67,7 +67,7 @@ public final class CompactQuery {
     set(rotated);
   }
 
-  /** Takes the next query. */
+  /** Sets the query. */
   public void set(SignQuery query) {
     middle = query.middleSimilarity();
     weight = query.weight;
@@ -84,14 +84,14 @@ public final class CompactQuery {
       numbers[i] = (short) Math.round(query.rotated[i] * scale);
       sum += numbers[i];
     }
-    // Levels of 8 bits are counted from -128 on.
+    // 8-bit levels are stored from -128 rather than 0.
     excess = rows.bits() == Byte.SIZE ? -sum : ((1 << rows.bits()) - 1) * sum;
     if (rows.bits() == 1) {
       cut();
     }
   }
 
-  /** How far the query that was set last is from what it was rounded to. */
+  /** Returns the Euclidean quantization error of the current query. */
   float error(SignQuery query) {
     double squares = 0;
     for (int i = 0; i < numbers.length; i++) {
@@ -102,10 +102,9 @@ public final class CompactQuery {
   }
 
   /**
-   * What the similarity of a row of 1 bit a dimension hardly ever is above.
+   * Returns a probabilistic upper bound on a row's similarity, for 1-bit codes.
    *
-   * @param errors how many standard errors the estimate is trusted to be off, times the distance of
-   *     the query from the middle
+   * @param errors the margin in standard errors, times the query's distance from the centroid
    */
   public float bound(int row, float errors) {
     float times = rows.memory().get(CompactCodes.FLOAT, rows.offset(row) + CompactCodes.TIMES);
@@ -113,9 +112,9 @@ public final class CompactQuery {
   }
 
   /**
-   * Whether the codes are precise enough to rank the best {@code n} rows for this query. They are
-   * not if these rows are close together compared with their distance from the middle: in a tight
-   * cluster, or where a few dimensions dominate.
+   * Returns true if the codes are precise enough to rank the top {@code n} rows for this query.
+   * They are not if those rows are close together relative to their distance from the centroid, as
+   * in a tight cluster or when a few dimensions dominate.
    *
    * @param high the estimate at rank {@code n / 4}
    * @param low the estimate at rank {@code n}
@@ -151,7 +150,7 @@ public final class CompactQuery {
     }
   }
 
-  /** Similarity of a row, roughly. */
+  /** Returns the row's estimated similarity to the query. */
   public float score(int row) {
     var memory = rows.memory();
     long at = rows.offset(row);

@@ -4,42 +4,42 @@ import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Rows in a few bits a dimension, each to be compared by itself: what a search reads where the
- * vectors are too large for the memory, or too far away.
+ * Quantized vectors that can be scored individually. Searches read them instead of the originals to
+ * save memory and bandwidth.
  *
- * @param first where the first one begins
- * @param strideBytes from one to the next
- * @param bits of a dimension: 1, 2, 4 or 8
+ * @param first offset of the first row
+ * @param strideBytes distance between consecutive rows
+ * @param bits bits per dimension: 1, 2, 4 or 8
  */
 public record CompactRows(
     MemorySegment memory, long first, long strideBytes, CodeSpace space, int bits) {
 
-  /** Of rows with nothing between them. */
+  /** Wraps densely packed rows. */
   public CompactRows(MemorySegment memory, CodeSpace space, int bits) {
     this(memory, 0, strideBytes(space.size(), bits), space, bits);
   }
 
-  /** Whether vectors compared like this can be rotated. */
+  /** Returns true if the metric is invariant under rotation, as the encoding requires. */
   public static boolean supports(Distance distance) {
     return distance != Distance.MANHATTAN;
   }
 
-  /** What a row takes. */
+  /** Returns the size of one encoded row. */
   public static long strideBytes(int size, int bits) {
     return CompactCodes.bytes(size, bits);
   }
 
-  /** What one takes, without what lies between two. */
+  /** Returns the size of one encoded row, excluding padding. */
   public long rowBytes() {
     return strideBytes(space.size(), bits);
   }
 
-  /** Of rows that have behind them what limits the errors of their estimates. */
+  /** Wraps rows that are each followed by error bounds. */
   public static CompactRows limited(MemorySegment memory, CodeSpace space, int bits) {
     return new CompactRows(memory, 0, limitedBytes(space.size(), bits), space, bits);
   }
 
-  /** What one of these takes. */
+  /** Returns the size of one row with its error bounds. */
   public static long limitedBytes(int size, int bits) {
     return strideBytes(size, bits) + CompactCodes.GAPS;
   }
@@ -48,7 +48,7 @@ public record CompactRows(
     return strideBytes == limitedBytes(space.size(), bits);
   }
 
-  /** Where what limits the errors of a row begins. */
+  /** Returns the offset of a row's error bounds. */
   long gaps(int row) {
     return offset(row) + rowBytes();
   }
@@ -57,10 +57,7 @@ public record CompactRows(
     return first + row * strideBytes;
   }
 
-  /**
-   * Reads a row of 8 bits a dimension into {@code rotated}: the vector but for a hundredth of what
-   * it differs by from the middle.
-   */
+  /** Decodes an 8-bit row into {@code rotated}, with an error of about 1% of its residual. */
   public void read(int row, float[] rotated) {
     if (bits != Byte.SIZE) {
       throw new IllegalStateException("with fewer bits there is too little left of a vector");
@@ -77,8 +74,8 @@ public record CompactRows(
   }
 
   /**
-   * What centring has taken from a row's dot products. The similarity of two rows is that of what
-   * {@link #read} returns, plus this value of each.
+   * Returns the term that centring removed from a row's dot products. The similarity of two rows is
+   * that of their {@link #read} results plus this term for each.
    */
   public float centringTerm(int row) {
     return space.isCentred() && !space.isEuclid()
@@ -88,7 +85,7 @@ public record CompactRows(
         : 0;
   }
 
-  /** Writes rows, for one thread. */
+  /** Encodes vectors into rows. Not thread-safe. */
   public static final class Writer {
     private final CompactRows rows;
     private final CompactCodes codes;

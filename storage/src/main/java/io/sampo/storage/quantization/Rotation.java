@@ -3,19 +3,18 @@ package io.sampo.storage.quantization;
 import java.util.Arrays;
 
 /**
- * A rotation that looks random, the same for every vector of a dimension on every machine: it
- * spreads what a vector holds evenly over all numbers, so that the signs of these say most of its
- * direction. Rounds of shuffling, changing signs, and adding and subtracting numbers that lie far
- * apart (Hadamard transforms, as in "RaBitQ", SIGMOD 2024). Immutable.
+ * A pseudo-random rotation, identical on every machine for a given dimension. It spreads a vector's
+ * energy evenly, so that the signs capture most of its direction. Consists of rounds of
+ * permutation, sign flips and Hadamard transforms (as in "RaBitQ", SIGMOD 2024). Immutable.
  */
 public final class Rotation {
-  /** Vectors are filled up with zeros to a multiple of this. */
+  /** Vectors are zero-padded to a multiple of this dimension. */
   static final int STEP = 64;
 
-  /** Each mixes at least eight numbers; four reach any dimension up to the largest allowed. */
+  /** Mixing rounds. Each mixes at least eight values, so four cover the largest dimension. */
   private static final int ROUNDS = 4;
 
-  /** Nearest pairs: whole SIMD registers are added and subtracted. */
+  /** Smallest butterfly distance, so that whole SIMD registers are added and subtracted. */
   private static final int NEAREST = 8;
 
   private final int dimension;
@@ -45,12 +44,12 @@ public final class Rotation {
     }
   }
 
-  /** Numbers that a vector of this dimension has once it is rotated. */
+  /** Returns the padded dimension after rotation. */
   public static int size(int dimension) {
     return (dimension + STEP - 1) / STEP * STEP;
   }
 
-  /** SplitMix64: a fixed sequence, since every file and peer has to use the same one. */
+  /** Advances SplitMix64, a fixed sequence because all files and peers must share the rotation. */
   private static long next(long state) {
     return state + 0x9E3779B97F4A7C15L;
   }
@@ -61,12 +60,12 @@ public final class Rotation {
     return bits ^ (bits >>> 31);
   }
 
-  /** Numbers that a vector has before it is rotated. */
+  /** Returns the dimension before rotation. */
   public int dimension() {
     return dimension;
   }
 
-  /** Numbers that it has afterwards. */
+  /** Returns the padded dimension after rotation. */
   public int size() {
     return size;
   }
@@ -74,7 +73,7 @@ public final class Rotation {
   /**
    * Rotates {@code vector[0..dimension)} into {@code rotated}.
    *
-   * @param spare overwritten; as long as {@code rotated}; may be {@code vector}
+   * @param spare scratch array, as long as {@code rotated}; may be {@code vector}
    */
   public void apply(float[] vector, float[] rotated, float[] spare) {
     System.arraycopy(vector, 0, rotated, 0, dimension);

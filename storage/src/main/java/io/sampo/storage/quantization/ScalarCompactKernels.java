@@ -3,7 +3,9 @@ package io.sampo.storage.quantization;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/** In plain Java: where the Vector API is missing, and for comparison. */
+/**
+ * Non-SIMD quantization kernels: the fallback without the Vector API, and the baseline for tests.
+ */
 final class ScalarCompactKernels implements CompactKernels {
   @Override
   public int fields(int bits, short[] numbers, MemorySegment levels, long offset) {

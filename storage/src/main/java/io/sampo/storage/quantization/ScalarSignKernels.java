@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/** Kernels in plain Java: where the Vector API is missing, or not optimised yet. */
+/** Non-SIMD 1-bit kernels, used while the Vector API is unavailable or not yet JIT-compiled. */
 public final class ScalarSignKernels implements SignKernels {
   private static final ValueLayout.OfFloat FLOAT =
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -12,7 +12,7 @@ public final class ScalarSignKernels implements SignKernels {
   @Override
   public int estimate(
       SignQuery query, MemorySegment block, long offset, float middle, float floor) {
-    // An array is read many times as fast as a segment until the JVM has optimised this.
+    // Before JIT compilation, an array is many times faster to read than a memory segment.
     var tables = query.tables;
     var signs = query.signs();
     MemorySegment.copy(

@@ -5,29 +5,28 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// Codes of 32 vectors relative to one that they lie around, a bit for each dimension: the signs of
-/// their rotated difference. With two numbers beside each code, and the exact similarity of the
-/// middle one to a query, that of the others can be estimated without bias ("RaBitQ", SIGMOD 2024;
-/// relative to a node of a graph as in "SymphonyQG", SIGMOD 2025):
+/// A block of 1-bit codes for 32 vectors: the signs of each vector's rotated residual from a base
+/// vector. Two factors per code and the base's exact similarity give an unbiased estimate
+/// ("RaBitQ", SIGMOD 2024; with a graph node as the base, as in "SymphonyQG", SIGMOD 2025):
 ///
-/// `similarity(query, vector) ≈ similarity(query, middle) + weight * add + times * Σ ±rotated
-/// query`
+/// `sim(query, vector) ≈ sim(query, base) + weight * add + times * Σ ±rotated query`
 ///
-/// | byte | holds |
+/// | offset | content |
 /// |---|---|
 /// | 0 | `add`, 32 floats |
 /// | 128 | `times`, 32 floats |
-/// | 256 | for every four dimensions 16 bytes: four signs of vector `i` and, above them, of vector `i + 16` |
+/// | 256 | 16 bytes per four dimensions: signs of vector `i` in the low nibble, `i + 16` in the high |
 ///
-/// Within such 16 bytes even ones come first and odd ones after, as the kernels add them up.
+/// Within those 16 bytes the first eight vectors use the even bytes and the rest the odd bytes, to
+/// match how the kernels accumulate.
 public final class SignCodes {
-  /** Vectors in a block. */
+  /** Vectors per block. */
   public static final int BLOCK = 32;
 
   static final int TIMES = BLOCK * Float.BYTES;
   static final int BITS = 2 * TIMES;
 
-  /** Similarity of a place that holds no vector: below everything. */
+  /** The estimate of an empty slot, lower than any real score. */
   public static final float NOTHING = -1e30f;
 
   private static final ValueLayout.OfFloat FLOAT =
@@ -37,31 +36,31 @@ public final class SignCodes {
   private final SignKernels kernels = SignKernels.best();
   private final float[] sums = new float[4];
 
-  /** An encoder for one thread. */
+  /** Creates an encoder. Not thread-safe. */
   public SignCodes(CodeSpace space) {
     this.space = space;
   }
 
-  /** Whether similarities of this kind can be estimated. */
+  /** Returns true if 1-bit codes can estimate this metric. */
   public static boolean supports(Distance distance) {
     return distance != Distance.MANHATTAN;
   }
 
-  /** Bytes of a block of rotated vectors of this size. */
+  /** Returns the size of a block for rotated vectors of this dimension. */
   public static long bytes(int size) {
     return BITS + 4L * size;
   }
 
-  /** Makes a place hold nothing. */
+  /** Marks a slot as empty. */
   public static void clear(MemorySegment block, long offset, int place) {
     block.set(FLOAT, offset + 4L * place, NOTHING);
     block.set(FLOAT, offset + TIMES + 4L * place, 0);
   }
 
-  /** Puts a vector at a place; both in the coordinates of the space. */
+  /** Encodes a vector into a slot, relative to {@code middle}. Both are in the code space. */
   public void put(MemorySegment block, long offset, int place, float[] middle, float[] vector) {
     kernels.encode(middle, vector, block, offset + BITS, place, sums);
-    // Σ r², Σ |r|, middle · r, middle · signs
+    // Σ r², Σ |r|, base · r, base · signs, where r is the residual
     float times = sums[1] > 0 ? sums[0] / sums[1] : 0;
     boolean isEuclid = space.isEuclid();
     float add = isEuclid ? -sums[0] - 2 * times * sums[3] : sums[2] - times * sums[3];
@@ -70,8 +69,8 @@ public final class SignCodes {
   }
 
   /**
-   * Says how far off the estimate of the vector that was put last may be: one standard error for a
-   * query at a distance of one from the middle.
+   * Writes the standard error of the last encoded vector's estimate, for a query at unit distance
+   * from the base.
    */
   void putError(MemorySegment errors, long offset, int place, int size) {
     float squares = sums[0];
@@ -80,13 +79,13 @@ public final class SignCodes {
     errors.set(FLOAT, offset + 4L * place, space.isEuclid() ? 2 * error : error);
   }
 
-  /** In which byte of sixteen the signs of a place are. */
+  /** Returns which of the 16 interleaved bytes holds a slot's signs. */
   static int lane(int place) {
     var within = place & 15;
     return within < 8 ? 2 * within : 2 * within - 15;
   }
 
-  /** Puts four signs into a half of a byte. */
+  /** Writes four signs into one nibble. */
   static void set(MemorySegment block, long at, int shift, int signs) {
     var other = block.get(ValueLayout.JAVA_BYTE, at) & (0xF0 >> shift);
     block.set(ValueLayout.JAVA_BYTE, at, (byte) (other | (signs << shift)));

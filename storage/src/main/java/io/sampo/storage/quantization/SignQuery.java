@@ -1,11 +1,11 @@
 package io.sampo.storage.quantization;
 
 /**
- * A query as {@link SignKernels} compare it with codes: for every four dimensions the sixteen sums
- * that signs can make of them, in six bits each. One thread; reused from query to query.
+ * A query prepared for {@link SignKernels}: per four dimensions, a lookup table of the 16 possible
+ * signed sums, at six bits each. Reusable; not thread-safe.
  */
 public final class SignQuery {
-  /** Largest entry of a table: four of them fit a byte. */
+  /** Largest table entry, so that the sum of four fits in a byte. */
   static final int MOST = 63;
 
   final CodeSpace space;
@@ -13,26 +13,26 @@ public final class SignQuery {
   final byte[] tables;
   final short[] sums = new short[SignCodes.BLOCK];
 
-  /** Exact as long as there are no more than 65,536 dimensions. */
+  /** Sums for high dimensions, exact up to 65,536 dimensions. */
   final float[] longSums = new float[SignCodes.BLOCK];
 
   final float[] estimates = new float[SignCodes.BLOCK];
   private final float[] spare;
   private byte[] signs = new byte[0];
 
-  /** What one step of an entry stands for, and what the sum of all entries lacks. */
+  /** The scale and offset that convert a sum of table entries to a dot product. */
   float step;
 
   float offset;
 
   /**
-   * The factor of the codes' {@code add}: 1 for Euclid, else the query's length as a share of the
-   * longest vector's. Estimates are unbiased with any factor, and their error is proportional to
-   * {@code |query - weight * middle|}. With this one it does not depend on the query's scale.
+   * The factor for the codes' {@code add}: 1 for Euclid, otherwise the query's length relative to
+   * the longest vector. Any factor is unbiased, with an error proportional to {@code |query -
+   * weight * middle|}; this one makes the error independent of the query's scale.
    */
   float weight;
 
-  /** The query's length. */
+  /** The Euclidean length of the query. */
   float length;
 
   private float middleSimilarity;
@@ -45,12 +45,12 @@ public final class SignQuery {
     tables = new byte[4 * space.size()];
   }
 
-  /** The similarities that the last call of {@link SignKernels#estimate} came to. */
+  /** Returns the results of the last {@link SignKernels#estimate} call. */
   public float[] estimates() {
     return estimates;
   }
 
-  /** Scratch space for the signs of one block. Only the scalar kernels use it. */
+  /** Returns scratch space for one block's signs, used only by the scalar kernels. */
   byte[] signs() {
     if (signs.length == 0) {
       signs = new byte[tables.length];
@@ -58,12 +58,12 @@ public final class SignQuery {
     return signs;
   }
 
-  /** The distance from the weighted middle, to which errors of estimates are proportional. */
+  /** Returns the query's distance from the weighted centroid, which scales the estimation error. */
   public float middleDistance() {
     return middleDistance;
   }
 
-  /** The similarity to the middle of the space. */
+  /** Returns the query's similarity to the centroid. */
   public float middleSimilarity() {
     return middleSimilarity;
   }
@@ -87,7 +87,7 @@ public final class SignQuery {
     middleSimilarity = (float) (space.isEuclid() ? -gap : product);
   }
 
-  /** Makes ready for a query, prepared as points are. */
+  /** Builds the lookup tables for a query, which is preprocessed like the stored vectors. */
   public void set(float[] query) {
     locate(query);
     space.apply(query, weight, rotated, spare);
@@ -105,7 +105,7 @@ public final class SignQuery {
     step = 2 * most / MOST;
     offset = -most * (numbers.length >> 2);
     float scale = 1 / step;
-    // Half a step more, so that cutting off the fraction rounds.
+    // Add half a step so that truncation rounds to nearest.
     float middle = MOST / 2f + 0.5f;
     for (int i = 0, at = 0; i < numbers.length; i += 4, at += 16) {
       float a = numbers[i] * scale;

@@ -2,28 +2,28 @@ package io.sampo.storage.quantization;
 
 import java.lang.foreign.MemorySegment;
 
-/// Codes of rows in their order, 32 in a block, around one middle: a scan of them reads a
-/// twenty-fifth of the vectors, and tells which few rows must be compared as they are. Behind the
-/// {@link SignCodes} of a block stand 32 floats, how far off the estimate of each may be.
+/// The 1-bit codes of all rows, in blocks of 32, relative to the centroid. Scanning them reads
+/// about 4% of the vector bytes and yields the few rows that need exact scoring. Each block's
+/// {@link SignCodes} are followed by 32 floats: the standard error of each estimate.
 ///
-/// @param memory of whole blocks
+/// @param memory a whole number of blocks
 public record SignTable(MemorySegment memory, CodeSpace space) {
-  /** Bytes of a block. */
+  /** Returns the size of one block, including its errors. */
   public static long blockBytes(int size) {
     return SignCodes.bytes(size) + (long) SignCodes.BLOCK * Float.BYTES;
   }
 
-  /** Bytes for rows below {@code rows}. */
+  /** Returns the size of a table with this many rows. */
   public static long bytes(int rows, int size) {
     return (rows + SignCodes.BLOCK - 1) / SignCodes.BLOCK * blockBytes(size);
   }
 
-  /** Where the block of a row begins. */
+  /** Returns the offset of the block that holds a row. */
   public long offset(int row) {
     return row / SignCodes.BLOCK * blockBytes(space.size());
   }
 
-  /** Writes codes, for one thread. */
+  /** Encodes vectors into the table. Not thread-safe. */
   public static final class Writer {
     private final SignCodes codes;
     private final SignTable table;
@@ -37,7 +37,7 @@ public record SignTable(MemorySegment memory, CodeSpace space) {
       spare = new float[table.space.size()];
     }
 
-    /** Puts the code of a row; the first one of a block must be the first to be put. */
+    /** Encodes one row. The first row of a block must be written first. */
     public void put(int row, float[] vector) {
       table.space.apply(vector, rotated, spare);
       int place = row % SignCodes.BLOCK;

@@ -12,8 +12,8 @@ import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * With SIMD instructions: products of 16 bits, of which as many are added up as these have room
- * for.
+ * SIMD quantization kernels. They accumulate products in 16-bit lanes for as long as these cannot
+ * overflow.
  */
 final class VectorApiCompactKernels implements CompactKernels {
   /** 256 bits, or 128 on NEON and SSE: the JVM emulates a species wider than the registers. */
@@ -40,7 +40,7 @@ final class VectorApiCompactKernels implements CompactKernels {
     return sum;
   }
 
-  /** Adds up as many products in 16 bits as surely fit: of 15 and 127, sixteen. */
+  /** Sums 4-bit products. Sixteen products of at most 15 * 127 fit in a 16-bit lane. */
   private static int nibbles(short[] numbers, int lane, MemorySegment levels, long offset) {
     var sum = IntVector.zero(INTS);
     int i = 0;
@@ -129,7 +129,7 @@ final class VectorApiCompactKernels implements CompactKernels {
             .convertShape(VectorOperators.B2S, SHORTS, 0);
   }
 
-  /** Sums of every two neighbours, in 32 bits. */
+  /** Adds adjacent 16-bit lanes into 32-bit lanes. */
   private static IntVector pairs(ShortVector numbers) {
     var both = numbers.reinterpretAsInts();
     return both.lanewise(VectorOperators.LSHL, Short.SIZE)

@@ -12,22 +12,21 @@ import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * Kernels with SIMD instructions. A table of sixteen bytes is one register, and one instruction
- * looks up the signs of sixteen vectors in it; of five shapes measured this one was four times as
- * fast as counting bits.
+ * SIMD 1-bit kernels. A 16-byte lookup table fills one register, and one shuffle looks up the signs
+ * of 16 vectors. This measured four times faster than popcount.
  */
 public final class VectorApiSignKernels implements SignKernels {
   private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
   private static final VectorSpecies<Byte> BYTES = ByteVector.SPECIES_128;
   private static final VectorSpecies<Short> SHORTS = ShortVector.SPECIES_128;
 
-  /** At most 256 bits: what is read here is too short for more to pay. */
+  /** At most 256 bits, as the blocks are too short for wider registers to help. */
   private static final VectorSpecies<Float> FLOATS =
       FloatVector.SPECIES_PREFERRED.length() > 8
           ? FloatVector.SPECIES_256
           : FloatVector.SPECIES_PREFERRED;
 
-  /** Bytes of tables whose sums fit 16 bits: 2,048 dimensions. */
+  /** Maximum table bytes whose sums fit in 16 bits: 2,048 dimensions. */
   private static final int MOST_TABLES = 8192;
 
   private static final int LANES = FLOATS.length();
@@ -85,8 +84,8 @@ public final class VectorApiSignKernels implements SignKernels {
   }
 
   /**
-   * Bits of floats as whole numbers of the same order, and back. AVX2 has one instruction for the
-   * larger of two whole numbers; for floats Java takes a dozen, since it has rules for NaN.
+   * Maps float bits to order-preserving ints, and back. An integer maximum is one AVX2 instruction,
+   * whereas Java's NaN rules make the float maximum a dozen.
    */
   private static IntVector ordered(IntVector bits) {
     return bits.lanewise(VectorOperators.ASHR, 31)
@@ -94,7 +93,7 @@ public final class VectorApiSignKernels implements SignKernels {
         .lanewise(VectorOperators.XOR, bits);
   }
 
-  /** Of more dimensions than sums of 16 bits have room for. */
+  /** Sums in several passes, for dimensions that would overflow 16 bits. */
   private static void sumLong(SignQuery query, MemorySegment block, long offset) {
     Arrays.fill(query.longSums, 0);
     for (int from = 0; from < query.tables.length; from += MOST_TABLES) {
@@ -154,7 +153,7 @@ public final class VectorApiSignKernels implements SignKernels {
     return ByteVector.fromMemorySegment(BYTES, block, offset, ORDER);
   }
 
-  /** The upper four bits of each byte lowest; a look-up ignores what is above them. */
+  /** Shifts each byte's high nibble down. The table lookup ignores the bits above it. */
   private static ByteVector upper(ByteVector signs) {
     return signs.reinterpretAsShorts().lanewise(VectorOperators.LSHR, 4).reinterpretAsBytes();
   }

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Some vectors, at least one, that show where all vectors of a segment are. */
+/** A non-empty sample of a segment's vectors, for estimating their centroid and spread. */
 public record VectorSample(List<float[]> vectors) {
-  /** Each round removes the outliers of one order of magnitude. */
+  /** Maximum trimming rounds. Each removes the outliers of one order of magnitude. */
   private static final int MAX_TRIMMINGS = 4;
 
   private static final int MAX_VECTORS = 512;
@@ -18,7 +18,7 @@ public record VectorSample(List<float[]> vectors) {
     vectors = List.copyOf(vectors);
   }
 
-  /** How many vectors of this dimension a sample should have. */
+  /** Returns the sample size for vectors of this dimension. */
   public static int size(int dimension) {
     return Math.min(MAX_VECTORS, MAX_NUMBERS / dimension);
   }
@@ -46,7 +46,7 @@ public record VectorSample(List<float[]> vectors) {
     return middle;
   }
 
-  /** The median distance from a point. */
+  /** Returns the median distance of the sample from {@code centre}. */
   public double radius(float[] centre) {
     return median(distances(centre));
   }
@@ -56,7 +56,7 @@ public record VectorSample(List<float[]> vectors) {
         Math.sqrt(vectors.stream().mapToDouble(VectorSample::squaredLength).max().orElseThrow());
   }
 
-  /** The Euclidean distance. */
+  /** Returns the Euclidean distance. */
   public static double distance(float[] a, float[] b) {
     double squares = 0;
     for (int i = 0; i < a.length; i++) {

@@ -4,15 +4,15 @@ import java.lang.foreign.MemorySegment;
 import java.util.function.LongSupplier;
 
 /**
- * Spares scans and walks of codes the Vector API until the JVM has optimised it: before that it is
- * many times slower than plain Java. Meanwhile it gets a few blocks, which warm it up and tell its
- * speed. Estimates are the same bits either way.
+ * Uses scalar 1-bit kernels until the JIT has compiled the Vector API ones, which are many times
+ * slower before that. Meanwhile a few blocks go to the SIMD kernels to warm them up and time them.
+ * Results are bit-identical either way.
  */
 final class WarmingSignKernels implements SignKernels {
-  /** One block of so many goes to a kernel that is still slow. */
+  /** During warm-up, one block in this many goes to the SIMD kernel. */
   static final int BLOCKS_PER_PROBE = 32;
 
-  // Optimised kernels stay well below these limits, the others far above.
+  // Compiled kernels stay well below these limits, and interpreted ones far above.
   private static final long MOST_NANOS_OF_BLOCK = 700;
   private static final long MOST_NANOS_OF_DIMENSION = 6;
 
@@ -27,7 +27,9 @@ final class WarmingSignKernels implements SignKernels {
     this.nanoTime = nanoTime;
   }
 
-  /** Of one kernel. Not synchronised: a thread that misses the news finds it out itself. */
+  /**
+   * The warm-up state of one kernel. Unsynchronized: a thread that misses an update probes again.
+   */
   private final class Probes {
     private int calls;
     private boolean isFast;
@@ -36,7 +38,7 @@ final class WarmingSignKernels implements SignKernels {
       return !isFast && calls++ % BLOCKS_PER_PROBE != 0;
     }
 
-    /** A busy machine only puts the change off: one quick probe is enough. */
+    /** Records a probe. One fast probe is enough, so a busy machine only delays the switch. */
     void note(long startNanos, long mostNanos) {
       if (!isFast && nanoTime.getAsLong() - startNanos < mostNanos) {
         isFast = true;
@@ -44,12 +46,12 @@ final class WarmingSignKernels implements SignKernels {
     }
   }
 
-  /** Whether the kernel for estimates has been seen to be fast. */
+  /** Returns true once the SIMD estimate kernel has proved fast. */
   boolean estimatesFast() {
     return estimates.isFast;
   }
 
-  /** Whether both kernels of a scan have been seen to be fast. */
+  /** Returns true once both SIMD kernels of a scan have proved fast. */
   boolean isOver() {
     return estimates.isFast && bounds.isFast;
   }

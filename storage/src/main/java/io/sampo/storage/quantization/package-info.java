@@ -1,6 +1,6 @@
 /**
- * Vectors in a few bits: how they are encoded, and how their similarity to a query is estimated.
- * Must not know files, segments or graphs.
+ * Vector quantization: encoding vectors in a few bits and estimating their similarity to a query.
+ * Must not depend on files, segments or graphs.
  */
 @NullMarked
 package io.sampo.storage.quantization;

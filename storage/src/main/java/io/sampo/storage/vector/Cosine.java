@@ -1,11 +1,11 @@
 package io.sampo.storage.vector;
 
-/** Normalisation under the cosine distance, the same for points and queries. */
+/** Normalizes stored and query vectors for the cosine distance. */
 public final class Cosine {
-  /** Below this squared length a vector has no direction worth the name (f32 epsilon). */
+  /** Squared length (f32 epsilon) below which a vector counts as zero and is not normalized. */
   private static final float NEAR_ZERO = 1.1920929e-7f;
 
-  /** A vector as near to unit length as this stays bit by bit as it is. */
+  /** Tolerance within which a vector counts as unit length and is left unchanged. */
   private static final float NEAR_ONE = 1e-6f;
 
   private static final int LANES = 8;
@@ -13,7 +13,7 @@ public final class Cosine {
 
   private Cosine() {}
 
-  /** The vector with length one, or itself where nothing is to do. */
+  /** Returns the vector scaled to unit length, or the same array if it is zero or already unit. */
   public static float[] normalised(float[] values) {
     var squared = squaredNorm(values);
     if (squared < NEAR_ZERO || Math.abs(squared - 1) <= NEAR_ONE) {
@@ -28,8 +28,8 @@ public final class Cosine {
   }
 
   /**
-   * Σ v², added up in one order on every processor: that of the first release with AVX2. Each
-   * replica normalises for itself, and replicas compare their vectors bit by bit.
+   * Returns Σ v², summed in a fixed order (that of AVX2) on every processor. Each replica
+   * normalizes independently, and their vectors must be bit-identical.
    */
   private static float squaredNorm(float[] values) {
     int steps = values.length - values.length % STEP;

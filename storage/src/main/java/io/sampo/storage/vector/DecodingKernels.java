@@ -3,7 +3,7 @@ package io.sampo.storage.vector;
 import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
 
-/** Compares rows of another encoding than float32: decodes each into memory of the thread. */
+/** Scores rows that are not float32 by decoding each into a thread-local buffer. */
 final class DecodingKernels implements Kernels {
   private final Kernels kernels = Kernels.best();
   private final RowEncoding encoding;

@@ -8,10 +8,10 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 
 /**
- * The dense vectors of one name in one segment: row after row in one file, zeros where a point
- * lacks the vector. Appended to by one thread, read by any.
+ * One named dense vector of a segment: consecutive rows in one file, with zeros for points that
+ * lack the vector. One writer thread, any number of readers.
  *
- * @param rowsPerChunk how many rows one mapping holds; rows never lie across two
+ * @param rowsPerChunk rows per memory mapping; a row never spans two
  */
 public record DenseVectors(int dimension, RowEncoding encoding, int rowsPerChunk, AppendFile file) {
 
@@ -22,7 +22,7 @@ public record DenseVectors(int dimension, RowEncoding encoding, int rowsPerChunk
         dimension, encoding, rows, AppendFile.create(disk, path, rows * encoding.bytes(dimension)));
   }
 
-  /** Opens what {@link #create} has made; {@code growing} if more rows will come. */
+  /** Opens a file made by {@link #create}, for appending if {@code growing}. */
   public static DenseVectors open(
       Disk disk,
       Path path,
@@ -50,34 +50,34 @@ public record DenseVectors(int dimension, RowEncoding encoding, int rowsPerChunk
     return encoding.bytes(dimension);
   }
 
-  /** How many bytes of float32 take as long to compare as one vector. */
+  /** Returns the cost of scoring one vector, as the equivalent number of float32 bytes. */
   public long effortBytes() {
     return encoding.effortBytes(dimension);
   }
 
-  /** The mapping that holds {@code row}. */
+  /** Returns the memory mapping that holds {@code row}. */
   public MemorySegment chunkOf(int row) {
     return file.chunk(row / rowsPerChunk);
   }
 
-  /** Where in {@link #chunkOf} the row begins. */
+  /** Returns the row's offset within {@link #chunkOf}. */
   public long offsetInChunk(int row) {
     return row % rowsPerChunk * strideBytes();
   }
 
-  /** All rows, once no more come. */
+  /** Returns all rows as one mapping. The file must be sealed. */
   public VectorRows sealed(Distance distance) {
     return new VectorRows(file.whole(), dimension, distance, encoding);
   }
 
-  /** A copy of one vector. */
+  /** Returns a copy of one vector. */
   public float[] get(int row) {
     var values = new float[dimension];
     encoding.decode(chunkOf(row), offsetInChunk(row), values);
     return values;
   }
 
-  /** The same as it is compared. */
+  /** Returns a copy of one vector, normalized if scoring with this metric requires it. */
   public float[] get(int row, Distance distance) {
     var values = new float[dimension];
     encoding.decode(distance, chunkOf(row), offsetInChunk(row), values);

@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/** IEEE 754 numbers of 16 bits, the nearest ones. */
+/** The {@code float16} encoding: IEEE 754 half precision, rounded to nearest. */
 record Float16() implements RowEncoding {
   static final Float16 INSTANCE = new Float16();
   private static final Kernels KERNELS = new DecodingKernels(INSTANCE);

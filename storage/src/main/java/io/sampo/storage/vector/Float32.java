@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/** Numbers as they are. */
+/** The {@code float32} encoding, which stores values unchanged. */
 record Float32() implements RowEncoding {
   static final Float32 INSTANCE = new Float32();
   private static final ValueLayout.OfFloat FLOAT =

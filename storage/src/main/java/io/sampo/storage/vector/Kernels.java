@@ -6,19 +6,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares one query with many rows per call. Rows are little-endian float32 without gaps, as many
- * per row as the query has. Stateless; any thread.
+ * Distance kernels that score one query against many rows per call. Rows are packed little-endian
+ * float32 with the query's dimension. Stateless and thread-safe.
  *
- * <p>Rows never lie on the heap. Once the Vector API has seen such a segment, the JVM compiles all
- * its reads for both kinds, and a graph takes about twice as long to build.
+ * <p>Rows must be off heap. Once the Vector API has seen a heap segment, the JIT compiles all its
+ * reads for both kinds, and a graph build takes about twice as long.
  *
- * <p>A score is the inner similarity, larger is better: the dot product, −Σ(a−b)² for Euclid,
- * −Σ|a−b| for Manhattan. {@link Scores} turns it into what clients see.
+ * <p>Scores are internal similarities, where higher is better: the dot product, −Σ(a−b)² for
+ * Euclid, −Σ|a−b| for Manhattan. {@link Scores} converts them for clients.
  */
 public interface Kernels {
-  /**
-   * Scores of the {@code count} rows from {@code offsetBytes} on, into {@code scores[0..count)}.
-   */
+  /** Scores {@code count} consecutive rows from {@code offsetBytes} into {@code scores}. */
   void scan(
       Distance distance,
       float[] query,
@@ -27,19 +25,16 @@ public interface Kernels {
       int count,
       float[] scores);
 
-  /**
-   * Scores of the rows with the numbers {@code at[0..count)}, counted from the beginning of {@code
-   * rows}, into {@code scores[0..count)}.
-   */
+  /** Scores the rows numbered {@code at[0..count)} within {@code rows} into {@code scores}. */
   void gather(
       Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores);
 
-  /** The score of the row at {@code offsetBytes}. */
+  /** Scores the row at {@code offsetBytes}. */
   float score(Distance distance, float[] query, MemorySegment rows, long offsetBytes);
 
   /**
-   * The scores of one row for several queries of one length, into {@code scores}. Their last bits
-   * may differ from those of the other methods.
+   * Scores one row against several queries of equal dimension. The last bits may differ from those
+   * of the other methods.
    */
   default void scoreAll(
       Distance distance, float[][] queries, MemorySegment rows, long offsetBytes, float[] scores) {
@@ -49,22 +44,22 @@ public interface Kernels {
   }
 
   /**
-   * Like {@link #gather}, for rows that lie far apart: several are read at a time, which hides the
-   * wait for memory. The last bits of a score may differ from those of the other methods.
+   * Like {@link #gather}, but for scattered rows: reads several at once to hide memory latency. The
+   * last bits may differ from those of the other methods.
    */
   void gatherApart(
       Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores);
 
-  /** The similarity of two rows. */
+  /** Returns the similarity of two stored rows. */
   float between(
       Distance distance, MemorySegment rows, long offsetBytes, long otherBytes, int dimension);
 
-  /** The fastest there is on this machine. */
+  /** Returns the fastest implementation for this machine. */
   static Kernels best() {
     return Holder.BEST;
   }
 
-  /** Made at first use. */
+  /** Lazy initialization holder. */
   final class Holder {
     private static final Logger LOG = LoggerFactory.getLogger(Kernels.class);
     private static final Kernels BEST = choose();

@@ -7,8 +7,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Compares one query with rows in plain Java, and comes to the very bits of {@link
- * VectorApiKernels#score}: it adds the same numbers in the same order. One thread.
+ * Scores rows without SIMD, bit-identically to {@link VectorApiKernels#score}, by emulating its
+ * lanes and summation order. Not thread-safe.
  */
 final class LaneSums {
   private static final ValueLayout.OfFloat FLOAT =
@@ -19,11 +19,11 @@ final class LaneSums {
   private final int lanes;
   private final int dimension;
 
-  // Both are padded with zeros to whole vectors, as a masked load is.
+  // Both are zero-padded to whole SIMD vectors, like a masked load.
   private final float[] query;
   private final float[] row;
 
-  /** The lanes of all accumulators, one after the other. */
+  /** The lanes of all accumulators, concatenated. */
   private final float[] sums;
 
   LaneSums(Distance distance, float[] query, int lanes) {
@@ -35,7 +35,7 @@ final class LaneSums {
     this.sums = new float[ACCUMULATORS * lanes];
   }
 
-  /** The score of the row at {@code offsetBytes}. */
+  /** Scores the row at {@code offsetBytes}. */
   float score(MemorySegment rows, long offsetBytes) {
     MemorySegment.copy(rows, FLOAT, offsetBytes, row, 0, dimension);
     Arrays.fill(sums, 0);
@@ -52,7 +52,7 @@ final class LaneSums {
     return distance == Distance.COSINE || distance == Distance.DOT ? total() : -total();
   }
 
-  /** Adds the terms of {@code count} dimensions to as many sums. */
+  /** Accumulates {@code count} dimensions into the same number of lanes. */
   private void add(int from, int into, int count) {
     switch (distance) {
       case COSINE, DOT -> {

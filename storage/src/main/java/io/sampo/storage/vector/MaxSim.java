@@ -6,8 +6,8 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
 /**
- * How similar a query of several rows is to others: for each of its rows the best one there, added
- * up (ColBERT, Khattab and Zaharia 2020, §3.3). One thread.
+ * The MaxSim score of a multivector query: the sum, over query vectors, of the best similarity to
+ * any of the point's vectors (ColBERT, Khattab and Zaharia 2020, §3.3). Not thread-safe.
  */
 public final class MaxSim {
 
@@ -19,7 +19,9 @@ public final class MaxSim {
   private final float[] best;
 
   /**
-   * @param encoding of the rows that the query is compared with
+   * Prepares a query.
+   *
+   * @param encoding the encoding of the stored vectors
    */
   public MaxSim(Distance distance, RowEncoding encoding, VectorValue.Multi query) {
     kernels = encoding.kernels();
@@ -34,7 +36,7 @@ public final class MaxSim {
     best = new float[query.rows()];
   }
 
-  /** The inner similarity to rows that lie one after the other, never on the heap. */
+  /** Returns the internal score of a point whose vectors are contiguous and off heap. */
   public float score(MemorySegment rows) {
     Arrays.fill(best, Float.NEGATIVE_INFINITY);
     for (long at = 0; at < rows.byteSize(); at += strideBytes) {

@@ -3,24 +3,24 @@ package io.sampo.storage.vector;
 import io.sampo.storage.schema.Distance;
 
 /**
- * One vector that stands for the several of a multivector. Multivectors with many near vectors have
- * near means, and means are compared at the cost of one pair.
+ * Reduces a multivector to its mean vector. Similar multivectors have close means, which are as
+ * cheap to compare as single vectors.
  */
 public final class MeanVector {
   private MeanVector() {}
 
   /**
-   * How means are compared. Never by their dot product: the more vectors a mean has, the shorter it
-   * is, though more vectors only raise a score.
+   * Returns the metric for comparing means. The dot product becomes cosine, because more vectors
+   * shorten a mean although they can only raise a MaxSim score.
    */
   public static Distance distance(Distance ofVectors) {
     return ofVectors == Distance.DOT ? Distance.COSINE : ofVectors;
   }
 
   /**
-   * The mean, prepared as rows are; zeros where there are no vectors.
+   * Returns the mean, normalized if its metric is cosine, or zeros if there are no vectors.
    *
-   * @param flat vectors as they are compared, one after the other
+   * @param flat the preprocessed vectors, concatenated
    */
   public static float[] of(float[] flat, int dimension, Distance distance) {
     var mean = new float[dimension];

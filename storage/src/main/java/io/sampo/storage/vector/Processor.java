@@ -4,9 +4,9 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
 
-/** The instructions that the JIT compiler uses on this machine. It emulates the others in Java. */
+/** Detects which CPU instructions the JIT compiler uses; the JVM emulates missing ones slowly. */
 final class Processor {
-  /** Without this instruction, {@link Math#fma} computes with {@code BigDecimal}. */
+  /** True if the CPU has FMA. Without it, {@link Math#fma} computes with {@code BigDecimal}. */
   static final boolean HAS_FMA = option("UseFMA").map(Boolean::parseBoolean).orElse(true);
 
   /** The kernels need SSE4 on x86. Other architectures do not have the option. */
@@ -22,7 +22,7 @@ final class Processor {
     return HAS_FMA ? Math.fma(a, b, c) : a * b + c;
   }
 
-  /** Returns the bits of {@link Math#fma} on every processor. */
+  /** Returns exactly the result of {@link Math#fma}, quickly even without the instruction. */
   static float fma(float a, float b, float c) {
     return HAS_FMA ? Math.fma(a, b, c) : emulatedFma(a, b, c);
   }

@@ -6,11 +6,11 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the numbers of a vector lie in a file. What was decoded becomes the same bytes again when it
- * is encoded, so that a vector stays what it is when it goes from replica to replica.
+ * The on-disk encoding of a vector's values. Decoding and re-encoding yields the same bytes, so a
+ * vector does not drift when it is copied between replicas.
  */
 public sealed interface RowEncoding permits Float32, Float16, Uint8, ScaledBlocks {
-  /** Of a datatype; {@code null} = float32. */
+  /** Returns the encoding of a datatype; {@code null} means float32. */
   static RowEncoding of(@Nullable Datatype datatype) {
     return switch (datatype) {
       case null -> Float32.INSTANCE;
@@ -23,32 +23,29 @@ public sealed interface RowEncoding permits Float32, Float16, Uint8, ScaledBlock
     };
   }
 
-  /** How long a vector is. */
+  /** Returns the encoded size of a vector. */
   long bytes(int dimension);
 
-  /** Writes a vector to the beginning of {@code memory}, which is never on the heap. */
+  /** Encodes a vector at the start of {@code memory}, which must be off heap. */
   void encode(float[] values, MemorySegment memory);
 
-  /** Reads a vector as long as {@code values}; memory is never on the heap. */
+  /** Decodes a vector into {@code values}. The memory must be off heap. */
   void decode(MemorySegment memory, long offsetBytes, float[] values);
 
-  /** Compares vectors that lie like this, many with one. */
+  /** Returns the distance kernels for this encoding. */
   Kernels kernels();
 
-  /** How many bytes of float32 take as long to compare as a vector like this. */
+  /** Returns the cost of scoring one vector, as the equivalent number of float32 bytes. */
   default long effortBytes(int dimension) {
     return 3 * Float32.INSTANCE.bytes(dimension);
   }
 
-  /**
-   * Whether vectors are not normalised before they are encoded where only directions count: then
-   * they are whenever they are compared.
-   */
+  /** Returns true if cosine vectors are stored unnormalized, and normalized on every comparison. */
   default boolean keepsLengths() {
     return false;
   }
 
-  /** What is left of a vector. */
+  /** Returns the vector after an encode and decode round trip. */
   default float[] rounded(float[] values) {
     var memory = Scratch.own().memory(bytes(values.length));
     encode(values, memory);
@@ -57,12 +54,12 @@ public sealed interface RowEncoding permits Float32, Float16, Uint8, ScaledBlock
     return rounded;
   }
 
-  /** What a query is compared as. */
+  /** Returns a query at the precision used for scoring. */
   default float[] ofQuery(float[] values) {
     return rounded(values);
   }
 
-  /** Reads a vector as it is compared. */
+  /** Decodes a vector for scoring, normalizing it if needed. */
   default void decode(Distance distance, MemorySegment memory, long offsetBytes, float[] values) {
     decode(memory, offsetBytes, values);
     if (keepsLengths() && distance == Distance.COSINE) {

@@ -6,8 +6,8 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * Kernels in plain Java, with sums in double precision: where the Vector API is missing, and for
- * comparison.
+ * Non-SIMD distance kernels with double-precision sums: the fallback without the Vector API, and
+ * the baseline for tests.
  */
 public final class ScalarKernels implements Kernels {
   private static final ValueLayout.OfFloat FLOAT =

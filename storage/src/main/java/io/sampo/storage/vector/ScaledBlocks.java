@@ -5,9 +5,9 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * Blocks of 64 numbers: how large a step is, as float32, then each number in steps, in 4, 8 or 16
- * bits. The largest one becomes the lowest code, whose size is a power of two, so that encoding
- * what was decoded finds the same step.
+ * The {@code turbo} encodings: blocks of 64 values, each with a float32 scale followed by 4-, 8- or
+ * 16-bit codes. The value of largest magnitude maps to the lowest code, a power of two, so that
+ * re-encoding finds the same scale.
  */
 final class ScaledBlocks implements RowEncoding {
   static final ScaledBlocks OF_4_BITS = new ScaledBlocks(4);
@@ -20,7 +20,7 @@ final class ScaledBlocks implements RowEncoding {
   private static final ValueLayout.OfShort SHORT =
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /** Of a number. */
+  /** Bits per value. */
   private final int bits;
 
   private final Kernels kernels = new DecodingKernels(this);
@@ -75,7 +75,7 @@ final class ScaledBlocks implements RowEncoding {
     }
   }
 
-  /** Steps may go down; zero is above zero all the same. */
+  /** Decodes one value. Adding 0.0 turns the -0.0 of a negative scale into 0.0. */
   private static float number(float step, int code) {
     return step * code + 0.0f;
   }
@@ -109,7 +109,7 @@ final class ScaledBlocks implements RowEncoding {
     }
   }
 
-  /** Only one side of a comparison need be off. */
+  /** Leaves the query at full precision, so that only one side has a quantization error. */
   @Override
   public float[] ofQuery(float[] values) {
     return values;

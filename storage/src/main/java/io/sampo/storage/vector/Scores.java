@@ -2,11 +2,11 @@ package io.sampo.storage.vector;
 
 import io.sampo.storage.schema.Distance;
 
-/** Inner similarity and what clients see of it. */
+/** Converts between internal similarities (higher is better) and the scores that clients see. */
 public final class Scores {
   private Scores() {}
 
-  /** The score of an answer. */
+  /** Converts an internal similarity to the client-facing score. */
   public static float displayed(Distance distance, float similarity) {
     return switch (distance) {
       case COSINE, DOT -> similarity;
@@ -15,7 +15,7 @@ public final class Scores {
     };
   }
 
-  /** The similarity that led to a displayed score. */
+  /** Converts a client-facing score back to the internal similarity. */
   public static float inner(Distance distance, float displayed) {
     return switch (distance) {
       case COSINE, DOT -> displayed;
@@ -24,7 +24,7 @@ public final class Scores {
     };
   }
 
-  /** Whether a displayed score is strictly better than a threshold. */
+  /** Returns true if a client-facing score is strictly better than the threshold. */
   public static boolean beats(Distance distance, float displayed, float threshold) {
     return distance.largerIsBetter() ? displayed > threshold : displayed < threshold;
   }

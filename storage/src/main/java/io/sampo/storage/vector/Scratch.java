@@ -3,7 +3,7 @@ package io.sampo.storage.vector;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
-/** Memory beside the heap that each thread has for itself, for one row at a time. */
+/** Thread-local off-heap and heap buffers for decoding one row at a time. */
 final class Scratch {
   private static final int ALIGNMENT = 64;
   private static final ThreadLocal<Scratch> OWN = ThreadLocal.withInitial(Scratch::new);
@@ -17,7 +17,7 @@ final class Scratch {
     return OWN.get();
   }
 
-  /** At least so many bytes, with anything in them. */
+  /** Returns an off-heap buffer of at least this size, with undefined content. */
   MemorySegment memory(long bytes) {
     if (memory.byteSize() < bytes) {
       memory = Arena.ofAuto().allocate(bytes, ALIGNMENT);
@@ -25,7 +25,7 @@ final class Scratch {
     return memory;
   }
 
-  /** So many numbers, of any value. */
+  /** Returns an array of exactly this length, with undefined content. */
   float[] values(int count) {
     if (values.length != count) {
       values = new float[count];

@@ -6,8 +6,8 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * The sparse vectors of one name in one segment: of each row its indices, ascending without a sign,
- * then their weights, 4 bytes each. Any thread.
+ * One named sparse vector of a segment. Each row holds its indices in unsigned ascending order,
+ * then their weights, 4 bytes each. Thread-safe.
  */
 public record SparseRows(VariableRows rows) {
   private static final ValueLayout.OfInt INT =
@@ -16,27 +16,27 @@ public record SparseRows(VariableRows rows) {
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final int WEIGHT_BYTES = Integer.BYTES + Float.BYTES;
 
-  /** Where a row is, for {@link #size}, {@link #index} and {@link #weight}. */
+  /** Returns a row's bytes, for {@link #size}, {@link #index} and {@link #weight}. */
   public MemorySegment memory(int row) {
     return rows.get(row);
   }
 
-  /** How many weights a row has. */
+  /** Returns the number of entries in a row. */
   public static int size(MemorySegment row) {
     return (int) (row.byteSize() / WEIGHT_BYTES);
   }
 
-  /** The index of its weight number {@code i}. */
+  /** Returns the dimension index of entry {@code i}. */
   public static int index(MemorySegment row, int i) {
     return row.get(INT, (long) i * Integer.BYTES);
   }
 
-  /** Its weight number {@code i}. */
+  /** Returns the weight of entry {@code i}. */
   public static float weight(MemorySegment row, int i) {
     return row.get(FLOAT, (long) (size(row) + i) * Integer.BYTES);
   }
 
-  /** A copy of a row. */
+  /** Returns a copy of a row. */
   public VectorValue.Sparse get(int row) {
     var memory = memory(row);
     int size = size(memory);
@@ -47,10 +47,7 @@ public record SparseRows(VariableRows rows) {
     return new VectorValue.Sparse(indices, weights);
   }
 
-  /**
-   * The dot product of a row and a query, whose indices ascend as well; 0 where they share none.
-   * Summed up by ascending index.
-   */
+  /** Returns the dot product of a row and a query with sorted indices, summed in index order. */
   public float dot(int row, VectorValue.Sparse query) {
     var memory = memory(row);
     int size = size(memory);

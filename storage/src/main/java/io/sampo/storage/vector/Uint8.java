@@ -3,7 +3,7 @@ package io.sampo.storage.vector;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/** Whole numbers from 0 to 255; all others are cut off to one of them. */
+/** The {@code uint8} encoding: values are truncated and clamped to integers from 0 to 255. */
 record Uint8() implements RowEncoding {
   static final Uint8 INSTANCE = new Uint8();
   private static final Kernels KERNELS = new DecodingKernels(INSTANCE);
@@ -28,7 +28,7 @@ record Uint8() implements RowEncoding {
     }
   }
 
-  /** Directions would be lost in so few numbers. */
+  /** Returns true, because a normalized vector would truncate to zeros. */
   @Override
   public boolean keepsLengths() {
     return true;

@@ -4,33 +4,36 @@ import io.sampo.storage.schema.Distance;
 import java.util.BitSet;
 
 /**
- * Chooses to which of its nearest rows one is linked: to those that are nearer to it than to any
- * chosen before, so that links lead into different directions (HNSW, Malkov 2018, algorithm 4). One
- * thread.
+ * The HNSW neighbor selection heuristic (Malkov 2018, algorithm 4): links a row only to candidates
+ * that are closer to it than to any neighbor already selected, so that links point in diverse
+ * directions. Not thread-safe.
  *
- * <p>A hub is near to all candidates and would displace them all. By the dot product every long
- * vector is a hub, so a chosen row is compared as if it were no longer than the row itself. By
- * distance a zero vector is one, so the choice is repeated among the rest if it yields few links.
+ * <p>A hub is close to all candidates and would prune them all. Under the dot product every long
+ * vector is a hub, so selected neighbors are scaled down to the row's own length. Under a distance
+ * the zero vector is a hub, so selection is repeated on the remaining candidates if it yields too
+ * few links.
  */
 final class Choice {
   private final Distance distance;
   private final Pairs pairs;
 
-  /** By row; empty unless the similarity is the dot product. */
+  /** Vector length per row; empty unless the similarity is the dot product. */
   private final float[] lengths;
 
-  /** Half of {@code m}. */
+  /** Minimum number of links to select: half of {@code m}. */
   private final int minLinks;
 
   private final long[] kept;
 
-  /** By chosen row: the factor of its similarities. */
+  /** The factor that scales each selected neighbor's similarities. */
   private final float[] scales;
 
-  /** Numbers of those that were chosen, first what the last rejected ones were nearer to. */
+  /**
+   * The order in which selected neighbors are tested: the last to prune a candidate comes first.
+   */
   private final int[] likely;
 
-  /** Indexes of the candidates that were chosen. */
+  /** Indexes of the selected candidates. */
   private final BitSet taken = new BitSet();
 
   private int count;
@@ -46,17 +49,17 @@ final class Choice {
     likely = new int[most];
   }
 
-  /** Returns a choice that compares vectors and not their codes. */
+  /** Returns a selector that compares original vectors rather than codes. */
   static Choice exact(Graph graph, float[] lengths) {
     return new Choice(graph, Pairs.exact(graph, graph.links().places()), lengths);
   }
 
-  /** How many were chosen. */
+  /** Returns the number of selected neighbors. */
   int count() {
     return count;
   }
 
-  /** An entry that was chosen, as in a {@link Beam}. */
+  /** Returns a selected neighbor, encoded as a {@link Beam} entry. */
   long get(int index) {
     return kept[index];
   }
@@ -70,7 +73,7 @@ final class Choice {
     return false;
   }
 
-  /** Compares a row with others, into {@code scores}; forgets what was chosen. */
+  /** Scores {@code others} against a row into {@code scores}. Clears the current selection. */
   void compare(int row, int[] others, int size, float[] scores) {
     count = 0;
     pairs.set(row);
@@ -81,15 +84,16 @@ final class Choice {
     }
   }
 
-  /** Chooses at most {@code most} of a row's candidates. */
+  /** Selects at most {@code most} neighbors for a row from its candidates. */
   void make(int row, Beam candidates, int most) {
     make(row, candidates, most, 1);
   }
 
   /**
-   * Chooses also rows that are not much nearer to a chosen one.
+   * Selects neighbors with relaxed pruning.
    *
-   * @param share of the distance to the row itself below which they are
+   * @param share a candidate is pruned only if its distance to a selected neighbor is below this
+   *     fraction of its distance to the row
    */
   void make(int row, Beam candidates, int most, float share) {
     count = 0;
@@ -99,7 +103,10 @@ final class Choice {
     } while (count < Math.min(Math.min(most, minLinks), candidates.size()));
   }
 
-  /** Adds at least one row, unless none is left. Rows of earlier rounds displace none. */
+  /**
+   * Runs one selection pass, which adds at least one candidate if any remain. Neighbors from
+   * earlier passes do not prune.
+   */
   private void addRound(int row, Beam candidates, int most, float share) {
     int first = count;
     for (int i = taken.nextClearBit(0);

@@ -5,10 +5,9 @@ import io.sampo.storage.quantization.SignKernels;
 import io.sampo.storage.quantization.SignQuery;
 
 /**
- * Walks a graph that has codes beside its links: their estimates say where to go, and only rows
- * whose links are followed are compared as they are. A row may be met several times with different
- * estimates and is judged by the best: marking it when it is first met would lose rows for good
- * that one code got wrong.
+ * Beam search on a graph with inline codes. The codes' estimates guide the search, and only
+ * expanded rows are scored precisely. A row may be enqueued several times with different estimates:
+ * marking it on first sight would lose it permanently after one bad estimate.
  */
 final class CodeWalk implements Walk {
   private final SignQuery query;
@@ -18,12 +17,12 @@ final class CodeWalk implements Walk {
 
   private SignKernels codes = SignKernels.forWalk();
 
-  /** Rows to be looked through. */
+  /** Filtered-out neighbors whose own neighbors are still to be visited (ACORN). */
   private int[] between = new int[0];
 
   private int betweens;
 
-  /** Keeps reads that only fetch memory from being optimised away. */
+  /** Sink that stops the JIT from removing prefetch reads. */
   private int fetched;
 
   CodeWalk(CodeSpace space, Comparison comparison) {
@@ -84,7 +83,7 @@ final class CodeWalk implements Walk {
     }
   }
 
-  /** Follows links to accepted rows, and those to others at once to the accepted ones behind. */
+  /** Expands a row ACORN-style: enqueues its accepted neighbors, and those of its rejected ones. */
   private void skip(Links links, int row, float score, Scope scope) {
     if (between.length < links.capacity()) {
       between = new int[links.capacity()];

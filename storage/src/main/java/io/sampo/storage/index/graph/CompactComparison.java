@@ -4,19 +4,19 @@ import io.sampo.storage.quantization.CompactQuery;
 import io.sampo.storage.quantization.CompactRows;
 import io.sampo.storage.quantization.SignQuery;
 
-/** Estimates similarities from a few bits a dimension. */
+/** Scores rows approximately, from their quantized vectors. */
 public final class CompactComparison implements Comparison {
   private final CompactRows rows;
   private final CompactQuery query;
 
-  /** Keeps {@link #touch} from being optimised away. */
+  /** Sink that stops the JIT from removing {@link #touch}. */
   private int touched;
 
   CompactComparison(CompactRows rows) {
     this(rows, new CompactQuery(rows));
   }
 
-  /** For a query that is already set. */
+  /** Creates a scorer for an already quantized query. */
   public CompactComparison(CompactRows rows, CompactQuery query) {
     this.rows = rows;
     this.query = query;

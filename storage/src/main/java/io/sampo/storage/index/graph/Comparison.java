@@ -2,25 +2,25 @@ package io.sampo.storage.index.graph;
 
 import io.sampo.storage.quantization.SignQuery;
 
-/** How a walk compares the rows that it meets with its query. One thread. */
+/** Scores the rows that a graph search visits against the query. Not thread-safe. */
 interface Comparison {
   /**
-   * Takes the next query.
+   * Sets the query.
    *
-   * @param rotated the same query
+   * @param rotated the same query in the code space
    */
   void set(float[] query, SignQuery rotated);
 
-  /** Similarity of a row. */
+  /** Returns the row's similarity to the query. */
   float score(int row);
 
-  /** The same for {@code chosen[0..count)}, which lie far apart. */
+  /** Scores the rows {@code chosen[0..count)}, which are scattered in memory. */
   void scores(int[] chosen, int count, float[] scores);
 
-  /** Reads a word of each cache line of a row; see {@link CacheLines}. */
+  /** Prefetches a row's data; see {@link CacheLines}. */
   int touch(int row);
 
-  /** Whether the scores are precise enough to rank the first {@code count} rows that were found. */
+  /** Returns true if the scores are precise enough to rank the top {@code count} rows found. */
   default boolean canRank(Beam found, int count) {
     return true;
   }

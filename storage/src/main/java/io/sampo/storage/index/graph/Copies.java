@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Rows whose vector equals that of a linked row, their original. Copies have no links: thousands of
- * equal vectors would fill every beam and link only to each other. A search walks the originals and
- * then adds their copies. Immutable.
+ * Maps duplicate vectors to the one linked row, the original, that represents them in the graph.
+ * Duplicates have no links: thousands of equal vectors would fill every beam and link only to each
+ * other. A search walks the originals and then adds their duplicates. Immutable.
  *
- * @param memory ascending longs, each with an original in its upper half and a copy in its lower
+ * @param memory sorted longs, each with an original in the high half and a duplicate in the low
+ *     half
  */
 record Copies(MemorySegment memory) {
   private static final ValueLayout.OfLong LONG =
@@ -29,13 +30,13 @@ record Copies(MemorySegment memory) {
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /** Bounds the work on different vectors with one hash; further copies are linked as usual. */
+  /** Maximum distinct vectors tracked per hash value. Duplicates of others are linked normally. */
   private static final int MAX_COLLISIONS = 8;
 
   /**
-   * Finds the copies within each group.
+   * Finds the duplicates within each group.
    *
-   * @param isLinked rows that already have links, and so stay originals
+   * @param isLinked tests for rows that already have links and so must stay originals
    */
   static Copies find(VectorRows rows, List<int[]> groups, IntPredicate isLinked) {
     var found = LongStream.builder();
@@ -63,7 +64,7 @@ record Copies(MemorySegment memory) {
     return new Copies(Arena.ofAuto().allocateFrom(LONG, found.build().sorted().toArray()));
   }
 
-  /** Orders rows by the hash of their vector, and linked rows first. */
+  /** Returns a sort key: by vector hash, then linked rows first. */
   private static long key(VectorRows rows, int row, IntPredicate isLinked) {
     var hash = new CRC32C();
     hash.update(rows.bytes(row).toArray(ValueLayout.JAVA_BYTE));
@@ -74,14 +75,14 @@ record Copies(MemorySegment memory) {
     return (int) (memory.byteSize() / Long.BYTES);
   }
 
-  /** Whether every row number is valid for a graph of so many rows. */
+  /** Returns true if all row numbers are valid for a graph of {@code rows} rows. */
   boolean areBelow(int rows) {
     return IntStream.range(0, 2 * count())
         .map(i -> memory.getAtIndex(INT, i))
         .allMatch(row -> row >= 0 && row < rows);
   }
 
-  /** Replaces copies by their originals, and keeps the first occurrence of each row. */
+  /** Returns a function that replaces duplicates by their originals and drops repeated rows. */
   UnaryOperator<int[]> toOriginals(int rowCount) {
     if (count() == 0) {
       return UnaryOperator.identity();
@@ -97,7 +98,7 @@ record Copies(MemorySegment memory) {
     };
   }
 
-  /** Returns the scope for a walk: it accepts an original if {@code scope} accepts any copy. */
+  /** Returns a scope that accepts an original if {@code scope} accepts it or any duplicate. */
   Scope ofOriginals(Scope scope, Links links) {
     var accepted = scope.accepted();
     var first = scope.first();
@@ -108,10 +109,10 @@ record Copies(MemorySegment memory) {
   }
 
   /**
-   * Offers the accepted ones of the found rows and their copies to {@code best}.
+   * Offers the found rows and their duplicates to {@code best}, if the scope accepts them.
    *
-   * @param similarity scores each copy; {@code null} if a copy has the score of its original
-   * @param offered empty
+   * @param similarity scores each duplicate, or {@code null} to reuse the original's score
+   * @param offered an empty set, used to avoid offering a row twice
    */
   void expand(
       Beam found, Scope scope, @Nullable Similarity similarity, RowMarks offered, Beam best) {
@@ -133,7 +134,7 @@ record Copies(MemorySegment memory) {
     }
   }
 
-  /** Tests an original and then its copies, until the test holds. */
+  /** Returns true if the original or any of its duplicates passes the test. Short-circuits. */
   private boolean any(int original, IntPredicate test) {
     if (test.test(original)) {
       return true;

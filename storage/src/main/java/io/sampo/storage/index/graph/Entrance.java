@@ -4,17 +4,17 @@ import io.sampo.storage.quantization.SignKernels;
 import io.sampo.storage.quantization.SignQuery;
 import io.sampo.storage.vector.VectorRows;
 
-/** Where a walk begins. */
+/** Selects the entry points at which a graph search starts. */
 final class Entrance {
-  /** Several, since the nearest by its code need not lead to the nearest of all. */
+  /** Entry points per search. The nearest one by estimate may not lead to the true nearest row. */
   private static final int ROWS = 16;
 
   private Entrance() {}
 
   /**
-   * Puts the entries that look best into an empty beam, with estimated scores.
+   * Resets the beam to the best entry points for the scope.
    *
-   * @param query set to {@code vector}
+   * @param query {@code vector} in the code space
    */
   static void choose(
       Graph graph, float[] vector, SignQuery query, Scope scope, int most, Beam beam) {
@@ -25,7 +25,7 @@ final class Entrance {
     }
   }
 
-  /** Of those that are spread over all rows. */
+  /** Picks the best of the graph's own entry points by estimated score. */
   static void choose(Graph graph, SignQuery query, int most, Beam beam) {
     var codes = SignKernels.forWalk();
     var entries = graph.entries();
@@ -45,7 +45,7 @@ final class Entrance {
     beam.widen(most);
   }
 
-  /** The same of a few rows, which are compared as they are. */
+  /** Picks the best of the given rows by exact score. */
   private static void choose(VectorRows rows, float[] vector, int[] first, int most, Beam beam) {
     var scores = new float[first.length];
     rows.scores(vector, first, first.length, scores);

@@ -6,21 +6,21 @@ import io.sampo.storage.vector.VectorRows;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/** The rows at which walks begin, with codes around the middle of all. */
+/** Reads and writes a graph's entry points, whose 1-bit codes are relative to the centroid. */
 final class Entries {
   private static final int MOST = 512;
 
   private Entries() {}
 
-  /** Blocks that hold them, in a graph of so many rows. */
+  /** Returns the number of entry point blocks for a graph of this size. */
   static int blocks(int rows) {
     return (Math.min(MOST, rows) + SignCodes.BLOCK - 1) / SignCodes.BLOCK;
   }
 
   /**
-   * Makes entries of the first of these rows.
+   * Makes a prefix of {@code first} the graph's entry points.
    *
-   * @return how many
+   * @return the number of entry points
    */
   static int write(Graph graph, int[] first) {
     int count = Math.min(MOST, first.length);
@@ -44,7 +44,7 @@ final class Entries {
     return count;
   }
 
-  /** Those of a graph. */
+  /** Returns the rows of all entry points. */
   static int[] rows(Links entries) {
     int blocks = (int) (entries.memory().byteSize() / entries.strideBytes());
     return IntStream.range(0, blocks * SignCodes.BLOCK)
@@ -53,7 +53,7 @@ final class Entries {
         .toArray();
   }
 
-  /** Reads the vectors of the first of these rows. */
+  /** Returns the vectors of a prefix of {@code first} as a sample. */
   static VectorSample sample(VectorRows rows, int[] first) {
     return new VectorSample(
         Arrays.stream(first)

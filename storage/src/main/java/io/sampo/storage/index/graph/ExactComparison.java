@@ -3,7 +3,7 @@ package io.sampo.storage.index.graph;
 import io.sampo.storage.quantization.SignQuery;
 import io.sampo.storage.vector.VectorRows;
 
-/** Compares vectors as they are. */
+/** Scores rows by their original vectors. */
 class ExactComparison implements Comparison {
   private final VectorRows rows;
   private float[] query = new float[0];

@@ -2,12 +2,12 @@ package io.sampo.storage.index.graph;
 
 import io.sampo.storage.quantization.SignQuery;
 
-/** Compares rows as the caller of a search does, for one query. */
+/** Scores rows with a caller-supplied similarity, for a single query. */
 final class GivenComparison implements Comparison {
 
   private final Similarity similarity;
 
-  /** Keeps {@link #touch} from being optimised away. */
+  /** Sink that stops the JIT from removing {@link #touch}. */
   private int touched;
 
   GivenComparison(Similarity similarity) {
@@ -38,7 +38,7 @@ final class GivenComparison implements Comparison {
 
   @Override
   public int touch(int row) {
-    // The first line alone: the processor fetches the rest by itself, while it computes.
+    // Touch only the first cache line; the hardware prefetcher loads the rest.
     return CacheLines.touch(similarity.memory(row), 0, 1);
   }
 }

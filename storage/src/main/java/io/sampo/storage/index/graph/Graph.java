@@ -4,17 +4,16 @@ import io.sampo.storage.quantization.CodeSpace;
 import io.sampo.storage.vector.VectorRows;
 
 /**
- * Rows, and for each the near ones in different directions. There are no upper layers as in HNSW: a
- * walk begins at the best of some hundred rows spread over all, whose codes take a microsecond to
- * look through.
+ * A single-layer proximity graph. Instead of HNSW's upper layers, a search starts at the best of a
+ * few hundred entry points, whose codes take about a microsecond to scan.
  *
- * @param entries a record for every 32 of these, with codes relative to the middle
- * @param space of all codes
- * @param copies rows that are not linked because a linked row has the same vector
+ * @param entries the entry points in blocks of 32, with codes relative to the centroid
+ * @param space the coordinate space of all codes
+ * @param copies rows without links because a linked row has the same vector
  */
 record Graph(VectorRows rows, Links links, Links entries, CodeSpace space, Copies copies) {
 
-  /** For one thread; compares rows by their own codes where they have some. */
+  /** Creates a single-thread search that scores rows by their inline 8-bit codes, if any. */
   Walk newWalk() {
     var own = OwnCodes.of(this);
     return newWalk(own == null ? new ExactComparison(rows) : new CompactComparison(own));
@@ -26,7 +25,7 @@ record Graph(VectorRows rows, Links links, Links entries, CodeSpace space, Copie
         : new PlainWalk(space, comparison, Outlook.of(this));
   }
 
-  /** For one thread; compares the vector of every row that it meets. */
+  /** Creates a single-thread search that scores every visited row by its original vector. */
   Walk newExactWalk() {
     return new PlainWalk(space, new ExactComparison(rows), null);
   }

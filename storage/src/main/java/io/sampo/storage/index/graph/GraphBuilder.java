@@ -12,22 +12,22 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds a graph in a workspace. The same rows give the same graph, whatever the number of threads.
- */
+/** Builds a graph in off-heap memory. The result is deterministic for any number of threads. */
 final class GraphBuilder {
-  /** Rows in a batch do not see each other: so few of all that hardly a near one is missed. */
+  /**
+   * A batch holds at most one in this many rows, as rows in one batch cannot link to each other.
+   */
   private static final int BATCH_SHARE = 50;
 
   private static final int SMALLEST_BATCH = 32;
 
-  /** Others find too little among fewer. */
+  /** Minimum number of rows with reused links. Fewer are too small a seed for later insertions. */
   private static final int FEWEST_HEIRS = 512;
 
   private final GraphSettings settings;
   private final Workers workers;
 
-  /** The originals of each group, in the order in which they are linked. */
+  /** The distinct vectors of each group, in insertion order. */
   private final List<int[]> groups;
 
   private final int[] all;
@@ -39,8 +39,10 @@ final class GraphBuilder {
   private final Workspace workspace;
 
   /**
-   * @param members rows that have the vector, ascending
-   * @param groups those of them to be linked with each other, ascending
+   * Prepares a build.
+   *
+   * @param members the rows that have the vector, ascending
+   * @param groups the subsets of members to link among themselves, each ascending
    */
   GraphBuilder(
       VectorRows rows,
@@ -57,7 +59,7 @@ final class GraphBuilder {
     var copies =
         Copies.find(
             rows, groups, row -> this.inheritance.isPresent() && this.inheritance.get().has(row));
-    // A vector with many copies comes early in these orders, so walks can begin at it.
+    // A vector with many duplicates comes early in these orders, so it becomes an entry point.
     var originals = copies.toOriginals(rows.count());
     this.groups = groups.stream().map(group -> originals.apply(spread(group))).toList();
     all = originals.apply(spread(members));
@@ -78,7 +80,9 @@ final class GraphBuilder {
     }
   }
 
-  /** The length of each row; empty unless the similarity is the dot product. */
+  /**
+   * Returns each row's vector length, or an empty array unless the similarity is the dot product.
+   */
   private static float[] lengths(VectorRows rows) {
     var lengths = new float[rows.distance().largerIsBetter() ? rows.count() : 0];
     for (int row = 0; row < lengths.length; row++) {
@@ -96,8 +100,8 @@ final class GraphBuilder {
   }
 
   /**
-   * Rows that follow each other are often alike, and must not come in the same batch: so every next
-   * one lies the golden section of all rows further.
+   * Permutes rows with a golden-ratio stride. Consecutive rows are often similar and should not
+   * share a batch.
    */
   private static int[] spread(int[] members) {
     int count = members.length;
@@ -117,7 +121,9 @@ final class GraphBuilder {
   }
 
   /**
-   * @throws java.util.concurrent.CancellationException when it was cancelled
+   * Builds the graph.
+   *
+   * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
   Graph build() {
     workers.run(
@@ -133,12 +139,13 @@ final class GraphBuilder {
       link(group);
     }
     if (groups.size() != 1 || inheritance.isPresent()) {
-      Entries.write(graph, all); // of all, no more of the last group or the inherited ones alone
+      // entry points of all rows, not only of the last group or reused rows
+      Entries.write(graph, all);
     }
     return graph;
   }
 
-  /** Links rows with each other; the entries are theirs meanwhile. */
+  /** Links the rows of one group, which temporarily provides the entry points. */
   private void link(int[] order) {
     int done = inheritance.map(known -> inherit(known, order)).orElse(0);
     if (done == 0) {
@@ -159,14 +166,17 @@ final class GraphBuilder {
     linkTo(rare(order));
   }
 
-  /** Links the first rows, which are also where walks begin. */
+  /** Links the first rows by brute force and makes them the entry points. Returns their count. */
   private int seed(int[] order) {
     int count = Entries.write(graph, order);
     linkers.getFirst().seed(order, count);
     return count;
   }
 
-  /** Puts rows whose links are known to the front, and links them; unless they are too few. */
+  /**
+   * Copies links from the old graph and moves those rows to the front of {@code order}. Returns
+   * their count, or 0 if there are too few.
+   */
   private int inherit(Inheritance from, int[] order) {
     var old = Arrays.stream(order).filter(from::has).toArray();
     if (old.length < Math.min(order.length, FEWEST_HEIRS)) {
@@ -189,14 +199,14 @@ final class GraphBuilder {
   }
 
   /**
-   * Rows drop links to others that keep theirs to them, and some are hardly reached any more. Where
-   * places are free in the end, links are made to lead both ways: a search finds more, at no cost.
+   * Adds reverse links where slots are free. Pruning leaves one-way links and some barely reachable
+   * rows; this raises recall at no memory cost.
    */
   private void linkBack(int[] order) {
     inBatches(order, Linker::findOneWay);
   }
 
-  /** Links others to rows, a batch of these at a time, as far as places are free. */
+  /** Adds the incoming links that {@code find} proposes, batch by batch, where slots are free. */
   private void inBatches(int[] order, Workers.Work<Linker> find) {
     for (int done = 0; done < order.length; done += Batch.MOST) {
       int size = Math.min(Batch.MOST, order.length - done);
@@ -207,7 +217,7 @@ final class GraphBuilder {
     }
   }
 
-  /** Rows to which fewer links lead than a new one gets. */
+  /** Returns the rows with an in-degree below {@code m}. */
   private int[] rare(int[] order) {
     var links = graph.links();
     var leading = new int[graph.rows().count()];
@@ -223,14 +233,14 @@ final class GraphBuilder {
   }
 
   /**
-   * Has more links lead to rows, from others with free places. Those that came early found few near
-   * ones, and those that came late were not there for them: most that searches miss are among them.
+   * Adds incoming links to poorly connected rows. Early rows found few close neighbors and late
+   * rows are rarely linked to; these cause most missed results.
    */
   private void linkTo(int[] order) {
     inBatches(order, Linker::findAround);
   }
 
-  /** Codes of all rows, members or not. */
+  /** Computes the 1-bit codes of all rows, including those outside the graph. */
   SignTable table() {
     var rows = graph.rows();
     var memory = workspace.allocate(SignTable.bytes(rows.count(), graph.space().size()));
@@ -239,7 +249,7 @@ final class GraphBuilder {
     return table;
   }
 
-  /** Puts into the record of each row a code of its own, where there is room for it. */
+  /** Writes each row's own code into its link record, if the layout has one. */
   private void putOwn() {
     var own = OwnCodes.all(graph);
     if (own != null) {
@@ -247,7 +257,7 @@ final class GraphBuilder {
     }
   }
 
-  /** All rows in a few bits; {@code null} if they are not wanted. */
+  /** Quantizes all rows, or returns {@code null} if quantization is off. */
   @Nullable CompactRows compact() {
     if (settings.bits() == 0) {
       return null;
@@ -258,7 +268,9 @@ final class GraphBuilder {
             workspace.allocate(graph.rows().count() * stride), graph.space(), settings.bits()));
   }
 
-  /** What lets exact searches pass over rows; {@code null} where that would hardly be less. */
+  /**
+   * Computes the codes that prune exact scans, or returns {@code null} if they would save little.
+   */
   @Nullable CompactRows outlines() {
     var rows = graph.rows();
     if (!Outlines.areWorth(rows, graph.space().size())) {
@@ -275,14 +287,12 @@ final class GraphBuilder {
     return compact;
   }
 
-  /** Takes a row. */
+  /** Consumes one row's vector. */
   private interface Reader {
     void take(int row, float[] vector);
   }
 
-  /**
-   * Gives all rows to readers, one for each thread, in blocks of those that have codes together.
-   */
+  /** Passes all rows to per-thread consumers. Threads get whole code blocks, which share bytes. */
   private void read(Supplier<Reader> newReader) {
     var rows = graph.rows();
     workers.run(

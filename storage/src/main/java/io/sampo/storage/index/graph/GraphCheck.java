@@ -4,7 +4,7 @@ package io.sampo.storage.index.graph;
 public final class GraphCheck {
   private GraphCheck() {}
 
-  /** Whether all links, entry points and copies lead to rows that exist. */
+  /** Returns true if all links, entry points and duplicates refer to existing rows. */
   public static boolean isValid(GraphIndex index) {
     var graph = index.graph();
     int rows = graph.rows().count();

@@ -19,36 +19,36 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// A graph as it lies on the disk, little-endian, each part at a multiple of 64 bytes. It is used
-/// as it is, so that it serves as soon as it is there. Compact rows begin at a multiple of 64 KiB,
-/// since they may have to be in memory where the rest is not.
+/// The on-disk format of a graph: little-endian, with each section aligned to 64 bytes, and
+/// searched directly through its mapping. Quantized rows are aligned to 64 KiB so that they can be
+/// pinned in memory separately.
 ///
-/// | part | holds |
+/// | section | content |
 /// |---|---|
-/// | header | 64 bytes: see the constants |
-/// | middle | the middle of the {@link CodeSpace} |
-/// | entries | {@link Links} of 32 places with codes, one for every 32 entries |
+/// | header | 64 bytes; see the constants |
+/// | centroid | the centroid of the {@link CodeSpace} |
+/// | entry points | {@link Links} records of 32 slots with codes, one per 32 entry points |
 /// | links | {@link Links} of all rows |
-/// | table | {@link SignTable} of all rows, around the middle |
-/// | compact rows | {@link CompactRows} of all rows, around the middle, where they are wanted |
-/// | outlines | {@link Outlines} of all rows, where they spare exact searches time |
-/// | copies | {@link Copies}, if there are any |
+/// | 1-bit codes | {@link SignTable} of all rows, relative to the centroid |
+/// | quantized rows | {@link CompactRows} of all rows, if quantization is on |
+/// | pruning codes | {@link Outlines} of all rows, if they speed up exact search |
+/// | duplicates | {@link Copies}, if there are any |
 final class GraphFile {
   private static final long CHUNK = 64L << 20;
   private static final int ALIGNMENT = 64;
 
-  /** A multiple of the pages of all systems. */
+  /** Alignment that is a multiple of the page size on every platform. */
   private static final int PAGES = 1 << 16;
 
-  /** To be raised when the same bytes would mean something else. */
+  /** The current format version. Increment it when the meaning of the bytes changes. */
   private static final int FORMAT = 2;
 
-  /** Written where it suffices, so that peers of earlier releases can use the graph. */
+  /** The first format, written whenever it suffices so that older peers can use the graph. */
   private static final int FIRST_FORMAT = 1;
 
   /**
-   * Ends the name of a file in a later format. A peer of an earlier release that receives the
-   * segment does not know this name, so it opens the segment and builds a graph of its own.
+   * File name suffix of later formats. An older peer that receives the segment ignores the unknown
+   * file and builds its own graph.
    */
   static final String SUFFIX = "-v2";
 
@@ -63,12 +63,12 @@ final class GraphFile {
   private static final int BITS_AT = 32;
   private static final int OWN_AT = 36;
 
-  /** Bits of a dimension of the outlines; 0 where there are none, as in older files. */
+  /** Offset of the pruning codes' bits per dimension; the value is 0 if the file has none. */
   private static final int OUTLINE_BITS_AT = 40;
 
   private static final int GROUP_AT = 44;
 
-  /** 1 if the next three fields are set; 0 in the files of earlier releases. */
+  /** Offset of a flag: 1 if the next three fields are set, 0 in files of older releases. */
   private static final int FITTED_AT = 48;
 
   private static final int CENTRED_AT = 52;
@@ -84,12 +84,12 @@ final class GraphFile {
   private GraphFile() {}
 
   /**
-   * What a file holds.
+   * The parsed sections of a graph file.
    *
-   * @param linked rows that are in the graph; others have no links
-   * @param compact {@code null} if there are none
-   * @param outlines {@code null} if there are none
-   * @param isLegacy whether an earlier release built it: see {@link LegacyGraphs}
+   * @param linked number of rows in the graph
+   * @param compact the quantized rows, or {@code null}
+   * @param outlines the pruning codes, or {@code null}
+   * @param isLegacy true if an older release built it; see {@link LegacyGraphs}
    */
   record Content(
       AppendFile file,
@@ -110,9 +110,9 @@ final class GraphFile {
   }
 
   /**
-   * Writes a graph and ends the file; durable after its next {@code force}.
+   * Writes a graph and seals the file, which is durable after its next {@code force}.
    *
-   * @param path gets the {@link #SUFFIX} unless the file has the first format
+   * @param path the file name, to which {@link #SUFFIX} is added unless the first format suffices
    */
   static AppendFile write(
       Disk disk,
@@ -184,8 +184,11 @@ final class GraphFile {
   }
 
   /**
-   * @param rows those that the graph was built over
-   * @throws StorageException {@code Corrupt} where the file is of other rows or a later format
+   * Parses a graph file.
+   *
+   * @param rows the vectors that the graph was built on
+   * @throws StorageException {@code Corrupt} if the file is for other vectors or has an unknown
+   *     format
    */
   static Content read(AppendFile file, VectorRows rows) {
     var memory = file.whole();

@@ -12,22 +12,24 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The graph of a segment's vectors, on the disk and in use. Any thread. */
+/**
+ * The approximate nearest-neighbor index of a segment's vectors, mapped from its file. Thread-safe.
+ */
 public final class GraphIndex {
-  /** With fewer bits estimates do not say where nothing nearer can come. */
+  /** Minimum bits per dimension for estimates to be precise enough for early termination. */
   private static final int SURE_BITS = 4;
 
-  /** How much wider a search has to be that skips rows: it misses some ways. */
+  /** Multiplier for ef in ACORN searches, which miss some paths. */
   private static final int SKIPPING = 2;
 
   private final GraphFile.Content content;
 
   private final Searches exact;
 
-  /** {@code null} if there are no compact rows. */
+  /** Searches on quantized rows; {@code null} if the graph has none. */
   private final @Nullable Searches estimating;
 
-  /** Where codes cannot rank the nearest rows of a query. */
+  /** Fallback searches on original vectors, for queries whose top rows the codes cannot rank. */
   private final Searches withoutCodes;
 
   private final boolean isReliable;
@@ -48,12 +50,12 @@ public final class GraphIndex {
             : Searches.asFound(graph, () -> graph.newWalk(new CompactComparison(compact)));
   }
 
-  /** Told the rows that a search has found. */
+  /** Receives the results of a search. */
   public interface Hits {
     void take(int row, float score);
   }
 
-  /** Builds a graph of rows about which nothing is known. */
+  /** Builds a graph from scratch, with all members in one group. */
   public static GraphIndex build(
       Disk disk,
       Path path,
@@ -65,14 +67,13 @@ public final class GraphIndex {
   }
 
   /**
-   * Builds a graph and writes it.
+   * Builds a graph and writes it to disk.
    *
-   * @param rows sealed
-   * @param members those that have a vector, ascending, at least one
-   * @param groups those of them that are linked with each other: all, or several without any in
-   *     common
-   * @param inheritance links that need not be looked for again
-   * @throws java.util.concurrent.CancellationException when it was cancelled
+   * @param rows the sealed vectors
+   * @param members the rows that have a vector, ascending; at least one
+   * @param groups disjoint subsets of members to link among themselves
+   * @param inheritance an older graph whose links can be reused
+   * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
   public static GraphIndex build(
       Disk disk,
@@ -96,12 +97,12 @@ public final class GraphIndex {
     }
   }
 
-  /** The names that the file of a graph can have, if it was built under {@code name}. */
+  /** Returns the possible file names of a graph that was built as {@code name}. */
   public static List<String> fileNames(String name) {
     return List.of(name, name + GraphFile.SUFFIX);
   }
 
-  /** Opens what {@link #build} wrote. */
+  /** Opens a graph that {@link #build} wrote. */
   public static GraphIndex open(Disk disk, Path path, Extent extent, VectorRows rows) {
     return new GraphIndex(GraphFile.read(GraphFile.open(disk, path, extent), rows));
   }
@@ -118,7 +119,10 @@ public final class GraphIndex {
     return content.graph();
   }
 
-  /** Whether searches may use it. If not, it has to be rebuilt; its outlines are still valid. */
+  /**
+   * Returns false if the graph must be rebuilt before searches use it. Its pruning codes stay
+   * valid.
+   */
   public boolean isReliable() {
     return isReliable;
   }
@@ -127,12 +131,12 @@ public final class GraphIndex {
     return content.isLegacy();
   }
 
-  /** Rows that can be found. */
+  /** Returns the number of rows in the graph. */
   public int linked() {
     return content.linked();
   }
 
-  /** What a search of this width takes on one thread, roughly: most of it is waiting for memory. */
+  /** Estimates the single-thread cost of a search with this ef, which is mostly memory latency. */
   public long costNanos(int ef) {
     return costNanos(ef, content.graph().rows().effortBytes());
   }
@@ -142,48 +146,47 @@ public final class GraphIndex {
     return 5_000 + (long) (expanded * (250 + bytes * (settings().coded() ? 0.45 : 1.4)));
   }
 
-  /** Codes of all rows, for scans. */
+  /** Returns the 1-bit codes of all rows, for scans. */
   public SignTable table() {
     return content.table();
   }
 
-  /** The 8-bit codes that rows have beside their links; {@code null} if there are none. */
+  /** Returns the 8-bit codes stored with each row's links, or {@code null}. */
   public @Nullable CompactRows ownCodes() {
     return OwnCodes.of(content.graph());
   }
 
-  /** What an exact search can rule rows out by, {@code null} if there is nothing. */
+  /** Returns the codes by which an exact scan can prune rows, or {@code null}. */
   public @Nullable Outlines outlines() {
     var rows = content.outlines();
     return rows == null ? null : new Outlines(rows);
   }
 
-  /** The same of an {@link #estimate}. */
+  /** Estimates the single-thread cost of {@link #estimate}. */
   public long estimateNanos(int ef) {
     return costNanos(widened(ef), Objects.requireNonNull(content.compact()).strideBytes());
   }
 
-  /** All rows in a few bits a dimension, {@code null} if the graph was built without. */
+  /** Returns the quantized rows, or {@code null} if the graph was built without quantization. */
   public @Nullable CompactRows compact() {
     return content.compact();
   }
 
   /**
-   * Tells the best rows for a query, best first.
+   * Passes the top rows for a query to {@code hits}, best first.
    *
-   * @param query prepared as rows are
-   * @param ef how widely is searched: at least as many rows are looked at
-   * @param limit most rows to be told
+   * @param query preprocessed like the stored vectors
+   * @param ef size of the candidate list
+   * @param limit maximum number of results
    */
   public void search(float[] query, int ef, Scope scope, int limit, Hits hits) {
     search(exact, query, ef, scope, limit, hits);
   }
 
   /**
-   * Tells the best rows by a measure of the caller's, which also steers the walk; the graph must
-   * have no codes.
+   * Searches by a caller-supplied similarity. The graph must not have inline codes.
    *
-   * @param near prepared as rows are: the walk begins at rows that are near to it
+   * @param near a preprocessed vector that selects the entry points
    */
   public void climb(
       float[] near, Similarity similarity, int ef, Scope scope, int limit, Hits hits) {
@@ -198,14 +201,14 @@ public final class GraphIndex {
   }
 
   /**
-   * A {@link #search} by {@linkplain #compact() compact rows}, which there must be: scores are
-   * estimates.
+   * Like {@link #search}, but with approximate scores from the {@linkplain #compact() quantized
+   * rows}, which must exist.
    */
   public void estimate(float[] query, int ef, Scope scope, int limit, Hits hits) {
     search(Objects.requireNonNull(estimating), query, widened(ef), scope, limit, hits);
   }
 
-  /** With one bit the order is so rough that it takes a quarter more rows to find as much. */
+  /** Raises ef by a quarter for 1-bit quantization, to compensate for its coarse ranking. */
   private int widened(int ef) {
     return settings().bits() == 1 ? ef + ef / 4 : ef;
   }

@@ -5,14 +5,17 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes over links from an older graph, on one thread. A row that was linked to one that is gone
- * chooses anew among what is left and what the other led to (as in "FreshDiskANN", 2021).
+ * Copies links from an older graph and repairs those that point to deleted rows: the row reselects
+ * among its remaining neighbors and the deleted rows' neighbors (as in "FreshDiskANN", 2021). Not
+ * thread-safe.
  */
 final class Heir {
   private final Graph graph;
   private final Inheritance inheritance;
 
-  /** Set where the old codes of links do not fit: those of a centred space depend on its middle. */
+  /**
+   * Source for re-encoding link codes, needed if either space is centred; otherwise {@code null}.
+   */
   private final @Nullable CompactRows recodeFrom;
 
   private final LinkWriter writer;
@@ -42,7 +45,7 @@ final class Heir {
     scores = new float[near.length];
   }
 
-  /** Takes over the links of a row. */
+  /** Copies and repairs the links of one row. */
   void take(int row) {
     var links = graph.links();
     var old = inheritance.links();
@@ -116,7 +119,7 @@ final class Heir {
     add(row);
   }
 
-  /** Notes a row that may be linked to, if it is there and was not noted yet. */
+  /** Adds a row to the repair candidates unless it is deleted or known. Returns the new count. */
   private int meet(int row, int count) {
     if (row < 0 || !met.add(row)) {
       return count;
@@ -125,7 +128,7 @@ final class Heir {
     return count + 1;
   }
 
-  /** Links a row to those that were chosen and that it is not linked to. */
+  /** Links the row to each selected neighbor that it does not link to yet. */
   private void add(int row) {
     var links = graph.links();
     if (links.areCoded()) {

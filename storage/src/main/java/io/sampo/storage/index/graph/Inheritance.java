@@ -5,27 +5,30 @@ import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
 /**
- * What a new graph can take over from an older one, whose rows have moved or are gone. Immutable.
+ * An older graph whose links a new build can reuse, with the mapping from old to new rows.
+ * Immutable.
  */
 public final class Inheritance {
   private static final int GONE = -1;
 
-  /** Of the old rows, below which a new graph is as soon built. */
+  /** Minimum fraction of surviving rows. Below it, building from scratch is as fast. */
   private static final double LEAST_LEFT = 0.5;
 
   private final GraphIndex graph;
 
-  /** By old row. */
+  /** The new row of each old row. */
   private final int[] moved;
 
-  /** By new row. */
+  /** The old row of each new row. */
   private final int[] origins;
 
   private final int count;
 
   /**
-   * @param rows how many the new graph is over
-   * @param moved where each old row is now, negative if it is gone
+   * Maps an old graph onto new rows.
+   *
+   * @param rows the row count of the new graph
+   * @param moved returns the new row of an old row, or a negative number if it was deleted
    */
   public Inheritance(GraphIndex graph, int rows, IntUnaryOperator moved) {
     this.graph = graph;
@@ -46,7 +49,7 @@ public final class Inheritance {
     count = left;
   }
 
-  /** Whether a row has still one that it is linked to; another one comes in anew. */
+  /** Returns true if any neighbor of an old row survives. Otherwise the row is inserted afresh. */
   private boolean isLinked(int row) {
     for (int place = 0; place < links().capacity(); place++) {
       int linked = links().get(row, place);
@@ -57,12 +60,12 @@ public final class Inheritance {
     return false;
   }
 
-  /** Rows whose links can be taken over. */
+  /** Returns the number of rows whose links can be reused. */
   public int count() {
     return count;
   }
 
-  /** Whether a graph of these settings gets on sooner with it. */
+  /** Returns true if reusing the links speeds up a build with these settings. */
   public boolean isWorth(GraphSettings settings) {
     return !graph.isLegacy()
         && settings.linksAsIn(graph.settings())
@@ -81,12 +84,12 @@ public final class Inheritance {
     return origins[row] != GONE;
   }
 
-  /** Which row of the old graph a row was. */
+  /** Returns the old row of a new row. */
   int origin(int row) {
     return origins[row];
   }
 
-  /** Where a row of the old graph is now, negative if it is gone. */
+  /** Returns the new row of an old row, or a negative number if it was deleted. */
   int moved(int row) {
     return moved[row];
   }

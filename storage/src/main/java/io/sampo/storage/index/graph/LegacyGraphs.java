@@ -9,23 +9,23 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Checks the graphs of releases up to {@code efaf6ca}. These fitted no {@link CodeSpace}, linked
- * copies, and trusted codes everywhere. That works for typical embeddings, whose graphs stay in
- * use. A sample of the entry rows shows whether a graph has other data.
+ * Checks graphs built by releases up to {@code efaf6ca}, which did not fit a {@link CodeSpace},
+ * linked duplicates and always trusted codes. Such graphs work for typical embeddings and stay in
+ * use; a sample of the entry points detects other data.
  */
 final class LegacyGraphs {
-  /** Rows that are read when a graph is opened. */
+  /** Number of rows sampled when a graph is opened. */
   private static final int SAMPLE = 128;
 
-  /** Rows whose links are checked, and the links of each. */
+  /** Number of rows checked for crowding, and links checked per row. */
   private static final int ROWS = 32;
 
   private static final int LINKS = 4;
 
-  /** A row is crowded if a link is this many times shorter than its distance from the middle. */
+  /** A row is crowded if a neighbor is this many times closer to it than the centroid is. */
   private static final double CROWDED = 5;
 
-  /** For dot products: the longest vector, as a multiple of the median length. */
+  /** Maximum ratio of the longest to the median vector length, for dot products. */
   private static final double MAX_LENGTH_RATIO = 1.5;
 
   private LegacyGraphs() {}
@@ -37,11 +37,11 @@ final class LegacyGraphs {
         : 0;
   }
 
-  /** Whether the graph's links and codes find the nearest rows. */
+  /** Returns true if the data suits the older build algorithm, so that recall is unaffected. */
   static boolean isReliable(Graph graph) {
     var rows = graph.rows();
     if (rows.distance() == Distance.MANHATTAN) {
-      return false; // its entries have codes for the dot product
+      return false; // its entry point codes were computed for the dot product
     }
     var sampled = sampled(graph.entries());
     var sample = Entries.sample(rows, sampled);

@@ -3,7 +3,7 @@ package io.sampo.storage.index.graph;
 import io.sampo.storage.quantization.CodeSpace;
 import io.sampo.storage.quantization.SignCodes;
 
-/** Puts links into records, with codes where the graph has them. One thread. */
+/** Writes links into records, with inline codes if the graph has them. Not thread-safe. */
 final class LinkWriter {
   private final Links links;
   private final SignCodes codes;
@@ -13,7 +13,7 @@ final class LinkWriter {
     codes = new SignCodes(space);
   }
 
-  /** Links a row to another; both vectors rotated, if there are codes. */
+  /** Writes one link. If the graph has codes, both rows' vectors must be given in rotated form. */
   void put(int row, int place, int linked, float[] middle, float[] rotated) {
     links.set(row, place, linked);
     if (links.areCoded()) {

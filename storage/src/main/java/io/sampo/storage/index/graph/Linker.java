@@ -4,16 +4,16 @@ import io.sampo.storage.quantization.CompactQuery;
 import io.sampo.storage.quantization.CompactRows;
 import org.jspecify.annotations.Nullable;
 
-/** What one thread does of a build. */
+/** One thread's worker in a graph build: finds neighbors and writes links. */
 final class Linker {
-  /** Links that only fill places may lead into directions that are less far apart. */
+  /** Relaxed pruning factor for links that only fill free slots. */
   private static final float NEARER = 0.85f;
 
   private final Graph graph;
   private final GraphSettings settings;
   private final Batch batch;
 
-  /** What codes of links are made from; {@code null} if there are none. */
+  /** The 8-bit codes from which link codes are computed, or {@code null} without inline codes. */
   private final @Nullable CompactRows codes;
 
   private final Walk walk;
@@ -22,7 +22,7 @@ final class Linker {
   private final Choice codedChoice;
   private final Choice exactChoice;
 
-  /** By row: whether codes cannot rank its neighbours. Shared; each row has one writer. */
+  /** Per row, true if codes cannot rank its neighbors. Shared, with one writer per row. */
   private final boolean[] isCrowded;
 
   private final Beam candidates = new Beam();
@@ -55,7 +55,7 @@ final class Linker {
     other = new float[size];
   }
 
-  /** Finds links for new rows of the batch. */
+  /** Selects neighbors for the batch rows {@code [from, to)}. */
   void find(int from, int to) {
     for (int index = from; index < to; index++) {
       var choice = search(batch.row(index), settings.ef(), settings.buildWidth(), Scope.ALL);
@@ -64,7 +64,7 @@ final class Linker {
     }
   }
 
-  /** Fills the candidates with the nearest rows, and returns the choice that is precise enough. */
+  /** Collects a row's nearest candidates and returns a selector that is precise enough for them. */
   private Choice search(int row, int count, int width, Scope scope) {
     graph.rows().read(row, vector);
     if (!isCrowded[row]) {
@@ -80,7 +80,7 @@ final class Linker {
     return exactChoice;
   }
 
-  /** The choice among the links that an old row has and gets. */
+  /** Returns the selector for pruning an existing row: exact if any row involved is crowded. */
   private Choice choiceFor(int old) {
     boolean isExact = isCrowded[batch.old(old)];
     for (int i = 0; i < batch.added(old) && !isExact; i++) {
@@ -95,7 +95,7 @@ final class Linker {
     }
   }
 
-  /** Links old rows and new ones with each other. */
+  /** Writes the batch's links in both directions, for the target rows {@code [from, to)}. */
   void link(int from, int to) {
     for (int old = from; old < to; old++) {
       int row = batch.old(old);
@@ -125,7 +125,7 @@ final class Linker {
     }
   }
 
-  /** Finds for rows of the batch which of those that they are linked to are not linked back. */
+  /** Finds, for each batch row, the neighbors that do not link back to it. */
   void findOneWay(int from, int to) {
     var links = graph.links();
     room(settings.places());
@@ -142,10 +142,7 @@ final class Linker {
     }
   }
 
-  /**
-   * Finds for rows of the batch others that may be linked to them, near ones that are not yet: less
-   * widely than for new rows, but among all.
-   */
+  /** Finds, for each batch row, nearby rows that do not link to it yet, using a quarter of ef. */
   void findAround(int from, int to) {
     var links = graph.links();
     room(settings.m());
@@ -165,7 +162,7 @@ final class Linker {
     }
   }
 
-  /** Links rows back to those of the batch, as far as they have free places. */
+  /** Adds reverse links to batch rows where the target has free slots. */
   void linkBack(int from, int to) {
     var links = graph.links();
     for (int old = from; old < to; old++) {
@@ -186,7 +183,7 @@ final class Linker {
     }
   }
 
-  /** Chooses anew among the links that a row has and those that it is to get. */
+  /** Reselects a full row's neighbors among its current and incoming links. */
   private void prune(int row, int old, int added, Choice choice) {
     var links = graph.links();
     int count = 0;
@@ -213,7 +210,7 @@ final class Linker {
     }
   }
 
-  /** Links each of the first rows to its nearest among them, having compared all. */
+  /** Links the first {@code count} rows among themselves by brute force. */
   void seed(int[] rows, int count) {
     var choice = exactChoice;
     room(count);

@@ -5,13 +5,13 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/// The links of rows, in one record of fixed size each: blocks of 32 places with a row number or -1
-/// and, if the graph has codes, {@link SignCodes} of these rows relative to the one that links to
-/// them. Places are filled in no order. Read by any thread.
+/// The adjacency lists of a graph, one fixed-size record per row. A record consists of blocks of 32
+/// slots, each holding a row number or -1, and optionally the neighbors' {@link SignCodes} relative
+/// to the owning row. Slots are unordered. Readable by any thread.
 ///
-/// @param places links that a row may have
-/// @param size of rotated vectors; 0 = no codes
-/// @param ownBytes room behind the blocks of a row, for a code of its own
+/// @param places maximum links per row
+/// @param size dimension of rotated vectors, or 0 without inline codes
+/// @param ownBytes space after a row's blocks for the row's own code
 record Links(MemorySegment memory, int places, int size, long ownBytes) {
   static final int FREE = -1;
   private static final long ROWS = (long) SignCodes.BLOCK * Integer.BYTES;
@@ -22,7 +22,7 @@ record Links(MemorySegment memory, int places, int size, long ownBytes) {
     return (places + SignCodes.BLOCK - 1) / SignCodes.BLOCK;
   }
 
-  /** Bytes of the blocks of one row. */
+  /** Returns the size of one row's link blocks. */
   static long linkBytes(int places, int size) {
     return blocks(places) * blockBytes(size);
   }
@@ -35,17 +35,17 @@ record Links(MemorySegment memory, int places, int size, long ownBytes) {
     return blockBytes(size);
   }
 
-  /** Where the code of a row's own begins in its record. */
+  /** Returns the size of a row's link blocks, which is also the offset of its own code. */
   long linkBytes() {
     return linkBytes(places, size);
   }
 
-  /** Bytes of the record of one row. */
+  /** Returns the size of one row's record. */
   long strideBytes() {
     return linkBytes() + ownBytes;
   }
 
-  /** Places that a record has, those that stay free included. */
+  /** Returns the slots per record, rounded up to whole blocks. */
   int capacity() {
     return blocks(places) * SignCodes.BLOCK;
   }
@@ -54,32 +54,32 @@ record Links(MemorySegment memory, int places, int size, long ownBytes) {
     return size > 0;
   }
 
-  /** Where the record of a row begins. */
+  /** Returns the offset of a row's record. */
   long offset(int row) {
     return row * strideBytes();
   }
 
-  /** Where the codes of a block are. */
+  /** Returns the offset of the codes in the block at offset {@code block}. */
   static long codes(long block) {
     return block + ROWS;
   }
 
-  /** The row at a place of a block, or {@link #FREE}. */
+  /** Returns the neighbor in a slot of a block, or {@link #FREE}. */
   int at(long block, int place) {
     return memory.get(INT, block + 4L * place);
   }
 
-  /** Where the block of a place of a row begins. */
+  /** Returns the offset of the block that holds the given slot of a row. */
   long block(int row, int place) {
     return offset(row) + place / SignCodes.BLOCK * blockBytes();
   }
 
-  /** The row at a place of a record, or {@link #FREE}. */
+  /** Returns the neighbor in a slot of a row, or {@link #FREE}. */
   int get(int row, int place) {
     return at(block(row, place), place % SignCodes.BLOCK);
   }
 
-  /** Whether one row is linked to another. */
+  /** Returns true if {@code from} links to {@code to}. */
   boolean lead(int from, int to) {
     for (int place = 0; place < capacity(); place++) {
       if (get(from, place) == to) {
@@ -89,7 +89,7 @@ record Links(MemorySegment memory, int places, int size, long ownBytes) {
     return false;
   }
 
-  /** Whether a row is linked to any other. */
+  /** Returns true if the row has at least one link. */
   boolean hasAny(int row) {
     for (int place = 0; place < capacity(); place++) {
       if (get(row, place) != FREE) {
@@ -110,7 +110,7 @@ record Links(MemorySegment memory, int places, int size, long ownBytes) {
     }
   }
 
-  /** Makes all places of a record free. */
+  /** Frees all slots of a row. */
   void clear(int row) {
     for (int place = 0; place < capacity(); place++) {
       free(row, place);

@@ -6,17 +6,19 @@ import io.sampo.storage.quantization.SignQuery;
 import io.sampo.storage.vector.VectorRows;
 
 /**
- * All rows in a few bits a dimension, one after the other, with what limits the errors of their
- * estimates: they tell beyond doubt which rows are farther away than others. Any thread.
+ * Quantized vectors with error bounds, which give a guaranteed upper bound on each row's similarity
+ * so that exact scans can skip rows. Thread-safe.
  */
 public final class Outlines {
-  /** With three times as many rows could be ruled out, and twice as much would have to be read. */
+  /** Bits per dimension. Fewer prune too little, and more would double the bytes read. */
   static final int BITS = 4;
 
-  /** Of what the vectors take: from 192 dimensions on they take no more. */
+  /** Maximum size relative to the original vectors, which is met from 192 dimensions upward. */
   private static final double LARGEST_SHARE = 0.15;
 
-  /** Where the next row is farther away than this, the processor does not fetch it by itself. */
+  /**
+   * Average row gap above which the hardware prefetcher fails and rows are prefetched explicitly.
+   */
   private static final int NEAR = 4;
 
   private final CompactRows rows;
@@ -26,31 +28,33 @@ public final class Outlines {
   }
 
   /**
-   * @param size of rotated vectors
+   * Returns true if the codes are small enough to pay off.
+   *
+   * @param size dimension of rotated vectors
    */
   static boolean areWorth(VectorRows rows, int size) {
     return CompactRows.supports(rows.distance())
         && CompactRows.limitedBytes(size, BITS) <= LARGEST_SHARE * rows.strideBytes();
   }
 
-  /** Bytes of one. */
+  /** Returns the bytes per row. */
   public long strideBytes() {
     return rows.strideBytes();
   }
 
-  /** For one thread and one query, prepared as rows are. */
+  /** Creates a single-thread filter for one preprocessed query. */
   public Test test(float[] query) {
     var rotated = new SignQuery(rows.space());
     rotated.set(query);
     return new Test(rows, rotated);
   }
 
-  /** Rules rows out. */
+  /** Filters out rows that cannot reach a minimum score. */
   public static final class Test {
     private final CompactRows rows;
     private final CompactLimits limits;
 
-    /** Keeps reads that only fetch memory from being optimised away. */
+    /** Sink that stops the JIT from removing prefetch reads. */
     private int fetched;
 
     private Test(CompactRows rows, SignQuery query) {
@@ -63,10 +67,10 @@ public final class Outlines {
     }
 
     /**
-     * Moves those of {@code chosen[0..count)}, which are ascending, to the front that may be as
-     * similar as {@code floor}.
+     * Compacts the ascending rows {@code chosen[0..count)} to those that may score at least {@code
+     * floor}.
      *
-     * @return how many
+     * @return the number of remaining rows
      */
     public int keep(int[] chosen, int count, float floor) {
       if (floor == Float.NEGATIVE_INFINITY) {

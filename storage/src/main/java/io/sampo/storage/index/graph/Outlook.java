@@ -6,19 +6,19 @@ import io.sampo.storage.quantization.SignQuery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells from one bit a dimension which rows are too far away to be worth a comparison: most of
- * those that a walk meets. A code is one cache line, where even eight bits a dimension take
- * several. One thread.
+ * Uses 1-bit codes to skip rows that are too distant to be worth scoring, which is most rows that a
+ * graph search visits. Such a code fits in one cache line, whereas an 8-bit code takes several. Not
+ * thread-safe.
  */
 final class Outlook {
-  /** Standard errors that an estimate may be off: few rows that are near look farther away. */
+  /** Error margin in standard errors, which discards few close rows. */
   private static final float ERRORS = 1.3f;
 
   private final CompactRows signs;
   private final CompactQuery query;
   private float errors;
 
-  /** Keeps reads that only fetch memory from being optimised away. */
+  /** Sink that stops the JIT from removing prefetch reads. */
   private int fetched;
 
   private Outlook(CompactRows signs) {
@@ -26,7 +26,10 @@ final class Outlook {
     query = new CompactQuery(signs);
   }
 
-  /** For a graph without codes beside its links; {@code null} if its rows have none either. */
+  /**
+   * Creates the filter for a graph without inline codes, or returns {@code null} if rows have no
+   * codes.
+   */
   static @Nullable Outlook of(Graph graph) {
     var signs = OwnCodes.all(graph);
     return signs == null ? null : new Outlook(signs);
@@ -36,16 +39,16 @@ final class Outlook {
     return fetched;
   }
 
-  /** Takes the next query. */
+  /** Sets the query. */
   void set(SignQuery rotated) {
     query.set(rotated);
     errors = ERRORS * rotated.middleDistance();
   }
 
   /**
-   * Moves those of {@code rows[0..count)} to the front that may be more similar than {@code floor}.
+   * Compacts {@code rows[0..count)} to those that may score above {@code floor}.
    *
-   * @return how many
+   * @return the number of remaining rows
    */
   int keep(int[] rows, int count, float floor) {
     if (floor == Float.NEGATIVE_INFINITY) {

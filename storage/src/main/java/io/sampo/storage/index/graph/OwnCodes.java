@@ -5,9 +5,9 @@ import io.sampo.storage.vector.VectorRows;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Codes of rows themselves, each behind the links of its row. Where links have codes, it takes
- * eight bits a dimension and is compared instead of the vector: a walk has one place in memory to
- * go to for each row, and not two. Elsewhere it takes one bit, for {@link Outlook}.
+ * Locates each row's own code, stored after its links. With inline link codes it has 8 bits per
+ * dimension and replaces the vector, so a visit reads one memory region instead of two. Otherwise
+ * it has 1 bit, for {@link Outlook}.
  */
 final class OwnCodes {
   private static final int CACHE_LINE = 64;
@@ -20,9 +20,9 @@ final class OwnCodes {
   }
 
   /**
-   * Room that one takes; 0 where vectors are so short that they are as soon compared.
+   * Returns the size of one code, or 0 if the vectors are so short that codes would not help.
    *
-   * @param size of rotated vectors
+   * @param size dimension of rotated vectors
    */
   static long bytes(VectorRows rows, int size, boolean areLinksCoded) {
     if (!CompactRows.supports(rows.distance())
@@ -33,12 +33,12 @@ final class OwnCodes {
     return (bytes + CACHE_LINE - 1) / CACHE_LINE * CACHE_LINE;
   }
 
-  /** Those that say as much as the vectors; {@code null} if a graph has none. */
+  /** Returns the graph's 8-bit codes, or {@code null} if it has none. */
   static @Nullable CompactRows of(Graph graph) {
     return graph.links().areCoded() ? all(graph) : null;
   }
 
-  /** Those of one bit or of eight; {@code null} if a graph has none. */
+  /** Returns the graph's 1-bit or 8-bit codes, or {@code null} if it has none. */
   static @Nullable CompactRows all(Graph graph) {
     var links = graph.links();
     return links.ownBytes() == 0

@@ -5,29 +5,31 @@ import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/** Compares one row after the other with those that were kept before. One thread. */
+/** Scores a candidate against the neighbors selected so far. Not thread-safe. */
 interface Pairs {
-  /** Takes the next row. */
+  /** Sets the current candidate. */
   void set(int row);
 
-  /** Keeps that row under a number from 0 on, in the place of what was there. */
+  /**
+   * Stores the current candidate as selected neighbor {@code number}, replacing any previous one.
+   */
   void keep(int number);
 
-  /** The similarity of the row and one that was kept. */
+  /** Returns the similarity of the current candidate to a stored neighbor. */
   float similarity(int number);
 
-  /** For {@code most} rows to be kept. */
+  /** Creates a scorer for up to {@code most} neighbors, using 8-bit codes if the graph has them. */
   static Pairs of(Graph graph, Workspace workspace, int most) {
     var own = OwnCodes.of(graph);
     return own == null ? new Exact(graph.rows(), most) : new Decoded(own, workspace, most);
   }
 
-  /** The same, always by the vectors. */
+  /** Creates a scorer for up to {@code most} neighbors that always uses the original vectors. */
   static Pairs exact(Graph graph, int most) {
     return new Exact(graph.rows(), most);
   }
 
-  /** Vectors as they are. */
+  /** Scores pairs by their original vectors. */
   final class Exact implements Pairs {
     private final VectorRows rows;
     private final int[] kept;
@@ -55,8 +57,8 @@ interface Pairs {
   }
 
   /**
-   * What rows' own codes say of them. A walk has just read these, while the vectors would have to
-   * come from memory: that takes several times as long as to compare them.
+   * Scores pairs by their decoded 8-bit codes. The search has just loaded these into the cache,
+   * whereas fetching the vectors would cost several times more than scoring them.
    */
   final class Decoded implements Pairs {
     private final CompactRows rows;

@@ -5,8 +5,8 @@ import io.sampo.storage.quantization.SignQuery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks a graph that has no codes beside its links: every row that is met is compared once, or not
- * at all where one bit a dimension says that it is too far away.
+ * Beam search on a graph without inline codes. Each visited row is scored once, unless its 1-bit
+ * code shows that it is too distant.
  */
 final class PlainWalk implements Walk {
   private final SignQuery query;
@@ -18,7 +18,9 @@ final class PlainWalk implements Walk {
   private float[] scores = new float[64];
 
   /**
-   * @param outlook {@code null} if nothing is known of rows before they are compared
+   * Creates a search.
+   *
+   * @param outlook the 1-bit prefilter, or {@code null} if rows have no codes
    */
   PlainWalk(CodeSpace space, Comparison comparison, @Nullable Outlook outlook) {
     this.comparison = comparison;
@@ -75,7 +77,7 @@ final class PlainWalk implements Walk {
     return comparison.canRank(found, count);
   }
 
-  /** Meets the accepted rows behind one that is not. */
+  /** Collects the accepted neighbors of a filtered-out row (ACORN). Returns the new count. */
   private int skip(Links links, int row, Scope scope, int count) {
     int all = count;
     for (int place = 0; place < links.places(); place++) {

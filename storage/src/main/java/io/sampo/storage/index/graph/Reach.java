@@ -3,14 +3,14 @@ package io.sampo.storage.index.graph;
 import io.sampo.storage.schema.Distance;
 
 /**
- * How far a walk goes.
+ * The stopping criteria of a graph search.
  *
- * @param rows of the best rows met, this many have their links followed
- * @param beyond ends the walk as soon as the next row looks farther away than all that were found,
- *     by this share of their distance; infinite = never
+ * @param rows the beam width
+ * @param beyond early termination margin: the search stops once the next candidate is farther than
+ *     the worst result by this fraction of its distance; infinity disables it
  */
 record Reach(int rows, float beyond) {
-  /** Fewer found ones say little of where the end is. */
+  /** Minimum number of results to track, as fewer make early termination unreliable. */
   static final int FEWEST_FOUND = 10;
 
   static Reach of(int rows) {
@@ -18,15 +18,14 @@ record Reach(int rows, float beyond) {
   }
 
   /**
-   * Of a search for {@code most} rows. By codes it may follow the links of more rows than one that
-   * has no end but their number, and seldom does: for the same recall it takes a quarter less. Few
-   * queries need many rows, those whose nearest ones are far from each other. The share grows with
-   * {@code ef}, so that more is found with it.
+   * Returns the criteria for a search for {@code most} results. With inline codes the beam is wider
+   * but usually terminates early, which saves a quarter of the work at equal recall: only queries
+   * with widely spread neighbors need the full width. The margin grows with {@code ef}.
    */
   static Reach of(GraphSettings settings, int ef, int most, Distance distance) {
     int width = settings.width(ef);
     if (distance == Distance.DOT) {
-      return of(width); // the best are not the nearest
+      return of(width); // the dot product is not a distance, so no early termination
     }
     float growth = (float) Math.log(ef);
     if (!settings.coded()) {
@@ -37,9 +36,9 @@ record Reach(int rows, float beyond) {
   }
 
   /**
-   * The least similarity of a row whose links are worth following: never less later than before.
+   * Returns the minimum similarity of a row worth expanding. It never decreases during a search.
    *
-   * @param worst that of the worst one found, negative infinity as long as there are few
+   * @param worst score of the worst result, or negative infinity while there are too few
    */
   float floor(Distance distance, float worst) {
     if (worst == Float.NEGATIVE_INFINITY || beyond == Float.POSITIVE_INFINITY) {

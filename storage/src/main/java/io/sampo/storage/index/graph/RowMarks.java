@@ -3,14 +3,15 @@ package io.sampo.storage.index.graph;
 import java.util.Arrays;
 
 /**
- * Rows that a walk has met. Emptied at the cost of what was marked, not of all rows. One thread.
+ * The visited set of a graph search. Clearing takes time proportional to the marked rows. Not
+ * thread-safe.
  */
 final class RowMarks {
   private long[] words = new long[0];
   private int[] marked = new int[256];
   private int count;
 
-  /** Makes room for rows below {@code rows}; nothing is marked. */
+  /** Clears the set and sizes it for {@code rows} rows. */
   void reset(int rows) {
     for (int i = 0; i < count; i++) {
       words[marked[i] >>> 6] = 0;
@@ -25,7 +26,7 @@ final class RowMarks {
     return ((words[row >>> 6] >>> row) & 1) != 0;
   }
 
-  /** Marks a row, {@code false} if it was marked already. */
+  /** Marks a row. Returns false if it was already marked. */
   boolean add(int row) {
     var word = words[row >>> 6];
     var bit = 1L << row;

@@ -4,17 +4,17 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which rows a search may find, and how it gets to them.
+ * The filter and entry points of a graph search.
  *
- * @param accepted those that may be found, {@code null} = all
- * @param first where it begins; {@code null} = at the nearest of those that are spread over all
- * @param skips whether others than accepted rows are only looked through, to those behind them (as
- *     in "ACORN", SIGMOD 2024), and do not lead the way
+ * @param accepted the rows that may be returned, or {@code null} for all
+ * @param first the entry points, or {@code null} for the graph's own
+ * @param skips true to bypass filtered-out rows and visit their accepted neighbors instead (as in
+ *     "ACORN", SIGMOD 2024)
  */
 public record Scope(@Nullable IntPredicate accepted, int @Nullable [] first, boolean skips) {
   public static final Scope ALL = new Scope(null, null, false);
 
-  /** Others lead the way as well. */
+  /** Returns a scope in which filtered-out rows are traversed normally but not returned. */
   public static Scope of(@Nullable IntPredicate accepted) {
     return accepted == null ? ALL : new Scope(accepted, null, false);
   }

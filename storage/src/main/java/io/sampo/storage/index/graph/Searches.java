@@ -5,16 +5,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Searches of one kind over one graph, which reuse what they need. Any thread. */
+/** Runs one kind of search on one graph, and pools the per-search buffers. Thread-safe. */
 final class Searches {
   private final Graph graph;
   private final Supplier<Walk> newWalk;
   private final boolean isRescored;
 
-  /** What copies are scored by; {@code null} if they have the scores of their originals. */
+  /** Scores duplicates; {@code null} if they reuse their original's score. */
   private final @Nullable Similarity similarity;
 
-  /** What no search uses at the moment: at most as many as there were searches at once. */
+  /** Idle search states, at most as many as the peak number of concurrent searches. */
   private final ConcurrentLinkedQueue<Search> idle = new ConcurrentLinkedQueue<>();
 
   private Searches(
@@ -25,12 +25,12 @@ final class Searches {
     this.similarity = similarity;
   }
 
-  /** Those that tell scores as a walk finds them. */
+  /** Creates searches that report the traversal's scores unchanged. */
   static Searches asFound(Graph graph, Supplier<Walk> newWalk) {
     return new Searches(graph, newWalk, false, null);
   }
 
-  /** Those whose walk estimates scores, and which compare what it finds as it is. */
+  /** Creates searches that rescore the traversal's results with the original vectors. */
   static Searches rescored(Graph graph, Supplier<Walk> newWalk) {
     return new Searches(graph, newWalk, true, null);
   }
@@ -45,9 +45,9 @@ final class Searches {
   }
 
   /**
-   * Reports the best rows for a query, at most {@code most}; see {@link Walk#search}.
+   * Reports the top {@code most} rows for a query; see {@link Walk#search}.
    *
-   * @return {@code false}, with nothing reported, if the walk's codes cannot rank the best rows
+   * @return false, with nothing reported, if the codes are too coarse to rank the top rows
    */
   boolean search(float[] query, Reach reach, Scope scope, int most, Hits hits) {
     var polled = idle.poll();
@@ -61,7 +61,7 @@ final class Searches {
     return found != null;
   }
 
-  /** One search at a time. */
+  /** The reusable state of one search. */
   private final class Search {
     private final Walk walk = newWalk.get();
     private final Beam found = new Beam();
@@ -92,7 +92,7 @@ final class Searches {
       return withCopies;
     }
 
-    /** Estimates are off by so little that hardly one of the best is further behind. */
+    /** Returns the limit plus a small margin for rescoring, which covers the quantization error. */
     private static int widened(int most) {
       return most + Math.max(2, most / 8);
     }

@@ -3,12 +3,13 @@ package io.sampo.storage.index.graph;
 import java.lang.foreign.MemorySegment;
 
 /**
- * How similar rows are to a query, by another measure than their links were chosen by. One thread.
+ * A custom similarity to a query, different from the metric that the graph was built with. Not
+ * thread-safe.
  */
 public interface Similarity {
-  /** Of a row. */
+  /** Returns the row's similarity to the query. */
   float score(int row);
 
-  /** What is read to score a row. */
+  /** Returns the memory that scoring the row reads, for prefetching. */
   MemorySegment memory(int row);
 }

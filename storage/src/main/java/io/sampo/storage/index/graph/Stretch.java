@@ -2,13 +2,13 @@ package io.sampo.storage.index.graph;
 
 import io.sampo.storage.schema.Distance;
 
-/** Tells how similar a row would be that lay nearer or farther away. */
+/** Converts a scaling of distance into the corresponding change of similarity. */
 final class Stretch {
   private Stretch() {}
 
   /**
-   * The similarity of a row that is {@code times} as far away as one of this similarity, by the
-   * squared distance where that is compared. The dot product knows none, and stays the same.
+   * Returns the similarity at {@code times} the distance (squared, for Euclid). The dot product has
+   * no distance and is returned unchanged.
    */
   static float of(Distance distance, float similarity, float times) {
     return switch (distance) {

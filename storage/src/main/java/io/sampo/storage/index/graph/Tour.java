@@ -5,14 +5,14 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * An order of rows in which near ones follow each other: by the entry that each is nearest to, and
- * entries by going on to the nearest that is left. What a walk to one row has read is then still in
- * the processor's caches when the next begins.
+ * A cache-friendly insertion order in which close rows are adjacent: rows are sorted by nearest
+ * entry point, and entry points by a greedy nearest-neighbor tour. Consecutive searches then reuse
+ * cached data.
  */
 final class Tour {
   private final Graph graph;
 
-  /** By row. */
+  /** Per row, the tour position of its nearest entry point. */
   private final int[] stops;
 
   private Tour(Graph graph) {
@@ -21,7 +21,9 @@ final class Tour {
   }
 
   /**
-   * @param order whose rows from {@code done} on are to be visited
+   * Computes the tour.
+   *
+   * @param order the insertion order; only rows from {@code done} on are placed
    */
   static Tour of(Graph graph, int[] order, int done, Workers workers) {
     var tour = new Tour(graph);
@@ -57,7 +59,7 @@ final class Tour {
     }
   }
 
-  /** Puts some of the rows that are to be visited in this order. */
+  /** Sorts {@code rows[from..to)} by tour position. */
   void sort(int[] rows, int from, int to) {
     var keys = new long[to - from];
     for (int i = 0; i < keys.length; i++) {
@@ -70,7 +72,7 @@ final class Tour {
     }
   }
 
-  /** Finds out at which stop rows are. One thread. */
+  /** Assigns rows to their nearest entry point. Not thread-safe. */
   private final class Visitor {
     private final float[] vector = new float[graph.rows().dimension()];
     private final SignQuery query = new SignQuery(graph.space());

@@ -1,15 +1,17 @@
 package io.sampo.storage.index.graph;
 
-/** A way through a graph to the nearest rows of a query. One thread; reused from query to query. */
+/**
+ * A graph traversal that finds a query's nearest rows. Reusable across queries; not thread-safe.
+ */
 interface Walk {
   /**
-   * Looks for the rows that are most similar to a vector.
+   * Searches for the rows most similar to a vector.
    *
-   * @param vector prepared as rows are
-   * @param found emptied by the caller; gets the best with their true scores
+   * @param vector preprocessed like the stored vectors
+   * @param found an empty beam that receives the best rows and their scores
    */
   void search(Graph graph, float[] vector, Reach reach, Scope scope, Beam found);
 
-  /** Whether the last search was precise enough to rank the first {@code count} rows it found. */
+  /** Returns true if the last search was precise enough to rank its top {@code count} rows. */
   boolean canRank(Beam found, int count);
 }

@@ -13,26 +13,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Does many small things on several threads, the calling one among them; threads that come late
- * find less to do, or nothing.
+ * A cancellable parallel for-loop. The calling thread takes part, so the loop completes even if the
+ * executor is busy.
  *
- * @param threads how many at most
- * @param cancelled asked often
+ * @param threads maximum number of threads
+ * @param cancelled polled often
  */
 public record Workers(Executor executor, int threads, BooleanSupplier cancelled) {
-  /** Things that a thread takes at a time. */
+  /** Items that a thread claims at a time. */
   private static final int SHARE = 16;
 
-  /** What one thread does of it. */
+  /** The loop body for a range of items, given the thread's own worker state. */
   interface Work<T> {
     void go(T worker, int from, int to);
   }
 
   /**
-   * Does the things numbered from 0 to {@code count}.
+   * Processes items {@code [0, count)}.
    *
-   * @param each one for each thread
-   * @throws CancellationException when it was cancelled
+   * @param each one worker state per thread
+   * @throws CancellationException if the build is cancelled
    */
   <T> void run(int count, List<T> each, Work<T> work) {
     var next = new AtomicInteger();
@@ -47,7 +47,7 @@ public record Workers(Executor executor, int threads, BooleanSupplier cancelled)
     try {
       share(next, count, each.getFirst(), work);
     } finally {
-      // Nobody may still write to what the caller will read or let go of.
+      // Wait for all helpers, as the caller may read or free what they write.
       next.set(count);
       helping.forEach(Helper::end);
     }
@@ -72,8 +72,8 @@ public record Workers(Executor executor, int threads, BooleanSupplier cancelled)
   }
 
   /**
-   * Another thread's part. One that has not begun when the others are done never does: the executor
-   * may be busy with those who wait for each other here.
+   * One helper thread's task. It is cancelled if it has not started when the work is done: waiting
+   * for it could deadlock a saturated executor.
    */
   private static final class Helper {
     private final FutureTask<Boolean> task;
@@ -92,11 +92,11 @@ public record Workers(Executor executor, int threads, BooleanSupplier cancelled)
               }
             });
       } catch (RejectedExecutionException _) {
-        // The others do it.
+        // The other threads take over its share.
       }
     }
 
-    /** Returns when it has ended or never will begin. */
+    /** Waits for the task, or cancels it if it has not started. */
     void end() {
       if (taken.compareAndSet(false, true)) {
         task.cancel(false);
@@ -109,7 +109,7 @@ public record Workers(Executor executor, int threads, BooleanSupplier cancelled)
         } catch (InterruptedException _) {
           interrupted = true;
         } catch (ExecutionException | CancellationException _) {
-          break; // told by `check`
+          break; // `check` reports the failure
         }
       }
       if (interrupted) {
@@ -117,7 +117,7 @@ public record Workers(Executor executor, int threads, BooleanSupplier cancelled)
       }
     }
 
-    /** Fails as the work did. */
+    /** Rethrows the task's failure, if any. */
     void check() {
       if (task.state() == Future.State.FAILED) {
         throw new IllegalStateException("a part of the build failed", task.exceptionNow());

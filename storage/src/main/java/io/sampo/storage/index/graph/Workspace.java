@@ -7,9 +7,9 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 
 /**
- * The memory in which a graph is built, beside the heap. Parts that are large for this machine lie
- * in a scratch file: where memory gets short the system can write them out, and need not end the
- * process. Small ones do not, as the system writes out a changed file every half minute anyway.
+ * Off-heap memory for a graph build. Large allocations are backed by a scratch file, so that the OS
+ * can page them out instead of killing the process. Small ones are not, which avoids needless
+ * periodic writeback.
  */
 final class Workspace implements AutoCloseable {
   private final Arena arena = Arena.ofShared();
@@ -18,8 +18,10 @@ final class Workspace implements AutoCloseable {
   private final long mostInMemory;
 
   /**
-   * @param scratch a name that is free
-   * @param mostInMemory bytes of the largest part that is no file
+   * Creates a workspace.
+   *
+   * @param scratch an unused path for scratch files
+   * @param mostInMemory largest allocation in bytes that is not file-backed
    */
   Workspace(Disk disk, Path scratch, long mostInMemory) {
     this.disk = disk;
@@ -28,7 +30,8 @@ final class Workspace implements AutoCloseable {
   }
 
   /**
-   * For the graph at {@code path}. The heap is a measure of the machine: a quarter of its memory.
+   * Creates a workspace next to a graph file. Allocations above a quarter of the maximum heap are
+   * file-backed.
    */
   static Workspace beside(Disk disk, Path path) {
     return new Workspace(

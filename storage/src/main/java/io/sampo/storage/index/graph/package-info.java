@@ -1,6 +1,6 @@
 /**
- * Graphs of near neighbours: how one is built over a segment's vectors, lies in a file and is
- * walked by a search. Must not know points, payloads or what a filter is.
+ * Proximity graphs for approximate nearest-neighbor search: building, file format and search. Must
+ * not depend on points, payloads or filters.
  */
 @NullMarked
 package io.sampo.storage.index.graph;

@@ -3,19 +3,19 @@ package io.sampo.storage.index.sparse;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** An inverted index in memory, to which one thread adds rows while others read. */
+/** An in-memory inverted index for sparse vectors. One writer thread, any number of readers. */
 public final class GrowingIndex implements InvertedIndex {
   private static final int INITIAL = 1 << 10;
 
-  /** The postings of an index with their first arrays, and its places in the table. */
+  /** Heap per dimension: an empty posting list and its hash table slots. */
   private static final int BYTES_PER_INDEX = 136;
 
-  /** A row and a weight, in arrays that grow by half. */
+  /** Heap per posting: a row and a weight, in arrays that grow by half. */
   private static final int BYTES_PER_WEIGHT = 11;
 
   /**
-   * A hash table with open addressing. Postings know their index, which is final, so that a reader
-   * sees them whole or not at all.
+   * Open-addressing hash table. Each posting list holds its key in a final field, which makes its
+   * publication to readers safe.
    */
   private volatile @Nullable GrowingPostings[] table = new GrowingPostings[INITIAL];
 
@@ -23,7 +23,7 @@ public final class GrowingIndex implements InvertedIndex {
   private long weights;
   private volatile int rows;
 
-  /** The weights of the next row, in any order. */
+  /** Adds the weights of the next row, given in any order. */
   public void add(int row, int[] indices, float[] values) {
     for (int i = 0; i < indices.length; i++) {
       postings(indices[i]).add(row, values[i]);
@@ -32,7 +32,7 @@ public final class GrowingIndex implements InvertedIndex {
     countRow(indices);
   }
 
-  /** Like {@link #add}, but keeps only the weights at the {@code wanted} indices, which ascend. */
+  /** Like {@link #add}, but only for the dimensions in the sorted array {@code wanted}. */
   public void addOnly(int[] wanted, int row, int[] indices, float[] values) {
     for (int i = 0; i < indices.length; i++) {
       if (Arrays.binarySearch(wanted, indices[i]) >= 0) {
@@ -48,7 +48,7 @@ public final class GrowingIndex implements InvertedIndex {
     rows = indices.length > 0 ? before + 1 : before;
   }
 
-  /** Its heap at most, once it has so many more weights. For the thread that adds. */
+  /** Returns an upper bound on the heap size after adding this many weights. Writer thread only. */
   public long heapBytes(int moreWeights) {
     return ((long) count + moreWeights) * BYTES_PER_INDEX
         + (weights + moreWeights) * BYTES_PER_WEIGHT;
@@ -90,7 +90,7 @@ public final class GrowingIndex implements InvertedIndex {
     table = larger;
   }
 
-  /** Where the postings of an index are, or would be. */
+  /** Returns the slot that holds, or would hold, a dimension's postings. */
   private static int place(@Nullable GrowingPostings[] table, int index) {
     int place = Hashes.spread(index) & (table.length - 1);
     for (var there = table[place]; there != null && there.index() != index; there = table[place]) {

@@ -2,16 +2,16 @@ package io.sampo.storage.index.sparse;
 
 import java.util.Arrays;
 
-/** Postings in memory. One thread appends, any thread reads. */
+/** An in-memory posting list. One writer thread, any number of readers. */
 final class GrowingPostings implements Postings {
   private static final int INITIAL = 4;
 
   private final int index;
 
-  /** Replaced before {@link #count} says that there is more than the old ones hold. */
+  /** The arrays, replaced before {@link #count} exceeds their capacity. */
   private volatile Columns columns = new Columns(new int[INITIAL], new float[INITIAL]);
 
-  /** Written after what it counts: who has read it sees all of that. */
+  /** Number of postings. The volatile write publishes them to readers. */
   private volatile int count;
 
   private record Columns(int[] rows, float[] weights) {}
@@ -24,7 +24,7 @@ final class GrowingPostings implements Postings {
     return index;
   }
 
-  /** Adds a row that comes after all others. */
+  /** Appends a posting. Rows must ascend. */
   void add(int row, float weight) {
     int at = count;
     var current = columns;

@@ -1,6 +1,6 @@
 package io.sampo.storage.index.sparse;
 
-/** Spreads indices over hash tables. */
+/** The hash function for sparse dimension indices. */
 final class Hashes {
   /** 2³² divided by the golden ratio (Knuth, The Art of Computer Programming 3, §6.4). */
   private static final int MULTIPLIER = 0x9E3779B9;

@@ -4,19 +4,21 @@ import io.sampo.storage.model.Reservation;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/** How many weights there are at each index: a hash table with open addressing. One thread. */
+/**
+ * Counts the postings of each sparse dimension in an open-addressing hash table. Not thread-safe.
+ */
 final class IndexCounts {
   private static final int INITIAL = 1 << 10;
 
-  /** Enough for the usual vocabularies, whose merges must succeed also when the budget is full. */
+  /** Capacity that needs no reservation, so typical vocabularies merge even with a full budget. */
   private static final int MAX_UNRESERVED_PLACES = 1 << 18;
 
-  /** The table, the sorted indices, and the writer's position in each list. */
+  /** Heap per slot: the table, the sorted indices and the writer's position in each list. */
   private static final int BYTES_PER_PLACE = 20;
 
   private int[] indices = new int[INITIAL];
 
-  /** Where it is 0 the place is free. */
+  /** The count per slot; 0 marks a free slot. */
   private int[] counts = new int[INITIAL];
 
   private final Reservation memory;
@@ -62,7 +64,7 @@ final class IndexCounts {
     }
   }
 
-  /** Where an index that was added is, or where it would be. */
+  /** Returns the slot that holds, or would hold, a dimension. */
   int place(int index) {
     int place = Hashes.spread(index) & (counts.length - 1);
     while (counts[place] != 0 && indices[place] != index) {
@@ -71,7 +73,7 @@ final class IndexCounts {
     return place;
   }
 
-  /** Places of a table of this size are below it. */
+  /** Returns the number of slots. */
   int capacity() {
     return counts.length;
   }
@@ -84,7 +86,7 @@ final class IndexCounts {
     return counts[place];
   }
 
-  /** The places of all indices, which ascend without a sign. */
+  /** Returns the used slots, sorted by unsigned dimension index. */
   int[] places() {
     var sorted = new int[size];
     int found = 0;

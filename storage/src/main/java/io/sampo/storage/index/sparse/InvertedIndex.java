@@ -1,10 +1,10 @@
 package io.sampo.storage.index.sparse;
 
-/** The weights of sparse vectors by index. Any thread. */
+/** Maps each dimension of sparse vectors to its posting list. Thread-safe. */
 public interface InvertedIndex {
-  /** The rows with a weight at this index, which is unsigned; none if none has. */
+  /** Returns the postings of a dimension (unsigned), which may be empty. */
   Postings find(int index);
 
-  /** How many rows have a weight at all. */
+  /** Returns the number of rows with a non-empty vector. */
   int rows();
 }

@@ -1,6 +1,6 @@
 package io.sampo.storage.index.sparse;
 
-/** Of an index at which no row has a weight. */
+/** The empty posting list. */
 record NoPostings() implements Postings {
   static final NoPostings INSTANCE = new NoPostings();
 

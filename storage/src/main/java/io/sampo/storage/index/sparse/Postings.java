@@ -1,25 +1,25 @@
 package io.sampo.storage.index.sparse;
 
 /**
- * The rows with a weight at one index, ascending, and their weights. More rows may come behind
- * those that a reader asks for. Any thread.
+ * The posting list of one sparse dimension: ascending rows and their weights. It may grow beyond a
+ * reader's bound. Thread-safe.
  */
 public interface Postings {
-  /** How many there are. */
+  /** Returns the number of postings. */
   int count();
 
-  /** The row at a position below {@link #count}. */
+  /** Returns the row at a position below {@link #count}. */
   int row(int position);
 
   /**
-   * Adds {@code factor} times the weight of each row to {@code sums[row - first]}, from a position
-   * on and up to the row {@code end}.
+   * Adds {@code factor} times each weight to {@code sums[row - first]}, from {@code position} until
+   * row {@code end} (exclusive).
    *
-   * @return the position of the first row that is not below {@code end}
+   * @return the position of the first row at or after {@code end}
    */
   int add(int position, int end, float factor, float[] sums, int first);
 
-  /** The position of the first row that is not below {@code row}; {@link #count} if all are. */
+  /** Returns the position of the first row at or after {@code row}, or {@link #count}. */
   default int seek(int row) {
     int low = 0;
     int high = count();

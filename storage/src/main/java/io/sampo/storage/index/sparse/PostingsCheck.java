@@ -13,7 +13,7 @@ public final class PostingsCheck {
 
   private PostingsCheck() {}
 
-  /** Whether every posting list is within the file and ascends through rows that exist. */
+  /** Returns true if every posting list is within the file, sorted, and refers to existing rows. */
   public static boolean isValid(MemorySegment file, int rows) {
     long end = file.byteSize() - TRAILER_BYTES;
     long directory = end < 0 ? -1 : end - Integer.toUnsignedLong(file.get(INT, end)) * ENTRY;

@@ -8,13 +8,13 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 
-/// The inverted index of a sealed segment, mapped from its file. Little-endian:
+/// The sparse inverted index of a sealed segment, mapped from its file. Little-endian:
 ///
-/// | bytes | hold |
+/// | bytes | content |
 /// |---|---|
-/// | 8 for each weight | for each index, ascending: its rows as 4 bytes each, then their weights as float32 |
-/// | 16 for each index | the index, how many rows it has, where they begin (8 bytes) |
-/// | 8 | how many indices there are, how many rows have a weight |
+/// | 8 per posting | per dimension, ascending: its 4-byte rows, then their float32 weights |
+/// | 16 per dimension | the dimension index, its posting count, its 8-byte offset |
+/// | 8 | the number of dimensions and the number of non-empty rows |
 public final class PostingsFile implements InvertedIndex {
   static final int ENTRY = 16;
   private static final int TRAILER = 8;
@@ -32,7 +32,7 @@ public final class PostingsFile implements InvertedIndex {
   private final int rows;
   private final long directory;
 
-  /** Of a file that is sealed. */
+  /** Wraps a sealed file. */
   PostingsFile(AppendFile file) {
     this.file = file;
     memory = file.whole();

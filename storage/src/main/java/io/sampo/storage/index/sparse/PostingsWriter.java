@@ -12,11 +12,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Writes the {@link PostingsFile} of rows that come no more: as many indices at a time as fit into
- * a buffer, each time in one walk through all rows. One thread.
+ * Writes the {@link PostingsFile} of a sealed segment. Each pass over the rows collects as many
+ * dimensions as fit in a buffer. Not thread-safe.
  */
 public final class PostingsWriter {
-  /** Of postings in one walk, unless a single index has more. */
+  /** Buffer size per pass, exceeded only if a single posting list is larger. */
   private static final long BUFFER_BYTES = 128L << 20;
 
   private static final long POSTING_BYTES = Integer.BYTES + Float.BYTES;
@@ -26,10 +26,10 @@ public final class PostingsWriter {
   private final long bufferBytes;
   private final IndexCounts counts;
 
-  /** By place: the next free one of its rows in the buffer, or {@code -1} in another walk. */
+  /** Per hash slot, the next write offset in the buffer, or {@code -1} if not in this pass. */
   private long[] next = {};
 
-  /** Rows with a weight. */
+  /** Number of rows with a non-empty vector. */
   private int weighted;
 
   PostingsWriter(SparseRows rows, int rowCount, long bufferBytes, Reservation memory) {
@@ -39,7 +39,7 @@ public final class PostingsWriter {
     this.bufferBytes = bufferBytes;
   }
 
-  /** Of the rows below {@code rowCount}. */
+  /** Writes the index of the rows below {@code rowCount}. */
   public static PostingsFile write(
       Disk disk, Path path, SparseRows rows, int rowCount, Reservation memory) {
     var writer = new PostingsWriter(rows, rowCount, BUFFER_BYTES, memory);

@@ -1,6 +1,6 @@
 /**
- * Inverted indexes of sparse vectors: which rows of a segment have a weight at an index, and which.
- * Must not know filters, segments or points.
+ * Inverted indexes of sparse vectors, which map each dimension to rows and weights. Must not depend
+ * on filters, segments or points.
  */
 @NullMarked
 package io.sampo.storage.index.sparse;
