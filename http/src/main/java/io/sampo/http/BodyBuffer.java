@@ -11,8 +11,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A body that arrives or is decompressed in parts. It reserves memory as it grows, so a body of
- * unknown length holds no more than it needs. One thread at a time.
+ * Accumulates a request body as it arrives or is decompressed. It reserves memory as it grows, so a
+ * body of unknown length holds only what it needs. Not thread-safe.
  */
 final class BodyBuffer {
   private static final int FIRST_BYTES = 16 << 10;
@@ -52,7 +52,7 @@ final class BodyBuffer {
     return this;
   }
 
-  /** Reads all there is. */
+  /** Appends the stream's remaining bytes. */
   BodyBuffer append(InputStream in) throws IOException {
     while (true) {
       if (size == maxBytes) {

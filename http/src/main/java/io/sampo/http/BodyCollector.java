@@ -73,7 +73,8 @@ final class BodyCollector {
         .runFold(
             new BodyBuffer(announced, maxBytes, memory),
             (buffer, chunk) -> {
-              if (buffer.isUntouched()) { // later chunks of a client are like its first
+              // a client's later chunks are usually as large as its first
+              if (buffer.isUntouched()) {
                 memory.shrink(Math.max(0, chunkAllowance(request) - chunk.length()));
               }
               return buffer.append(chunk);

@@ -4,9 +4,9 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
-/** Whether pages from elsewhere may call: anybody, any method, any header, no cookies. */
+/** The CORS policy. If enabled, it allows any origin, method and header, but no credentials. */
 record Cors(boolean enabled) {
-  /** Whether a browser asks if it may ask. */
+  /** Returns true for a CORS preflight request. */
   boolean isPreflight(HttpRequest request) {
     return enabled
         && request.method().name().equals("OPTIONS")
@@ -14,7 +14,7 @@ record Cors(boolean enabled) {
         && request.getHeader("access-control-request-method").isPresent();
   }
 
-  /** The response as the page may read it. */
+  /** Adds the CORS headers to the response of a cross-origin request. */
   HttpResponse allow(HttpRequest request, HttpResponse response) {
     if (!enabled || request.getHeader("origin").isEmpty()) {
       return response;

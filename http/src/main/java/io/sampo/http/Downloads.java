@@ -23,7 +23,7 @@ import org.apache.pekko.stream.javadsl.StreamConverters;
  * can resume a download (RFC 9110, section 14). Any other {@code Range} gets the whole file.
  */
 final class Downloads {
-  /** Of a file, read and sent at a time. */
+  /** Bytes of a file that are read and sent at a time. */
   private static final int CHUNK_BYTES = 128 << 10;
 
   private static final Pattern ONE_RANGE =
@@ -111,7 +111,10 @@ final class Downloads {
                 StreamConverters.fromInputStream(open::get, CHUNK_BYTES)));
   }
 
-  /** Headers hold only ASCII; the client knows the real name anyway. */
+  /**
+   * Quotes a file name for a header. Non-ASCII characters are replaced; the client already knows
+   * the real name.
+   */
   private static String quoted(String name) {
     return '"' + name.replaceAll("[^ -~]|[\"\\\\]", "_") + '"';
   }

@@ -24,8 +24,8 @@ import org.apache.pekko.util.ByteString;
 import org.brotli.dec.BrotliInputStream;
 
 /**
- * Content encodings of whole bodies. All are read; answers are written in those that the JDK
- * writes, which every client knows.
+ * HTTP content encodings. All are accepted in requests. Responses use only gzip and deflate, which
+ * the JDK provides and every client supports.
  */
 enum Encodings {
   GZIP,
@@ -35,12 +35,12 @@ enum Encodings {
 
   private static final int BUFFER_BYTES = 8 << 10;
 
-  /** The name in headers. */
+  /** Returns the encoding's name in HTTP headers. */
   String token() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** The one that a client would like best, if it takes any. */
+  /** Selects a response encoding from an {@code Accept-Encoding} header, preferring gzip. */
   static Optional<Encodings> accepted(String acceptEncoding) {
     Encodings found = null;
     for (var item : acceptEncoding.split(",")) {
@@ -55,7 +55,7 @@ enum Encodings {
     return Optional.ofNullable(found);
   }
 
-  /** What a request says its body is encoded with; empty = nothing. */
+  /** Parses a {@code Content-Encoding} header. Empty means that the body is not encoded. */
   static Optional<Encodings> ofRequest(String contentEncoding) {
     if (contentEncoding.isBlank() || contentEncoding.strip().equalsIgnoreCase("identity")) {
       return Optional.empty();
@@ -77,7 +77,7 @@ enum Encodings {
     return this == GZIP || this == DEFLATE;
   }
 
-  /** Compresses quickly rather than well: answers are read once. */
+  /** Compresses a body at the fastest level, because a response is read only once. */
   byte[] encode(byte[] body) {
     var bytes = new ByteArrayOutputStream(body.length / 4 + 64);
     try (var out = encoder(bytes)) {
@@ -88,7 +88,7 @@ enum Encodings {
     return bytes.toByteArray();
   }
 
-  /** The same for a body that is streamed. */
+  /** Returns a flow that compresses a streamed body. */
   Flow<ByteString, ByteString, NotUsed> compression() {
     return switch (this) {
       case GZIP -> Compression.gzip(Deflater.BEST_SPEED);
@@ -112,7 +112,7 @@ enum Encodings {
     }
   }
 
-  /** Owns its compressor, and gives its memory back. */
+  /** A deflate stream that frees its native compressor on close. */
   private static final class QuickDeflate extends DeflaterOutputStream {
     QuickDeflate(OutputStream out) {
       super(out, new Deflater(Deflater.BEST_SPEED), BUFFER_BYTES);
@@ -125,7 +125,7 @@ enum Encodings {
     }
   }
 
-  /** The body as it was; no more of it is ever made than the buffer takes. */
+  /** Decompresses a body into the buffer, whose limit bounds the output. */
   byte[] decode(byte[] body, BodyBuffer to) {
     try (var in = decoder(body)) {
       return to.append(in).bytes();
@@ -144,7 +144,7 @@ enum Encodings {
     };
   }
 
-  /** Owns its decompressor, and gives its memory back. */
+  /** An inflate stream that frees its native decompressor on close. */
   private static final class Inflate extends InflaterInputStream {
     Inflate(InputStream in, boolean bare) {
       super(in, new Inflater(bare), BUFFER_BYTES);
@@ -157,7 +157,10 @@ enum Encodings {
     }
   }
 
-  /** Whether it begins as RFC 1950 says; some clients leave that out and send the bare stream. */
+  /**
+   * Returns true if the body has a zlib header (RFC 1950). Some clients send raw deflate data
+   * instead.
+   */
   private static boolean hasZlibHead(byte[] body) {
     return body.length > 1
         && (body[0] & 0x0F) == Deflater.DEFLATED

@@ -18,10 +18,9 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * A multipart form as it streams in: what is written to the disk is read from the connection, and
- * no more.
+ * Streams a multipart form to disk with backpressure.
  *
- * @param silence how long a client may send nothing
+ * @param silence idle timeout of the client
  */
 record FormUpload(HttpRequest request, Duration silence, Materializer materializer)
     implements Upload {
@@ -41,7 +40,7 @@ record FormUpload(HttpRequest request, Duration silence, Materializer materializ
   }
 
   private CompletionStage<Integer> save(Multipart.FormData form, String field, Path file) {
-    @SuppressWarnings("unchecked") // the parts of a form are parts of a form
+    @SuppressWarnings("unchecked") // the Java API declares the parts with a wildcard type
     var parts = (Source<Multipart.FormData.BodyPart, Object>) form.getParts();
     return parts
         .mapAsync(

@@ -16,10 +16,9 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 
 /**
- * Stands between a connection and what answers its requests, and ends it when nobody has asked for
- * anything in some time. While a request is being answered, silence is no reason: the library's own
- * limit would cut the connection under work that goes on. Where a server is about to stop, clients
- * are told to send nothing more: a request that came as the connection is closed would be lost.
+ * A stream stage that closes idle HTTP connections. Unlike Pekko's idle timeout, it does not fire
+ * while a request is being processed. During shutdown it adds {@code Connection: close} to
+ * responses, so that clients do not send a request on a connection that is about to close.
  */
 final class IdleConnections
     extends GraphStage<BidiShape<HttpRequest, HttpRequest, HttpResponse, HttpResponse>> {
@@ -33,8 +32,8 @@ final class IdleConnections
   private final BooleanSupplier kept;
 
   /**
-   * @param limit of silence
-   * @param kept whether connections are kept for further requests
+   * @param limit the idle timeout
+   * @param kept whether connections stay open for further requests
    */
   IdleConnections(Duration limit, BooleanSupplier kept) {
     this.limit = limit;

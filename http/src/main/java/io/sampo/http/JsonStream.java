@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The text of a JSON value that comes in pages. One page is in memory at a time, and its bytes are
- * reserved as they are written. One thread at a time.
+ * Serializes a paged JSON value. One page is in memory at a time, and its bytes are reserved as
+ * they are written. Not thread-safe.
  */
 final class JsonStream {
   private static final Logger LOG = LoggerFactory.getLogger(JsonStream.class);
@@ -65,17 +65,17 @@ final class JsonStream {
     }
   }
 
-  /** Whether the first page is the only one. */
+  /** Returns true if the first page is the only one. */
   boolean isComplete() {
     return next == null;
   }
 
-  /** The text of the first page. */
+  /** Returns the serialized first page. */
   ByteString text() {
     return chunks.stream().reduce(ByteString.emptyByteString(), ByteString::concat);
   }
 
-  /** All pages. If one cannot be loaded the stream fails, which closes the connection. */
+  /** Streams all pages. If one cannot be loaded, the stream fails and the connection is closed. */
   Source<ByteString, NotUsed> source() {
     long headroom = Math.max(0, HEADROOM_BYTES - memory.bytes());
     memory.grow(headroom);

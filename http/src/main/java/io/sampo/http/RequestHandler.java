@@ -39,9 +39,12 @@ import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.stream.Materializer;
 import org.jspecify.annotations.Nullable;
 
-/** From a request to its response: route, body, endpoint, envelope. Any thread. */
+/**
+ * Handles an HTTP request: routing, authentication, reading the body, calling the endpoint and
+ * building the response. Thread-safe.
+ */
 final class RequestHandler {
-  /** The lowest status that says that a request failed. */
+  /** The lowest HTTP status that counts as a failure. */
   private static final int FIRST_FAILURE = 400;
 
   private final RestSettings settings;
@@ -117,7 +120,7 @@ final class RequestHandler {
                 });
   }
 
-  /** A request of a client that is let in. */
+  /** An authenticated request with its route and memory reservation. */
   private record Asked(
       HttpRequest request,
       Target target,
@@ -181,7 +184,7 @@ final class RequestHandler {
             });
   }
 
-  /** An answer that needs nothing of the body. */
+  /** Completes a request with a response that does not depend on its body. */
   private CompletionStage<HttpResponse> done(
       HttpRequest request, Optional<String> route, HttpResponse answer, long start) {
     return done(request, route, null, answer, start);
@@ -282,7 +285,8 @@ final class RequestHandler {
                 .collect(asked.request(), asked.memory())
                 .thenComposeAsync(
                     body -> asked.answer(body, Upload.NONE),
-                    // Not said, a stage that comes from Scala would take the JVM's common pool.
+                    // Without an explicit executor, a Scala-backed stage would use the JVM's common
+                    // pool.
                     system.executionContext()));
   }
 
@@ -304,7 +308,10 @@ final class RequestHandler {
     return bodies.discard(asked.request(), asked.memory()).thenCompose(_ -> fail(failure));
   }
 
-  /** A client without rights gets none of the budget, so its chunks are not read. */
+  /**
+   * Discards the body of an unauthorized request. Such a client gets no memory budget, so a chunked
+   * body is not read.
+   */
   private CompletionStage<?> discardUnadmitted(HttpRequest request) {
     return request.entity().isChunked()
         ? CompletableFuture.completedFuture(null)
@@ -315,7 +322,7 @@ final class RequestHandler {
     return settings.memory().open(MemoryBudget.Use.REQUEST);
   }
 
-  /** The same response, which closes the reservation of its request when it has been sent. */
+  /** Wraps the response so that the request's reservation is closed once it has been sent. */
   private static HttpResponse releasing(HttpResponse response, Reservation memory) {
     var entity = response.entity();
     if (entity.isChunked()) {
@@ -332,7 +339,7 @@ final class RequestHandler {
     return response;
   }
 
-  /** The target as it was sent: Pekko's own reading of it has already decoded and merged. */
+  /** Returns the raw request target. Pekko's parsed URI is already decoded and normalized. */
   private static String rawTarget(HttpRequest request) {
     return request
         .getHeader(RawRequestURI.class)

@@ -25,12 +25,12 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers and errors as responses: envelope, compression, status.
+ * Builds HTTP responses from results and errors: envelope, compression and status.
  *
- * @param usage of the one request that is answered; {@code null} = none is told
+ * @param usage the request's hardware usage, or {@code null} if it is not reported
  */
 record Responses(LongSupplier nanoClock, @Nullable UsageAccount usage) {
-  /** Smaller answers are not worth compressing. */
+  /** Smaller responses are not worth compressing. */
   private static final int MIN_COMPRESSED_BYTES = 1 << 10;
 
   /** Compressing copies the text twice, so a longer result is compressed chunk by chunk. */
@@ -110,7 +110,7 @@ record Responses(LongSupplier nanoClock, @Nullable UsageAccount usage) {
         : response;
   }
 
-  /** What follows the result in the envelope. */
+  /** Writes the part of the envelope that follows the result. */
   private void end(long start, JsonGenerator out) throws IOException {
     out.writeStringField("status", "ok");
     out.writeNumberField("time", seconds(start));
@@ -180,7 +180,7 @@ record Responses(LongSupplier nanoClock, @Nullable UsageAccount usage) {
         : request.getHeader("accept-encoding").flatMap(h -> Encodings.accepted(h.value()));
   }
 
-  /** Who is not let in is told so in plain text. */
+  /** Returns a plain-text response, as used for authentication errors. */
   static HttpResponse plain(StatusCode status, String text) {
     return HttpResponse.create()
         .withStatus(status)

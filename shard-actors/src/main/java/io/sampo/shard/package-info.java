@@ -1,6 +1,6 @@
 /**
- * One shard replica and its set: a persistent actor whose state machine is the replica state. Knows
- * the storage engine, and must not know transfers or how peers agree.
+ * Shard replicas and their replication. Each replica is a persistent actor whose FSM is the replica
+ * state. Knows the storage engine; must not know transfers or consensus.
  */
 @NullMarked
 package io.sampo.shard;

@@ -9,13 +9,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * The order to give a replica the frozen files of another one in the place of its own.
+ * A request to replace a replica's files with the frozen files of another shard.
  *
- * @param wanted whether it is still to have them, asked when it is closed
- * @param done completes when it has them and serves as before, or fails and nothing has changed
+ * @param wanted checked after the replica is closed; false cancels the request
+ * @param done completes when the replica serves the new files, or fails if nothing was changed
  */
 record Adoption(Path frozen, BooleanSupplier wanted, CompletableFuture<Void> done) {
-  /** Puts the files in place, while the replica is closed. Blocks. */
+  /** Swaps the files while the replica is closed. Blocks. */
   void carryOut(EngineFactory engines, Path folder) {
     if (!wanted.getAsBoolean()) {
       done.completeExceptionally(
@@ -30,7 +30,10 @@ record Adoption(Path frozen, BooleanSupplier wanted, CompletableFuture<Void> don
     }
   }
 
-  /** It is done when the replica has settled; one that failed stays so. */
+  /**
+   * Completes the request when the reopened replica has reached its state. An earlier failure is
+   * kept.
+   */
   void end(CompletionStage<Void> settled) {
     settled.whenComplete(
         (_, failure) -> {
@@ -42,7 +45,7 @@ record Adoption(Path frozen, BooleanSupplier wanted, CompletableFuture<Void> don
         });
   }
 
-  /** The replica is closed for good. */
+  /** Fails the request because the replica is closing. */
   void giveUp() {
     done.completeExceptionally(
         new RefusedException(new Refusal.ShardUnavailable("the shard is closing")));

@@ -19,15 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies logged operations to the engine, one after the other in log order, on a shared executor.
- * After the engine failed once it applies nothing more: what comes later fails, and the log brings
- * it back when the engine is opened anew.
+ * Applies logged operations to the engine in WAL order, on a shared executor. After an engine
+ * failure all later operations fail; they are replayed from the WAL when the engine is reopened.
  */
 final class ApplyWorker {
-  /** What may wait to be applied before the actor logs the next piece of a large update. */
+  /** Backlog above which the actor waits before it logs the next chunk of a large update. */
   static final long MAX_BACKLOG_BYTES = 64L << 20;
 
-  /** After so many bytes the thread goes to other replicas that wait for one. */
+  /** After applying this many bytes, the worker yields its thread to other replicas. */
   private static final long TURN_BYTES = 1L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(ApplyWorker.class);
@@ -46,10 +45,10 @@ final class ApplyWorker {
   private record Task(long bytes, Runnable work) {}
 
   /**
-   * What it needs besides the engine.
+   * Dependencies of the worker other than the engine.
    *
-   * @param folder of the shard, for messages
-   * @param onFailure told when the engine fails, on a thread of the executor
+   * @param folder the shard's directory, for log messages
+   * @param onFailure called on an executor thread when the engine fails
    */
   record Setup(Path folder, Executor executor, Consumer<StorageFailure> onFailure) {}
 
@@ -61,33 +60,36 @@ final class ApplyWorker {
     this.onFailure = setup.onFailure();
   }
 
-  /** The shard's folder, by which the log names the replica. */
+  /** Returns the shard's directory, which identifies the replica in log messages. */
   Path folder() {
     return folder;
   }
 
-  /** Tells the log of an operation that met a bug. */
+  /** Logs that an operation is skipped because applying it hit a bug. */
   void passOver(OperationTaken taken, RuntimeException bug) {
     LOG.error(
         "{}: operation {} cannot be applied and is passed over", folder, taken.operation(), bug);
   }
 
-  /** Applies the operation after all before it, then completes the update. */
+  /** Queues the operation, and completes the update once it is applied. */
   void apply(OperationTaken taken, PendingUpdate update) {
     enqueue(update.bytes(), () -> applyNow(taken, update));
   }
 
-  /** Runs {@code work} when everything handed in before is applied. */
+  /** Runs {@code work} after all previously queued operations are applied. */
   void afterwards(Runnable work) {
     enqueue(0, work);
   }
 
-  /** Operations and other work that wait. */
+  /** Returns the number of queued tasks. */
   synchronized int backlog() {
     return tasks.size();
   }
 
-  /** Whether there is room; if not, {@code retry} runs once there is. */
+  /**
+   * Returns true if the backlog is below its limit. Otherwise runs {@code retry} once it has
+   * shrunk.
+   */
   synchronized boolean hasRoom(Runnable retry) {
     if (backlogBytes < MAX_BACKLOG_BYTES) {
       return true;
@@ -126,12 +128,15 @@ final class ApplyWorker {
     }
   }
 
-  /** Applies it on the caller's thread, to which the engine belongs meanwhile. */
+  /** Applies the operation on the calling thread, which must have exclusive use of the engine. */
   Optional<Refusal> applyHere(OperationTaken taken) {
     return errors.contain(() -> engine.apply(taken.operation(), taken.stamp(), taken.update()));
   }
 
-  /** What the work gives for all that is stored at this moment. */
+  /**
+   * Runs {@code work} on the calling thread against all points stored so far, including deferred
+   * ones.
+   */
   <T> T resolveHere(Function<LocalView, T> work) {
     return errors.contain(() -> work.apply(engine.view().stored()));
   }

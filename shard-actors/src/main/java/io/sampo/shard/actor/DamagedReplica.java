@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * A replica whose data are not opened: everything asked of it is refused with the reason. Others
- * answer in its place where there are any.
+ * Stands in for a replica whose data cannot be opened, and rejects every request with the reason.
+ * Reads go to other replicas if there are any.
  */
 record DamagedReplica(ReplicaState state, String why) implements ReplicaHandle {
   private RefusedException refused(String operation) {
@@ -35,7 +35,7 @@ record DamagedReplica(ReplicaState state, String why) implements ReplicaHandle {
     return Optional.of(why);
   }
 
-  /** None: others are asked first. */
+  /** Returns no view, so that reads try other replicas first. */
   @Override
   public Optional<LocalView> view() {
     return Optional.empty();

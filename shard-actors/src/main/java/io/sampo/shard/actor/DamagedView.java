@@ -8,9 +8,12 @@ import io.sampo.storage.shard.ShardRead;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A shard that no replica can show: each question is refused with its name and the reason. */
+/**
+ * The view of a shard without a usable replica. Every read fails with the operation's name and the
+ * reason.
+ */
 record DamagedView(String why) implements LocalView {
-  /** As the reference words it, with both blanks. */
+  /** Formats the error exactly as Qdrant does, including the two spaces. */
   static String text(String operation, String why) {
     return "Failed to %s,  %s".formatted(operation, why);
   }

@@ -6,9 +6,9 @@ import io.sampo.storage.schema.CollectionConfig;
 import java.nio.file.Path;
 
 /**
- * A replica that this peer is to have, by agreement of all peers.
+ * A replica that the committed metadata assigns to this peer.
  *
- * @param alone whether it is its shard's only one, so that nobody can have more
+ * @param alone whether it is the shard's only replica, so that no other can be ahead of it
  */
 public record DesiredReplica(
     ReplicaId id, Path folder, CollectionConfig config, ReplicaState state, boolean alone) {}

@@ -11,22 +11,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The flushes of one replica's engine, one at a time: when one is due, the machine's state that is
- * kept with it, and what of the log is not needed after it. Of the replica's actor.
+ * Schedules the flushes of one replica's engine, one at a time. Each flush stores the replica's FSM
+ * state and allows the WAL to be truncated. Confined to the replica's actor.
  */
 final class FlushCycle {
   private static final Logger LOG = LoggerFactory.getLogger(FlushCycle.class);
 
-  /** How a flush ended. */
+  /** The result of a flush. */
   sealed interface Outcome {
     /**
-     * All up to the operation is durable.
+     * All operations up to {@code operation} are durable.
      *
-     * @param state as it was kept
+     * @param state the FSM state stored with the flush
      */
     record Flushed(Replica state, long operation) implements Outcome {}
 
-    /** The log is still needed. */
+    /** The flush failed, so the WAL cannot be truncated. */
     record Failed(Throwable why) implements Outcome {}
   }
 
@@ -38,13 +38,13 @@ final class FlushCycle {
   private boolean flushing;
   private long bytesSinceFlush;
 
-  /** As it was kept with the last flush. */
+  /** The FSM state stored with the last flush. */
   private Replica flushed;
 
   /**
-   * Begins with what the engine keeps.
+   * Starts from the FSM state that the engine has stored.
    *
-   * @param onOutcome told on the thread on which the engine ends a flush
+   * @param onOutcome called on the thread on which the engine completes a flush
    */
   FlushCycle(LocalReplica replica, ReplicaSettings settings, Consumer<Outcome> onOutcome) {
     this.replica = replica;
@@ -54,32 +54,35 @@ final class FlushCycle {
     this.flushed = ReplicaBytes.read(replica.engine().replicaState());
   }
 
-  /** The actor begins to live: what a life before has begun is its own. */
+  /**
+   * Resets the cycle when the actor starts or restarts, ignoring any flush of its previous
+   * incarnation.
+   */
   void begin() {
     flushing = false;
   }
 
   /**
-   * A restart after a failed write begins with the state with which this actor began, though the
-   * log may have been truncated since: what was flushed last is as it was before the events that
-   * are left.
+   * Returns the newer of this state and the last flushed one. After a failed write the actor
+   * restarts from its initial state, but the WAL may have been truncated since; the flushed state
+   * is the one that precedes the remaining events.
    */
   Replica newest(Replica state) {
     return state.lastOperation() < flushed.lastOperation() ? flushed : state;
   }
 
-  /** So much more is logged; says whether a flush is due at once. */
+  /** Counts logged bytes, and returns true if a flush is due now. */
   boolean logged(long bytes) {
     bytesSinceFlush += bytes;
     return bytesSinceFlush > settings.flushAfterBytes();
   }
 
   /**
-   * Starts a flush, unless one runs or nothing is new.
+   * Starts a flush, unless one is running or nothing has changed.
    *
-   * <p>The engine has applied exactly what this state has seen when the worker gets to the flush,
-   * so the log is needed no longer up to the state's last event, also where that is none of the
-   * engine's.
+   * <p>When the worker reaches the flush, the engine has applied exactly the events of this state.
+   * The WAL can therefore be truncated up to the state's last event, even if that event is not an
+   * engine operation.
    */
   void flush(Replica state) {
     if (flushing || state.lastOperation() == flushed.lastOperation()) {
@@ -113,7 +116,7 @@ final class FlushCycle {
     return millis;
   }
 
-  /** The flush ended; after a good one the log may go up to what is durable. */
+  /** Handles the end of a flush. After a successful one, truncates the WAL. */
   void ended(Outcome outcome) {
     flushing = false;
     switch (outcome) {
@@ -125,12 +128,12 @@ final class FlushCycle {
     }
   }
 
-  /** Flushes what there is before the end; {@code done} runs also when that fails. */
+  /** Runs the final flush before shutdown. {@code done} runs even if it fails. */
   void flushLast(Replica state, Runnable done) {
     flushBehind(state, flush -> flush.whenComplete((_, _) -> done.run()));
   }
 
-  /** Freezes what this state has seen, with the state. */
+  /** Freezes the engine's files at this state, and stores the state with them. */
   CompletionStage<FrozenFiles> freeze(Replica state, Path folder) {
     var bytes = ReplicaBytes.write(state);
     var frozen = new CompletableFuture<CompletionStage<FrozenFiles>>();
@@ -138,7 +141,7 @@ final class FlushCycle {
     return frozen.thenCompose(stage -> stage);
   }
 
-  /** When the worker has applied all that was handed in before. */
+  /** Flushes after the worker has applied all previously queued operations. */
   private void flushBehind(Replica state, Consumer<CompletionStage<Long>> then) {
     var bytes = ReplicaBytes.write(state);
     worker.afterwards(() -> then.accept(replica.engine().flush(bytes)));

@@ -9,10 +9,11 @@ import io.sampo.storage.operation.OperationSize;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds in a replica's log what another replica lacks. Blocks while it reads. */
+/** Reads from a replica's WAL the operations that another replica is missing. Blocks. */
 record HistoryReader(OperationHistory history) {
   /**
-   * What {@code replica} has and {@code known} has not; at least one operation, if there is any.
+   * Returns the operations that {@code replica} has and {@code known} lacks; at least one, if any
+   * exist.
    */
   Missing missing(String persistenceId, Replica replica, VersionVector known, long mostBytes) {
     if (known.covers(replica.versionVector())) {

@@ -8,13 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica of this peer, between its first order and its removal: what is desired, how far the
- * host has got with it, and how often that failed. Of the host's thread, but for {@link #settle}
- * and {@link #fail}.
+ * The host's bookkeeping for one local replica: its desired state, its lifecycle stage and its
+ * failure count. Confined to the host's thread, except for {@link #settle} and {@link #fail}.
  */
 final class HostedReplica {
 
-  /** What the host is about to do with it, or has done. */
+  /** The lifecycle stage of a replica in the host. */
   enum Stage {
     OPENING,
     RUNNING,
@@ -33,16 +32,16 @@ final class HostedReplica {
   private int failures;
   private @Nullable Throwable failure;
 
-  /** Its damaged data were removed, so that it begins anew. */
+  /** True if its damaged data was deleted so that it can start empty. */
   private boolean cleared;
 
-  /** It was wanted again while it was removed. */
+  /** True if it was assigned to this peer again while it was being removed. */
   private boolean again;
 
-  /** It is stopped for this. */
+  /** The file replacement for which the replica is being stopped. */
   private @Nullable Adoption adoption;
 
-  /** Completes when the replica is in the state that was desired first. */
+  /** Completes when the replica first reaches its desired state. */
   private volatile CompletableFuture<Void> settled = new CompletableFuture<>();
 
   HostedReplica(DesiredReplica desired) {
@@ -69,13 +68,13 @@ final class HostedReplica {
     return wanted;
   }
 
-  /** It is wanted still, maybe otherwise. */
+  /** Updates the desired state and configuration. */
   void desired(DesiredReplica next) {
     desired = next;
     cleared &= !next.state().isUpdateTruth();
   }
 
-  /** It is wanted again, and is still to be removed before. */
+  /** Records that the replica is assigned again. Its removal still completes first. */
   void desireAgain(DesiredReplica next) {
     desired = next;
     again = true;
@@ -83,9 +82,9 @@ final class HostedReplica {
   }
 
   /**
-   * It is not wanted any more.
+   * Marks the replica as no longer assigned to this peer.
    *
-   * @return whether it was until now
+   * @return whether it was assigned until now
    */
   boolean unwant() {
     boolean before = wanted;
@@ -95,9 +94,9 @@ final class HostedReplica {
   }
 
   /**
-   * It was removed.
+   * Called after the removal.
    *
-   * @return whether it is wanted nevertheless, so that it begins anew
+   * @return whether the replica was assigned again and must be recreated
    */
   boolean comeBack() {
     wanted |= again;
@@ -106,8 +105,8 @@ final class HostedReplica {
   }
 
   /**
-   * Whether its damaged data are to be removed, because others give it all it lacks before it
-   * serves; once, until it had all again.
+   * Returns true if the damaged data may be deleted because a transfer will refill the replica.
+   * This is allowed once, until the replica has been in sync again.
    */
   boolean mayClear() {
     return !cleared
@@ -115,27 +114,29 @@ final class HostedReplica {
         && (desired.state() == ReplicaState.RECOVERY || desired.state() == ReplicaState.PARTIAL);
   }
 
-  /** Its damaged data are removed now. */
+  /** Records that the damaged data is being deleted. */
   void clear() {
     cleared = true;
   }
 
-  /** Whether its data are new, so that they cannot be damaged. */
+  /** Returns true if the data was recreated empty, and so cannot be damaged. */
   boolean isCleared() {
     return cleared;
   }
 
-  /** Whether it may be empty though it has a log, see {@link ShardReplica#create}. */
+  /**
+   * Returns true if the replica may be empty although it has a WAL; see {@link
+   * ShardReplica#create}.
+   */
   boolean mayBeginAnew() {
     return !desired.state().isUpdateTruth() && desired.state() != ReplicaState.INITIALIZING;
   }
 
-  /** How often it failed. */
   int failures() {
     return failures;
   }
 
-  /** Why the current attempt to open it has failed. */
+  /** Returns the cause if the current attempt to open the replica has failed. */
   Optional<Throwable> failure() {
     return Optional.ofNullable(failure);
   }
@@ -144,7 +145,7 @@ final class HostedReplica {
     failure = cause;
   }
 
-  /** It failed, and waits for so long before the next attempt: longer each time. */
+  /** Records a failure and returns the exponential backoff before the next attempt. */
   Duration pause() {
     stage = Stage.WAITING;
     long pauseMillis =
@@ -153,42 +154,42 @@ final class HostedReplica {
     return Duration.ofMillis(pauseMillis);
   }
 
-  /** It is to get other files once it is closed. */
+  /** Schedules a file replacement for when the replica is closed. */
   void adopt(Adoption wanted) {
     adoption = wanted;
     stage = Stage.STOPPING;
   }
 
-  /** What it was closed for; once. */
+  /** Returns and clears the pending file replacement. */
   Optional<Adoption> takeAdoption() {
     var taken = Optional.ofNullable(adoption);
     adoption = null;
     return taken;
   }
 
-  /** It is opened with other files: who asks from now on is told when it serves with them. */
+  /** Resets {@code settled}, so that later callers wait until the replica serves its new files. */
   void begin() {
     settled = new CompletableFuture<>();
   }
 
-  /** The next attempt: who asks from now on is told how that one ends. */
+  /** Resets a failed {@code settled}, so that later callers get the result of the next attempt. */
   void retry() {
     if (settled.isCompletedExceptionally()) {
       settled = new CompletableFuture<>();
     }
   }
 
-  /** Completes when the replica is in the state that was desired first, or fails with why not. */
+  /** Completes when the replica first reaches its desired state, or fails with the reason. */
   CompletableFuture<Void> settled() {
     return settled;
   }
 
-  /** It is in the state it was desired in, or never will be; any thread. */
+  /** Completes {@code settled}. Thread-safe. */
   void settle() {
     settled.complete(null);
   }
 
-  /** It cannot be opened; any thread. */
+  /** Fails {@code settled} because the replica cannot be opened. Thread-safe. */
   void fail(Throwable why) {
     settled.completeExceptionally(why);
   }

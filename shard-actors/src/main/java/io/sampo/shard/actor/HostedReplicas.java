@@ -13,10 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas that this peer is to have, or has not removed yet. Of the host's thread.
+ * The replicas that are assigned to this peer or are still being removed. Confined to the host's
+ * thread.
  *
- * <p>A folder belongs to one of them at a time: a shard that was made under the name of a former
- * one waits until that is removed.
+ * <p>A directory belongs to one replica at a time: a shard that reuses the name of a deleted one
+ * waits until that one is removed.
  */
 final class HostedReplicas {
   private final Map<ReplicaId, HostedReplica> replicas = new HashMap<>();
@@ -33,23 +34,23 @@ final class HostedReplicas {
     return replicas.remove(id);
   }
 
-  /** All of them, as they are now. */
+  /** Returns a copy of the current replicas. */
   List<HostedReplica> all() {
     return List.copyOf(replicas.values());
   }
 
-  /** All but those. */
+  /** Returns the replicas whose ids are not given. */
   List<HostedReplica> without(Collection<ReplicaId> ids) {
     return replicas.values().stream().filter(replica -> !ids.contains(replica.id())).toList();
   }
 
-  /** Whether another one has that one's folder. */
+  /** Returns true if another replica uses this replica's directory. */
   boolean isFolderTaken(HostedReplica replica) {
     return replicas.values().stream()
         .anyMatch(other -> other != replica && hasFolderOf(other, replica));
   }
 
-  /** One that waits for the folder of that one, which is removed. */
+  /** Returns a replica that is waiting for the directory of the removed one. */
   Optional<HostedReplica> waitsForFolderOf(HostedReplica removed) {
     return replicas.values().stream()
         .filter(other -> other.stage() == Stage.WAITING && hasFolderOf(other, removed))
@@ -61,8 +62,8 @@ final class HostedReplicas {
   }
 
   /**
-   * Completes {@code outcome} when each of those is settled, fails it with one that cannot be
-   * opened or is not here (any more).
+   * Completes {@code outcome} when all given replicas have reached their state. Fails it if one
+   * cannot be opened or is not hosted here.
    */
   void whenSettled(List<ReplicaId> ids, CompletableFuture<Void> outcome) {
     CompletableFuture.allOf(ids.stream().map(this::settled).toArray(CompletableFuture[]::new))
@@ -76,7 +77,7 @@ final class HostedReplicas {
             });
   }
 
-  /** Completes {@code outcome} when each of those has settled or failed. */
+  /** Completes {@code outcome} when each given replica has reached its state or failed. */
   void whenSettledOrFailed(List<ReplicaId> ids, CompletableFuture<Void> outcome) {
     CompletableFuture.allOf(ids.stream().map(this::settled).toArray(CompletableFuture[]::new))
         .whenComplete((_, _) -> outcome.complete(null));

@@ -34,14 +34,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stays of a replica while its actor and engine come and go: the queue of updates, the state
- * that was published last, and who serves them now.
+ * The part of a local replica that outlives restarts of its actor and engine: the update queue, the
+ * last published state, and references to the current actor and engine.
  */
 final class LocalReplica implements ReplicaHandle {
   private static final Refusal CLOSED =
       new Refusal.ShardUnavailable("the shard is not open, or is being closed");
 
-  /** A disk may be slow; nobody waits for ever. */
+  /** Timeout of a request to the actor; long enough for a slow disk. */
   private static final Duration LONGEST_ANSWER = Duration.ofSeconds(30);
 
   private final ReplicaId id;
@@ -52,12 +52,12 @@ final class LocalReplica implements ReplicaHandle {
   private final CompletableFuture<Void> active = new CompletableFuture<>();
   private final CompletableFuture<Void> arrived = new CompletableFuture<>();
 
-  /** One for each question that the actor has not answered yet. */
+  /** Callbacks that fail the pending requests to the actor, one per request. */
   private final Set<Runnable> refusals = ConcurrentHashMap.newKeySet();
 
   private volatile ShardEngine engine;
 
-  /** What is read: a reopened engine lacks the latest writes until the log is replayed. */
+  /** The engine that serves reads. A reopened engine replaces it only after the WAL is replayed. */
   private volatile ShardEngine shown;
 
   private volatile boolean actorEnded;
@@ -72,9 +72,9 @@ final class LocalReplica implements ReplicaHandle {
   private int lastClock;
 
   /**
-   * Who is told of it, and who is asked.
+   * Callbacks and services of the node.
    *
-   * @param readable asked at each read
+   * @param readable checked on every read
    */
   record Surroundings(
       Consumer<ReplicaId> onOpened,
@@ -125,9 +125,9 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   /**
-   * The actor has replayed its log.
+   * Called when the actor has replayed its WAL.
    *
-   * @param self takes what the actor is told
+   * @param self sends a command to the actor
    */
   void started(Replica replica, Consumer<ShardReplica.Command> self) {
     if (replica.state() != ReplicaState.INITIALIZING) {
@@ -142,28 +142,28 @@ final class LocalReplica implements ReplicaHandle {
     surroundings.onOpened().accept(id);
   }
 
-  /** The log ends with this operation now. */
+  /** Records the last operation in the WAL. */
   void logged(long operation) {
     lastOperation = operation;
   }
 
-  /** The actor ends, and another one begins on other files: updates wait for it. */
+  /** Makes updates wait while the actor is restarted on new files. */
   void pause() {
     paused = true;
   }
 
-  /** The actor is gone, and with it the questions in its mailbox. */
+  /** Called when the actor has stopped. Fails the requests left in its mailbox. */
   void ended() {
     actorEnded = true;
     refusals.forEach(Runnable::run);
   }
 
-  /** The actor could not log what others may have. */
+  /** Reports that this replica failed to log a write that other replicas may have. */
   void lacks() {
     surroundings.onLacking().accept(id);
   }
 
-  /** Whether its WAL has ever been replayed, so that it has data to show. */
+  /** Returns true if the WAL has been replayed at least once, so that there is data to read. */
   boolean hasServed() {
     return actor != null;
   }
@@ -192,24 +192,24 @@ final class LocalReplica implements ReplicaHandle {
         : arrived.minimalCompletionStage();
   }
 
-  /** A number for the clock of the actor that starts now: larger than all before it. */
+  /** Returns a clock number for a starting actor, greater than all earlier ones. */
   int nextClock(int atLeast) {
     lastClock = Math.max(lastClock + 1, atLeast);
     return lastClock;
   }
 
-  /** Takes over changed settings of the collection. */
+  /** Applies changed collection settings to the engine. */
   void configure(CollectionConfig config) {
     engine.configure(config);
   }
 
-  /** The engine was opened anew after a failure. */
+  /** Installs the engine that was reopened after a failure. */
   void reopened(ShardEngine fresh, ApplyWorker.Setup applying) {
     engine = fresh;
     worker = new ApplyWorker(fresh, applying);
   }
 
-  /** Nothing goes in any more; what waits fails. */
+  /** Rejects further updates and fails the queued ones. */
   void close(Refusal why) {
     closed = true;
     queue.failAll(why);
@@ -282,7 +282,7 @@ final class LocalReplica implements ReplicaHandle {
     boolean isFirst = queue.offer(update);
     var live = actor;
     if (closed) {
-      queue.failAll(CLOSED); // it was closed meanwhile
+      queue.failAll(CLOSED); // closed concurrently
     } else if (isFirst && live != null) {
       live.accept(new ShardReplica.Command.Drain());
     }

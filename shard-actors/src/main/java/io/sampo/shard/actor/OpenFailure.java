@@ -12,18 +12,21 @@ record OpenFailure(Throwable cause) {
     return cause instanceof StorageException e && e.failure() instanceof StorageFailure.DiskFull;
   }
 
-  /** Whether a retry may succeed: space or file handles are freed, or a volume comes back. */
+  /**
+   * Returns true if a retry may succeed, because space or file handles are freed or a volume
+   * returns.
+   */
   boolean mayPass() {
     return cause instanceof StorageException e && !(e.failure() instanceof StorageFailure.Corrupt);
   }
 
-  /** One line that names the file, if the cause does. */
+  /** Returns the cause as one line. */
   String reason() {
     return Objects.requireNonNullElse(cause.getMessage(), cause.toString())
         .replaceAll("\\R\\s*", " ");
   }
 
-  /** The text for clients, the log and the list of issues. */
+  /** Returns the message for clients, the log and {@code /issues}. */
   String message(ReplicaId id) {
     return "shard %s is set aside because it cannot be opened: %s".formatted(id.shard(), reason());
   }

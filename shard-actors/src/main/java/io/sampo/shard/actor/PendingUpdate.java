@@ -13,10 +13,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * An update between its submission and its end; the futures are completed exactly once.
+ * An update from its submission until it is applied or fails. Each future is completed exactly
+ * once.
  *
- * @param await whether somebody waits until it is applied
- * @param mayBegin asked when it gets its place in the order
+ * @param await whether the client waits until it is applied
+ * @param mayBegin checked when the update is assigned its position in the WAL
  */
 record PendingUpdate(
     Draft draft,
@@ -27,7 +28,7 @@ record PendingUpdate(
     CompletableFuture<Long> applied,
     CompletableFuture<List<Copy>> copies) {
 
-  /** Its futures and their callbacks, its event and its task. */
+  /** Heap overhead of an update: its futures, callbacks, event and task. */
   private static final long OWN_HEAP_BYTES = 1 << 10;
 
   static PendingUpdate of(Draft draft, boolean await, BooleanSupplier mayBegin) {
@@ -60,17 +61,17 @@ record PendingUpdate(
     };
   }
 
-  /** About what it takes on the heap. */
+  /** Estimates the heap that the update occupies. */
   long heapBytes() {
     return OWN_HEAP_BYTES + bytes + size(draft, OperationSize::objectBytes);
   }
 
-  /** About what it takes on the disk when it is applied, at least. */
+  /** Returns a lower estimate of the disk space that applying the update needs. */
   long appliedBytes() {
     return bytes + size(draft, OperationSize::repeatedBytes);
   }
 
-  /** About what they take in the log. */
+  /** Estimates the total WAL size of the updates. */
   static long bytes(List<PendingUpdate> updates) {
     return updates.stream().mapToLong(PendingUpdate::bytes).sum();
   }

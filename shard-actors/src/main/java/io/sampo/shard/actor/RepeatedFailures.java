@@ -8,9 +8,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.JournalProtocol;
 
 /**
- * Lets a persistent actor hear only once that a write has failed. The journal says so for each
- * event, and the first restarts the actor. Pekko would stash the others in its next life and take
- * out one with each command. Commands that are stashed behind them would be late, and overtaken.
+ * Passes only the first failure message of a failed journal write to a persistent actor. The
+ * journal reports a failure per event, and the first restarts the actor. Pekko would stash the rest
+ * in the new incarnation and unstash one per command, which delays and reorders the commands behind
+ * them.
  */
 final class RepeatedFailures extends BehaviorInterceptor<Object, Object> {
   private OptionalInt failedLife = OptionalInt.empty();
@@ -19,8 +20,8 @@ final class RepeatedFailures extends BehaviorInterceptor<Object, Object> {
     super(Object.class);
   }
 
-  /** The same behavior, which must include its supervisors. */
-  @SuppressWarnings("unchecked") // the journal's answers come to it untyped
+  /** Wraps a behavior, which must include its supervisors. */
+  @SuppressWarnings("unchecked") // the journal's responses are untyped
   static <T> Behavior<T> droppedFor(Behavior<T> persistent) {
     return Behaviors.intercept(RepeatedFailures::new, (Behavior<Object>) persistent).narrow();
   }

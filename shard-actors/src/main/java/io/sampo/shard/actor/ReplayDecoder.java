@@ -5,7 +5,7 @@ import io.sampo.storage.journal.ReplayedEvent;
 import org.apache.pekko.persistence.typed.EventAdapter;
 import org.apache.pekko.persistence.typed.EventSeq;
 
-/** Decodes each {@link ReplayedEvent} when the replica gets to it. */
+/** Decodes each {@link ReplayedEvent} only when the replica processes it. */
 final class ReplayDecoder extends EventAdapter<ReplicaEvent, Object> {
   @Override
   public Object toJournal(ReplicaEvent event) {

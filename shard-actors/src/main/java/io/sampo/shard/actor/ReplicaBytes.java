@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 
-/** Binary form of a {@link Replica}, kept by the engine with every flush. */
+/** Binary codec for the {@link Replica} state that the engine stores with every flush. */
 public final class ReplicaBytes {
   private static final byte VERSION = 2;
 
-  /** Knew the newest tick of each clock only. */
+  /** Format version that stored only the latest tick of each clock. */
   private static final byte WITHOUT_GAPS = 1;
 
   private static final int HEAD_BYTES = 1 + 1 + 8 + 8;
@@ -51,7 +51,7 @@ public final class ReplicaBytes {
     return buffer.array();
   }
 
-  /** Whether a replica can adopt the state that came with a copy of a shard. */
+  /** Returns true if the state stored in a shard copy can be decoded and adopted. */
   public static boolean isValid(byte[] bytes) {
     try {
       adopted(new byte[0], bytes);
@@ -61,12 +61,14 @@ public final class ReplicaBytes {
     }
   }
 
-  /** Of the first replica with the points of the second one. */
+  /**
+   * Returns the encoded state of the first replica after it has adopted the points of the second.
+   */
   static byte[] adopted(byte[] own, byte[] other) {
     return write(read(own).adopting(read(other)));
   }
 
-  /** A new replica where there are no bytes yet. */
+  /** Decodes a state. Empty input gives the state of a new replica. */
   static Replica read(byte[] bytes) {
     if (bytes.length == 0) {
       return Replica.NEW;

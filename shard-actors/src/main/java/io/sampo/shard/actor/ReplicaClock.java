@@ -12,14 +12,16 @@ import java.time.InstantSource;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Stamps the operations that begin at one replica. Each life of the replica has a clock number of
- * its own. Of the replica's actor.
+ * Assigns stamps to the operations that originate at one replica. Each incarnation of the replica
+ * has its own clock number. Confined to the replica's actor.
  */
 final class ReplicaClock {
-  /** 2026-01-01. */
+  /** The epoch of clock numbers, 2026-01-01. */
   private static final long CLOCKS_BEGIN_MILLIS = 1_767_225_600_000L;
 
-  /** No process starts twice within it; the numbers last for seventeen years. */
+  /**
+   * Time per clock number. No process restarts faster, and the numbers last for seventeen years.
+   */
   private static final long CLOCK_STEP_MILLIS = 256;
 
   private final PeerId self;
@@ -29,10 +31,9 @@ final class ReplicaClock {
   private Clock clock;
 
   /**
-   * A clock that has not begun.
+   * Creates a clock that has not started.
    *
-   * @param next a number that no life of the replica in this process has had, from the least that
-   *     it may be
+   * @param next maps a minimum to a number that this replica has not used in this process
    */
   ReplicaClock(PeerId self, InstantSource time, IntUnaryOperator next) {
     this.self = self;
@@ -42,8 +43,8 @@ final class ReplicaClock {
   }
 
   /**
-   * Takes a number that no earlier life of this replica has used, also none that forgot its last
-   * ticks: it is counted by the time.
+   * Starts with a number that no earlier incarnation has used. The number is derived from the time,
+   * because an incarnation that crashed may have left no trace in the WAL.
    */
   void begin(Replica state) {
     long now = time.millis() - CLOCKS_BEGIN_MILLIS;
@@ -52,7 +53,7 @@ final class ReplicaClock {
     clock = new Clock(self, next.applyAsInt(Math.max(used + 1, byTime)));
   }
 
-  /** What the machine in that state is told of the draft, which is resolved. */
+  /** Converts a resolved update to an FSM command, stamping it if it is new. */
   ReplicaCommand.Take take(Replica state, Draft draft) {
     long now = shardTime.forWrites(state.latestHlt(), time.millis());
     return switch (draft) {
@@ -60,7 +61,8 @@ final class ReplicaClock {
           new ReplicaCommand.Take(
               ReplicaMachine.stamp(state, clock, now),
               update,
-              update instanceof UpdateOperation.MergePoints); // of a transfer to this replica
+              // forced, because a transfer to this replica sends these
+              update instanceof UpdateOperation.MergePoints);
       case Draft.Copied(var stamp, var update) -> new ReplicaCommand.Take(stamp, update, true);
       case Draft.Local(var update) ->
           new ReplicaCommand.Take(ReplicaMachine.localStamp(state, clock, now), update, true);

@@ -16,9 +16,9 @@ import org.apache.pekko.serialization.ByteBufferSerializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Binary form of replica events in the log. An operation is written straight into the journal's
- * buffer. Manifests: {@code o} an operation, {@code s} a change of state, {@code a} what was
- * adopted, {@code n} a new beginning.
+ * Pekko serializer for replica events in the WAL. Operations are written directly into the
+ * journal's buffer. Manifests: {@code o} operation, {@code s} state change, {@code a} adopted
+ * version vector, {@code n} restart as an empty replica.
  */
 public final class ReplicaEventSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer, ReplayedEvent.Deferring {

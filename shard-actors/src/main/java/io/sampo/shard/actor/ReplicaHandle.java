@@ -18,128 +18,134 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * Access to a replica on this peer, for any thread, without a mailbox between a reader and the
- * data. Stays the same object when the replica's actor or engine is restarted.
+ * Thread-safe access to a local replica. Reads go directly to the data, not through the actor's
+ * mailbox. The handle stays valid when the replica's actor or engine restarts.
  */
 public interface ReplicaHandle {
-  /** The state this replica has now. */
   ReplicaState state();
 
   /**
-   * The data as they are now; empty while the replica's state serves no reads, or while it is not
-   * known whether other replicas have more.
+   * Returns a view for client reads. Empty if the replica's state serves no reads, or if the
+   * replica may be behind others.
    */
   Optional<LocalView> view();
 
   /**
-   * Done, except for a new replica that is open and has not been Active yet: others may know before
-   * it that all have agreed on it, and ask it. Completes when it can answer, or will not.
+   * Completes when the replica can serve reads, or never will. It is pending only for a new
+   * replica: other peers may see it as Active, and send it reads, before it has applied that
+   * change.
    */
   default CompletionStage<Void> arrival() {
     return CompletableFuture.completedStage(null);
   }
 
-  /** The data as they are, whatever the state, for other replicas and for operators. */
+  /** Returns a view regardless of the replica's state, for replication and diagnostics. */
   LocalView data();
 
-  /** Why it answers no question and takes no update, where its data were left out at the start. */
+  /** Returns the reason if the replica was set aside and rejects all requests. */
   default Optional<String> damage() {
     return Optional.empty();
   }
 
-  /** The payload indexes that are not in memory, each with the reason. Cheap. */
+  /** Returns the payload indexes that could not be loaded, each with the reason. Cheap. */
   default Map<JsonPath, String> failedIndexes() {
     return Map.of();
   }
 
-  /** Whether its log is replayed, so that it takes what it is told. */
+  /** Returns true if the WAL is replayed and the replica accepts commands. */
   boolean isOpen();
 
-  /** Whether it is known that no other replica that can be asked has more. */
+  /** Returns true if no reachable replica is known to be ahead of this one. */
   boolean isCaughtUp();
 
   /**
-   * Whether new operations may begin here: the replica has all that was acknowledged, so that its
-   * timestamps are later than theirs.
+   * Returns true if new writes may originate here. The replica then has all acknowledged writes, so
+   * its timestamps are later than theirs.
    */
   boolean leads();
 
   /**
-   * How often its state or a doubt has made it stop to lead. An operation that began in one epoch
-   * and ends in another may be lacking where others became complete meanwhile.
+   * Returns a counter that increases whenever the replica loses the right to lead writes. A write
+   * that spans two epochs may be missing on replicas that became in sync in between.
    */
   int leadershipEpoch();
 
   /**
-   * Hands in an update; the stages say what became of it.
+   * Submits an update. The returned stages report its progress.
    *
-   * @param await whether the caller will wait until it is applied, also by other replicas
+   * @param await whether the caller will wait until all replicas have applied it
    */
   default Submission submit(Draft draft, boolean await) {
     return submit(draft, await, () -> true);
   }
 
   /**
-   * The same for an update that must not begin at any later time.
+   * Submits an update that must not start late.
    *
-   * @param mayBegin asked when the update gets its timestamp; if it says no, the update is refused
-   *     with {@code ShardUnavailable} and nobody has it
+   * @param mayBegin checked when the update gets its timestamp; if false, the update fails with
+   *     {@code ShardUnavailable} and no replica has it
    */
   Submission submit(Draft draft, boolean await, BooleanSupplier mayBegin);
 
-  /** Updates that are not visible yet. */
+  /** Returns the number of updates that are not visible to reads yet. */
   int pendingUpdates();
 
-  /** Figures of the engine. */
+  /** Returns the engine's point counts and status. */
   ShardInfo info();
 
   /**
-   * All that telemetry and metrics tell of the engine. May look at many rows, see {@link
+   * Returns the engine's statistics for telemetry and metrics. May scan many rows; see {@link
    * io.sampo.storage.shard.ShardEngine#figures}.
    */
   ShardFigures figures();
 
   /**
-   * The number in the journal of the last operation that this replica has logged, changes of its
-   * state among them; 0 = none, or its log is not replayed yet.
+   * Returns the sequence number of the last event in the WAL, or 0 if there is none or the WAL is
+   * not replayed yet.
    */
   long lastOperation();
 
-  /** The state of the machine after all that was logged before; fails when the replica closes. */
+  /** Returns the FSM state after all events logged so far. Fails if the replica closes. */
   CompletionStage<Replica> replica();
 
   /**
-   * What somebody lacks who has {@code known}.
+   * Returns the operations that a replica with version vector {@code known} is missing.
    *
-   * @param mostBytes about how much to give at once; one operation may be larger
+   * @param mostBytes approximate size limit; a single operation may exceed it
    */
   CompletionStage<Missing> missing(VersionVector known, long mostBytes);
 
   /**
-   * All that has changed its points since that entry of its own log, repairs too. It gives up where
-   * the replica has changed its state since: it may have been filled anew.
+   * Returns all point changes after the given WAL entry, including repairs. Reports them as
+   * unavailable if the replica's state has changed since, because it may have been refilled.
    */
   CompletionStage<Missing> loggedAfter(long operation, long mostBytes);
 
-  /** Completes when all that was logged before is applied. */
+  /** Completes when all operations logged so far are applied. */
   CompletionStage<Void> settled();
 
-  /** Freezes all that was logged before, see {@link io.sampo.storage.shard.ShardEngine#freeze}. */
+  /**
+   * Freezes the files with all operations logged so far; see {@link
+   * io.sampo.storage.shard.ShardEngine#freeze}.
+   */
   CompletionStage<FrozenFiles> freeze(Path folder);
 
-  /** Logs that its points are those of a replica with that version vector, see {@link Missing}. */
+  /**
+   * Logs that this replica has merged the points of a replica with the given version vector; see
+   * {@link Missing}.
+   */
   CompletionStage<Void> adopt(VersionVector versionVector, long latestHlt);
 
-  /** No other replica has more than this one, or none can be asked. */
+  /** Marks the replica as caught up: no reachable replica is ahead of it. */
   void markCaughtUp();
 
   /**
-   * The same for what was asked in an earlier epoch.
+   * Marks the replica as caught up, based on a check that began in the given epoch.
    *
-   * @return false if there has been a new doubt since; nothing has changed then
+   * @return false, without effect, if the replica was marked stale since
    */
   boolean markCaughtUp(int leadershipEpoch);
 
-  /** Others may have got ahead while this process stood still. */
+  /** Marks the replica as possibly behind, for example after this process was paused. */
   void markStale();
 }

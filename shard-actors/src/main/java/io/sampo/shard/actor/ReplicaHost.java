@@ -25,11 +25,10 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the replicas of this peer what all peers agreed on: opens and starts what is missing, tells
- * each its state, closes and removes what is no longer wanted. A replica whose engine failed is
- * reopened with backoff; one that cannot be opened is set aside, and the others serve. {@link
- * HostedReplica} keeps how far the host has got with one of them, {@link RunningReplicas} the
- * actors.
+ * Reconciles this peer's replicas with the committed metadata: opens missing replicas, sends each
+ * its state, and removes those no longer assigned. A replica whose engine failed is reopened with
+ * backoff; one that cannot be opened is set aside while the others serve. {@link HostedReplica}
+ * tracks the lifecycle of one replica, and {@link RunningReplicas} holds the actors.
  *
  * <pre>
  * wanted -> opening -> running -> (engine failed) -> stopping -> opening ...
@@ -39,33 +38,33 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
 
-  /** What the host is told. */
+  /** Messages to the host. */
   public sealed interface Command {
     /**
-     * These replicas are wanted, no others.
+     * Sets the complete list of replicas that this peer must host.
      *
-     * @param outcome completes when each one is in its state or has been set aside
+     * @param outcome completes when each one has reached its state or has been set aside
      */
     record Want(List<DesiredReplica> replicas, CompletableFuture<Void> outcome)
         implements Command {}
 
     /**
-     * Tells when these replicas are in the state they were wanted in; one that is not wanted (any
-     * more) fails it.
+     * Completes {@code settled} when these replicas have reached their desired states. Fails if one
+     * is not assigned to this peer.
      */
     record Await(List<ReplicaId> replicas, CompletableFuture<Void> settled) implements Command {}
 
     /**
-     * Gives a replica the frozen files of another one in the place of its own. Updates wait
-     * meanwhile, and readers see what was there before.
+     * Replaces a replica's files with the frozen files of another shard. Meanwhile updates wait and
+     * reads see the old data.
      *
-     * @param wanted asked when the replica is closed: if it says no, the replica keeps its own
-     * @param done completes when it serves again with them; fails where nothing has changed
+     * @param wanted checked after the replica is closed; if false, it keeps its own files
+     * @param done completes when the replica serves the new files, or fails if nothing was changed
      */
     record Adopt(ReplicaId id, Path frozen, BooleanSupplier wanted, CompletableFuture<Void> done)
         implements Command {}
 
-    /** Flushes and stops all replicas; {@code done} completes when nothing is open any more. */
+    /** Flushes and stops all replicas; {@code done} completes when all are closed. */
     record Stop(CompletableFuture<Void> done) implements Command {}
   }
 
@@ -89,9 +88,9 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       permits Opened, OpenFailed, Failed, ReplayFailed, Ended, Closed, Removed, Retry {}
 
   /**
-   * What the host needs besides the catalog.
+   * Dependencies of the host.
    *
-   * @param recoveryMode why no replica is opened; empty in normal operation
+   * @param recoveryMode if present, the reason why no replica is opened
    */
   public record Setup(
       EngineFactory engines,
@@ -206,7 +205,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     }
   }
 
-  /** A folder that a former shard still uses is opened when that one is removed. */
+  /** Opens the replica, or waits if a deleted shard still uses its directory. */
   private void open(HostedReplica replica) {
     if (hosted.isFolderTaken(replica)) {
       replica.enter(Stage.WAITING);
@@ -292,8 +291,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   }
 
   /**
-   * Sets the replica aside, and retries where the cause may pass. A replica that met a full disk
-   * while it was serving keeps serving reads instead.
+   * Sets the replica aside, and retries if the cause may be transient. A replica that hit a full
+   * disk while serving keeps serving reads instead.
    */
   private void cannotOpen(HostedReplica replica, Throwable cause) {
     var id = replica.id();

@@ -18,7 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The replicas of this peer by id, for any thread; only {@link ReplicaHost} changes it. */
+/** Thread-safe lookup of this peer's replicas by id. Only {@link ReplicaHost} modifies it. */
 public final class ReplicaRegistry {
   private final Map<ReplicaId, LocalReplica> replicas = new ConcurrentHashMap<>();
   private final Map<ReplicaId, DamagedReplica> leftOut = new ConcurrentHashMap<>();
@@ -28,17 +28,16 @@ public final class ReplicaRegistry {
   private final WriteBacklog backlog;
   private volatile Predicate<ReplicaId> readable = _ -> true;
 
-  /** Without replicas. */
   public ReplicaRegistry() {
     this(SystemScheduler.INSTANCE);
   }
 
-  /** The same in another time. */
+  /** Creates a registry that uses the given scheduler, such as a simulation's. */
   public ReplicaRegistry(Scheduler scheduler) {
     this(scheduler, MemoryBudget.unlimited());
   }
 
-  /** The same with a budget for the writes that are not applied yet. */
+  /** Creates a registry whose unapplied writes count against the memory budget. */
   public ReplicaRegistry(Scheduler scheduler, MemoryBudget memory) {
     this.scheduler = scheduler;
     this.backlog = new WriteBacklog(memory, scheduler);
@@ -48,31 +47,31 @@ public final class ReplicaRegistry {
     return backlog;
   }
 
-  /** The replica, if this peer has opened it or has left it out. */
+  /** Returns the replica if this peer has opened it or set it aside. */
   public Optional<ReplicaHandle> find(ReplicaId id) {
     ReplicaHandle damaged = leftOut.get(id);
     return Optional.ofNullable(damaged == null ? replicas.get(id) : damaged);
   }
 
-  /** All open replicas of this peer, in an order of their ids. */
+  /** Returns all open replicas of this peer. */
   public Map<ReplicaId, ReplicaHandle> all() {
     return Collections.unmodifiableMap(new HashMap<>(replicas));
   }
 
-  /** Is told of each replica whose log is replayed, on the replica's thread. */
+  /** Adds a listener that is called on a replica's thread after its WAL is replayed. */
   public void onOpened(Consumer<ReplicaId> listener) {
     listeners.add(listener);
   }
 
   /**
-   * Is told of each replica that could not log what others may have, on the replica's thread and
-   * before whoever sent it hears so.
+   * Adds a listener for replicas that failed to log a write that others may have. It is called on
+   * the replica's thread, before the sender sees the failure.
    */
   public void onLacking(Consumer<ReplicaId> listener) {
     lacking.add(listener);
   }
 
-  /** Whether a replica may be read now, asked at each read; all may before this is set. */
+  /** Sets the condition that is checked on every read of a replica. By default all reads pass. */
   public void readableIf(Predicate<ReplicaId> condition) {
     readable = condition;
   }
@@ -133,7 +132,7 @@ public final class ReplicaRegistry {
         });
   }
 
-  /** Closes the engine behind all that is still to be applied; completes when it is closed. */
+  /** Closes the engine after all queued operations are applied. */
   CompletionStage<Void> closeEngine(ReplicaId id) {
     var closed = new CompletableFuture<Void>();
     var replica = replicas.get(id);
@@ -162,7 +161,7 @@ public final class ReplicaRegistry {
     }
   }
 
-  /** Closes it and finds it no more. */
+  /** Closes and unregisters the replica. */
   void remove(ReplicaId id, Refusal why) {
     close(id, why);
     leftOut.remove(id);

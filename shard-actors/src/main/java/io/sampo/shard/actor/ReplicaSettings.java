@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 
 /**
- * How a replica runs.
+ * Settings and dependencies of a replica actor.
  *
- * @param flushInterval time between flushes while there is something to flush
- * @param flushAfterBytes logged bytes after which a flush is due at once, so that a restart replays
- *     little
- * @param self the peer in the stamps of new operations
+ * @param flushInterval time between flushes while there are unflushed changes
+ * @param flushAfterBytes logged bytes that trigger an early flush, which bounds the replay after a
+ *     restart
+ * @param self this peer, recorded in the stamps of new operations
  */
 public record ReplicaSettings(
     Duration flushInterval,

@@ -17,9 +17,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
- * The actors of the replicas whose engines are open, as children of the host. A replica is among
- * them until its engine is closed; what is told to one that is not goes nowhere. Of the host's
- * thread.
+ * The host's child actors, one per replica with an open engine. Commands for any other replica are
+ * dropped. Confined to the host's thread.
  */
 final class RunningReplicas {
   private static final String DISPATCHER = "sampo.replica-dispatcher";
@@ -33,11 +32,8 @@ final class RunningReplicas {
   private final Map<ReplicaId, Running> running = new HashMap<>();
 
   /**
-   * None yet.
-   *
-   * @param ended what the host is told when an actor is gone: on desired, for a failed engine, or
-   *     because its log cannot be read
-   * @param replayFailed what the host is told when an actor cannot replay its WAL
+   * @param ended creates the host's message for an actor that has stopped, for any reason
+   * @param replayFailed creates the host's message for an actor that cannot replay its WAL
    */
   RunningReplicas(
       ActorContext<ReplicaHost.Command> context,
@@ -51,9 +47,9 @@ final class RunningReplicas {
   }
 
   /**
-   * Starts the replica on its engine.
+   * Starts the replica's actor on its engine.
    *
-   * @param onFailure told when the engine fails, on a thread of the executor that applies
+   * @param onFailure called on an apply thread when the engine fails
    */
   void start(HostedReplica hosted, ShardEngine engine, Consumer<StorageFailure> onFailure) {
     var id = hosted.id();
@@ -93,7 +89,7 @@ final class RunningReplicas {
     become(hosted, hosted.desired().state());
   }
 
-  /** Tells the replica its state; it is settled then. */
+  /** Sends the replica its committed state, and settles it once the state is logged. */
   void become(HostedReplica hosted, ReplicaState state) {
     var done = new CompletableFuture<ReplicaState>();
     done.thenRun(hosted::settle);
@@ -114,7 +110,7 @@ final class RunningReplicas {
     }
   }
 
-  /** Stops it, flushed; updates wait until it runs again. */
+  /** Flushes and stops the actor. Updates wait until it is started again. */
   void pause(ReplicaId id) {
     var known = running.get(id);
     if (known != null) {
@@ -123,12 +119,12 @@ final class RunningReplicas {
     }
   }
 
-  /** Stops it, flushed. */
+  /** Flushes and stops the actor. */
   void stop(ReplicaId id) {
     tell(id, new ShardReplica.Command.Stop(new CompletableFuture<>()));
   }
 
-  /** Stops it at once. */
+  /** Stops the actor without a flush. */
   void abandon(ReplicaId id) {
     tell(id, new ShardReplica.Command.Abandon());
   }
@@ -148,7 +144,7 @@ final class RunningReplicas {
     }
   }
 
-  /** Its actor is gone and its engine closed. */
+  /** Removes a replica whose actor has stopped and whose engine is closed. */
   void remove(ReplicaId id) {
     var known = running.remove(id);
     if (known != null) {
@@ -156,7 +152,7 @@ final class RunningReplicas {
     }
   }
 
-  /** Whether all engines are closed. */
+  /** Returns true if all engines are closed. */
   boolean isEmpty() {
     return running.isEmpty();
   }

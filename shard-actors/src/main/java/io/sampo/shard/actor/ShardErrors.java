@@ -6,15 +6,15 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 
 /**
- * Errors of the JVM in work on one shard's data. Some concern that shard alone and become
- * exceptions that its owner knows; all others, a lack of memory above all, go up to the thread, and
- * so end the process.
+ * Converts JVM errors that concern only one shard, such as a fault in a mapped file, to exceptions
+ * that the shard can handle. All other errors, especially out-of-memory, propagate and end the
+ * process.
  */
 record ShardErrors(Path folder) {
   <T> T contain(Supplier<T> work) {
     try {
       return work.get();
-    } catch (InternalError fault) { // the disk could not give a page of a mapped file
+    } catch (InternalError fault) { // the OS could not read a page of a mapped file
       throw new StorageException(
           new StorageFailure.Lost(folder, String.valueOf(fault.getMessage())), fault);
     } catch (StackOverflowError | AssertionError bug) {

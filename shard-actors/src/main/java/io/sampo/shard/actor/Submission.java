@@ -6,10 +6,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An update that was handed in.
+ * The progress of a submitted update.
  *
  * @param here its progress at this replica
- * @param copies that of a new operation at the other replicas, as soon as it was sent to them; none
- *     if it never was
+ * @param copies its progress at the other replicas, once it was sent to them; empty if it never was
  */
 public record Submission(Progress here, CompletionStage<List<Copy>> copies) {}

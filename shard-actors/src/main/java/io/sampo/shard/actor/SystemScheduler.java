@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** The time of this process, and the threads that all of it share for short work. */
+/** The scheduler of a real process: system time and the JDK's common pool. */
 public enum SystemScheduler implements Scheduler {
   INSTANCE;
 

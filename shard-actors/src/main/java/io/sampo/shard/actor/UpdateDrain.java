@@ -12,14 +12,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of updates out of the queue. Gives the next ones to log. A conditional one is resolved
- * first, when the worker has applied all before it, and nothing is given meanwhile; a large one is
- * given in pieces, as fast as the worker applies them; what the disk has no room for is refused. Of
+ * Selects the next updates to log from the queue. A conditional update is first resolved against
+ * all earlier operations, and blocks the queue meanwhile. A large update is logged in chunks, as
+ * fast as the worker applies them. Updates that do not fit on the disk are rejected. Confined to
  * the replica's actor.
  */
 final class UpdateDrain {
 
-  /** What became of a conditional update: the operation, or why there is none. */
+  /** The result of resolving a conditional update: an operation or an error. */
   record Resolution(PendingUpdate update, @Nullable UpdateOperation to, @Nullable Throwable why) {}
 
   private final LocalReplica replica;
@@ -31,10 +31,8 @@ final class UpdateDrain {
   private @Nullable PendingUpdate resolving;
 
   /**
-   * The drain of that replica's queue.
-   *
-   * @param wake has the actor look again; any thread
-   * @param onResolution told on the worker's thread
+   * @param wake makes the actor poll again; called from any thread
+   * @param onResolution called on the worker's thread
    */
   UpdateDrain(
       LocalReplica replica, DiskSpace space, Runnable wake, Consumer<Resolution> onResolution) {
@@ -45,12 +43,12 @@ final class UpdateDrain {
     this.onResolution = onResolution;
   }
 
-  /** The actor begins to live: what a life before has begun is its own. */
+  /** Resets the state when the actor starts or restarts. */
   void begin() {
     resolving = null;
   }
 
-  /** The updates that are to be logged now; none if none wait or are ready. */
+  /** Returns the updates to log now, which may be none. */
   List<PendingUpdate> next() {
     if (resolving != null || (!pieces.isEmpty() && !worker.hasRoom(wake))) {
       return List.of();
@@ -67,7 +65,10 @@ final class UpdateDrain {
     return withSpace(group.size() == 1 ? List.of(firstPiece(group.getFirst())) : group);
   }
 
-  /** A group of several is never too large. */
+  /**
+   * Splits an oversized update and returns its first chunk. A group of several updates is never
+   * oversized.
+   */
   private PendingUpdate firstPiece(PendingUpdate update) {
     return pieces.begin(update, UpdateQueue.MAX_GROUP_BYTES);
   }
@@ -88,10 +89,13 @@ final class UpdateDrain {
         });
   }
 
-  /** The updates that are to be logged after that: the resolved one, or, if it failed, the next. */
+  /**
+   * Returns the updates to log after a resolution: the resolved one or, if it failed, the next
+   * ones.
+   */
   List<PendingUpdate> resolved(Resolution resolution) {
     if (resolution.update().applied().isDone()) {
-      return next(); // an earlier life of the actor gave it up
+      return next(); // an earlier incarnation of the actor failed it
     }
     resolving = null;
     if (resolution.to() == null) {
@@ -103,7 +107,7 @@ final class UpdateDrain {
     return withSpace(List.of(firstPiece(update)));
   }
 
-  /** All of the group, or none, refused, while the disk has no room for it. */
+  /** Returns the group if it fits on the disk. Otherwise fails all its updates and returns none. */
   private List<PendingUpdate> withSpace(List<PendingUpdate> group) {
     if (group.isEmpty()
         || space.availableBytes() >= group.stream().mapToLong(PendingUpdate::appliedBytes).sum()) {
@@ -118,7 +122,7 @@ final class UpdateDrain {
     return List.of();
   }
 
-  /** The actor ends or begins anew: what an update still lacks is not logged. */
+  /** Fails the partly logged or resolving update, when the actor stops or restarts. */
   void giveUp(Refusal why) {
     pieces.fail(why);
     if (resolving != null) {
@@ -126,7 +130,7 @@ final class UpdateDrain {
     }
   }
 
-  /** A group is done with; if more wait, the actor is to look again. */
+  /** Wakes the actor after a group is finished, if more updates are waiting. */
   void goOn() {
     if (replica.queue().hasMore() || !pieces.isEmpty()) {
       wake.run();

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Updates that are logged as one write: what the machine took of those that waited together, and
- * what it has already. Those that it refused have failed and are not among them. Of the replica's
- * actor, which sends the group, persists its events, and then says that it is logged or failed.
+ * Updates that are logged with one WAL write (group commit), plus duplicates that the replica
+ * already has. Updates that the FSM rejected have failed and are not included. The replica's actor
+ * sends the group to other replicas, persists its events, and then marks it as logged or failed.
  */
 final class UpdateGroup {
   private final List<OperationTaken> events = new ArrayList<>();
@@ -23,7 +23,7 @@ final class UpdateGroup {
   /** The update of each event. */
   private final List<PendingUpdate> updates = new ArrayList<>();
 
-  /** Updates that the replica has already. */
+  /** Duplicates: updates that the replica already has. */
   private final List<PendingUpdate> known = new ArrayList<>();
 
   private final long bytes;
@@ -34,7 +34,7 @@ final class UpdateGroup {
     this.bytes = bytes;
   }
 
-  /** Has the machine in that state decide on each, one after the other. */
+  /** Runs each update through the FSM in order, starting from the given state. */
   static UpdateGroup decide(Replica state, List<PendingUpdate> waiting, ReplicaClock clock) {
     var group = new UpdateGroup(state, PendingUpdate.bytes(waiting));
     waiting.forEach(update -> group.decide(update, clock));
@@ -57,22 +57,22 @@ final class UpdateGroup {
     }
   }
 
-  /** What is to be persisted; may be none. */
+  /** Returns the events to persist, which may be none. */
   List<ReplicaEvent> events() {
     return List.copyOf(events);
   }
 
-  /** About as much as was to be logged, with what was refused. */
+  /** Estimates the group's WAL size, including rejected updates. */
   long bytes() {
     return bytes;
   }
 
-  /** Where the log ends when the events are in it. */
+  /** Returns the last sequence number of the WAL once the events are persisted. */
   long lastOperation() {
     return last.lastOperation();
   }
 
-  /** Sends what is new in the world to the other replicas. */
+  /** Sends the operations that originate here to the other replicas. */
   void send(ReplicaId replica, Copying copying) {
     var fresh = new ArrayList<OperationTaken>();
     var askers = new ArrayList<PendingUpdate>();
@@ -95,7 +95,7 @@ final class UpdateGroup {
     }
   }
 
-  /** All events are logged, and go to the worker. */
+  /** Marks the updates as logged and passes them to the worker. */
   void logged(ApplyWorker worker) {
     for (int i = 0; i < events.size(); i++) {
       worker.apply(events.get(i), updates.get(i));
@@ -109,7 +109,7 @@ final class UpdateGroup {
     }
   }
 
-  /** The events could not be logged. */
+  /** Fails all updates because the events could not be logged. */
   void fail(Refusal why) {
     updates.forEach(update -> update.fail(why));
     known.forEach(update -> update.fail(why));

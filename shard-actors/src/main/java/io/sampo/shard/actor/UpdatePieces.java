@@ -17,14 +17,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rest of an update that is too large for one write, in pieces that are logged one after the
- * other with nothing between them. The update ends when the last of them does; after one that fails
- * none begins. Of the replica's actor.
+ * The remaining chunks of an update that is too large for one WAL write. They are logged
+ * consecutively. The update completes with its last chunk, and no chunk starts after one has
+ * failed. Confined to the replica's actor.
  */
 final class UpdatePieces {
   private final ArrayDeque<PendingUpdate> waiting = new ArrayDeque<>();
 
-  /** Cuts it if it is too large; what is left for later is given by {@link #next}. */
+  /**
+   * Splits the update if it is too large, and returns its first chunk. {@link #next} returns the
+   * rest.
+   */
   PendingUpdate begin(PendingUpdate update, long mostBytes) {
     if (update.bytes() <= mostBytes || !(update.draft() instanceof Draft.Resolved(var operation))) {
       return update;
@@ -51,7 +54,7 @@ final class UpdatePieces {
     return pieces.getFirst();
   }
 
-  /** The piece that is to be logged now; null if none is left. */
+  /** Returns the next chunk to log, or {@code null} if none is left. */
   @Nullable PendingUpdate next() {
     return waiting.poll();
   }
@@ -60,7 +63,7 @@ final class UpdatePieces {
     return waiting.isEmpty();
   }
 
-  /** None of those left is logged. */
+  /** Fails all remaining chunks. */
   void fail(Refusal why) {
     for (var piece = waiting.poll(); piece != null; piece = waiting.poll()) {
       piece.fail(why);
@@ -88,8 +91,8 @@ final class UpdatePieces {
   }
 
   /**
-   * How all pieces that were sent fared at each replica that got every one of them. Another one was
-   * taken out of the set meanwhile, or came into it.
+   * Combines the progress of the chunks for each replica that was sent all of them. Other replicas
+   * joined or left the replica set in between.
    */
   private static List<Copy> copies(List<PendingUpdate> pieces) {
     var sent =
@@ -120,7 +123,7 @@ final class UpdatePieces {
     return all(pieces.stream().map(piece -> stage.apply(piece).toCompletableFuture()).toList());
   }
 
-  /** Completes when all have, with what the last one says or why the first one failed. */
+  /** Completes when all chunks have, with the last result or the first failure. */
   private static CompletableFuture<Long> all(List<CompletableFuture<Long>> pieces) {
     return pieces.stream()
         .reduce((before, next) -> before.thenCombine(next, (_, last) -> last))

@@ -7,18 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Updates that wait to be logged, in the order of their arrival. Any thread offers; the replica's
- * actor takes them in groups, so that what arrives while one group is persisted becomes the next
- * group. Bounded: beyond the bounds an offer fails its update at once.
+ * Bounded FIFO queue of updates waiting to be logged. Any thread adds; the replica's actor takes
+ * groups, so that updates arriving during one WAL write form the next. An update that exceeds the
+ * bounds fails immediately.
  */
 final class UpdateQueue {
-  /** Far above what well-behaved clients keep in flight, which wait for their answers. */
+  /** Far more than well-behaved clients, which wait for their responses, keep in flight. */
   static final int MAX_UPDATES = 10_000;
 
-  /** Eight requests of the largest size allowed by default. */
+  /** Room for eight requests of the default maximum size. */
   static final long MAX_BYTES = 256L << 20;
 
-  /** One group stays well below the journal's largest write. */
+  /** Keeps a group well below the journal's maximum write size. */
   static final long MAX_GROUP_BYTES = 16L << 20;
 
   static final int MAX_GROUP_UPDATES = 512;
@@ -28,9 +28,9 @@ final class UpdateQueue {
   private boolean signalled;
 
   /**
-   * Takes the update in, or fails it.
+   * Enqueues the update, or fails it if the queue is full.
    *
-   * @return whether the actor must be told to look
+   * @return whether the actor must be woken
    */
   synchronized boolean offer(PendingUpdate update) {
     if (update.bytes() > MAX_BYTES) {
@@ -51,7 +51,10 @@ final class UpdateQueue {
     return first;
   }
 
-  /** The next group: one conditional update alone, or as many resolved ones as the bounds allow. */
+  /**
+   * Takes the next group: a single conditional update, or as many resolved ones as the limits
+   * allow.
+   */
   synchronized List<PendingUpdate> takeGroup() {
     var group = new ArrayList<PendingUpdate>();
     long groupBytes = 0;
@@ -74,7 +77,7 @@ final class UpdateQueue {
     return group;
   }
 
-  /** Whether updates wait; if so the actor is to look again by itself. */
+  /** Returns true if updates are waiting. The actor must then poll again without being woken. */
   synchronized boolean hasMore() {
     signalled = !waiting.isEmpty();
     return signalled;
@@ -84,7 +87,7 @@ final class UpdateQueue {
     return waiting.size();
   }
 
-  /** Fails all that wait. */
+  /** Fails all queued updates. */
   void failAll(Refusal why) {
     List<PendingUpdate> all;
     synchronized (this) {

@@ -10,23 +10,23 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 
-/** Binary form of a {@link VersionVector}, in files and between peers. */
+/** Binary codec for a {@link VersionVector}, used on disk and between peers. */
 public final class VersionVectorBytes {
   private VersionVectorBytes() {}
 
-  /** The form in an array of its own. */
+  /** Encodes the version vector into a new array. */
   public static byte[] write(VersionVector versionVector) {
     var buffer = ByteBuffer.allocate(size(versionVector)).order(ByteOrder.LITTLE_ENDIAN);
     put(buffer, versionVector);
     return buffer.array();
   }
 
-  /** Reads what {@link #write} made. */
+  /** Decodes the output of {@link #write}. */
   public static VersionVector read(byte[] bytes) {
     return read(ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN));
   }
 
-  /** Bytes of {@link #put}. */
+  /** Returns the number of bytes that {@link #put} writes. */
   static int size(VersionVector versionVector) {
     int size = Integer.BYTES;
     for (var ticks : versionVector.clocks().values()) {

@@ -29,7 +29,7 @@ public final class WriteBacklog {
   /** Half the time after which the sender of a write declares this replica Dead. */
   static final Duration MAX_ACKNOWLEDGEMENT_DELAY = Duration.ofSeconds(30);
 
-  /** More only lengthens the time until an acknowledged write can be read. */
+  /** A larger backlog would only delay the visibility of acknowledged writes. */
   private static final long MAX_LIMIT_BYTES = 256L << 20;
 
   private static final CompletionStage<Void> ROOM = CompletableFuture.completedFuture(null);
@@ -82,7 +82,7 @@ public final class WriteBacklog {
                 scheduler.within(MAX_ACKNOWLEDGEMENT_DELAY, room).handle((_, _) -> operation));
   }
 
-  /** Whether late acknowledgements have not helped, so that more writes would end the process. */
+  /** Returns true if the backlog exceeds the whole budget despite delayed acknowledgements. */
   synchronized boolean isExhausted() {
     return totalBytes > budget.limitBytes();
   }
@@ -97,7 +97,7 @@ public final class WriteBacklog {
     applied.whenComplete((_, _) -> release(collection, bytes));
   }
 
-  /** For finding out which points an update is about. The caller closes it. */
+  /** Opens a reservation for resolving the points that an update affects. The caller closes it. */
   Reservation openScratch() {
     return budget.open(MemoryBudget.Use.REQUEST);
   }
@@ -115,14 +115,20 @@ public final class WriteBacklog {
     woken.forEach(room -> room.complete(null));
   }
 
-  /** A future of the caller's own that completes when there is room; {@code null} if there is. */
+  /**
+   * Returns a new future that completes when the backlog has room, or {@code null} if it has room
+   * now.
+   */
   private synchronized @Nullable CompletableFuture<Void> room(UUID collection) {
     return isFull(collection)
         ? awaitedRoom.computeIfAbsent(collection, _ -> new CompletableFuture<>()).copy()
         : null;
   }
 
-  /** A slow collection gets half, and one without a backlog is hardly held up by the others. */
+  /**
+   * One collection may use half of the limit. A collection without a backlog is admitted up to
+   * twice the limit, so that slow ones rarely block it.
+   */
   private boolean isFull(UUID collection) {
     long own = bytesByCollection.getOrDefault(collection, 0L);
     return own > limitBytes / 2 || totalBytes > (own == 0 ? 2 * limitBytes : limitBytes);

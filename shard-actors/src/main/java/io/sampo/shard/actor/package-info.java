@@ -1,5 +1,5 @@
 /**
- * The actors that run the replicas of this peer and hand out access to them. Must not know
+ * The actors that run this peer's replicas, and the handles that give access to them. Must not know
  * collections as clients see them.
  */
 @NullMarked

@@ -25,15 +25,11 @@ import io.sampo.storage.model.UpdateOperation;
 import java.util.List;
 
 /**
- * The rules of one replica. Which state follows which is decided by all peers together, see {@link
- * ReplicaTransitions}; the replica itself owns which operations it takes in which state.
+ * The pure state machine of one replica. State transitions are committed through Raft (see {@link
+ * ReplicaTransitions}); the replica decides which operations it accepts in each state.
  *
  * <table>
- * <caption>States and operations</caption>
- * <tr><th>state</th><th>takes</th></tr>
- * <tr><td>Active, Initializing, Partial, Listener, Resharding, ReshardingScaleDown, ActiveRead</td><td>every new operation</td></tr>
- * <tr><td>Dead, ManualRecovery, Recovery, PartialSnapshot</td><td>forced ones</td></tr>
- * <tr><td>any</td><td>no operation that it has</td></tr>
+ *  <caption>States and operations</caption> <tr><th>state</th><th>accepts</th></tr> <tr><td>Active, Initializing, Partial, Listener, Resharding, ReshardingScaleDown, ActiveRead</td><td>every new operation</td></tr> <tr><td>Dead, ManualRecovery, Recovery, PartialSnapshot</td><td>forced operations</td></tr> <tr><td>any</td><td>no duplicates</td></tr>
  * </table>
  */
 public final class ReplicaMachine {
@@ -66,9 +62,9 @@ public final class ReplicaMachine {
   }
 
   /**
-   * The stamp of an operation that begins at this replica: the next tick of its clock, and a
-   * hybrid-logical timestamp (Kulkarni et al. 2014) later than all it has seen, also when the
-   * physical clock was set back.
+   * Returns the stamp for an operation that originates here: the next tick of the replica's clock,
+   * and a hybrid logical timestamp (Kulkarni et al. 2014) later than all it has seen, even if the
+   * wall clock was set back.
    */
   public static Stamp stamp(Replica replica, Clock clock, long nowMillis) {
     return new Stamp(
@@ -78,22 +74,25 @@ public final class ReplicaMachine {
         Math.max(nowMillis << COUNTER_BITS, replica.latestHlt() + 1));
   }
 
-  /** The stamp of an operation that is for this replica alone: merged states, repaired schemas. */
+  /**
+   * Returns the stamp for an operation that is not replicated, such as a merge or a schema repair.
+   */
   public static Stamp localStamp(Replica replica, Clock clock, long nowMillis) {
     var fresh = stamp(replica, clock, nowMillis);
     return new Stamp(fresh.peer(), fresh.clock(), 0, fresh.hlt());
   }
 
-  /** Writes that begin here must be later than all that was merged, whose clock may be ahead. */
+  /**
+   * Returns the latest timestamp among merged points. New writes must be later, although the
+   * source's clock may be ahead.
+   */
   private static long latestHlt(Stamp stamp, List<PointState> points) {
     return points.stream()
         .mapToLong(point -> point.stamps().latest().hlt())
         .reduce(stamp.hlt(), Math::max);
   }
 
-  /**
-   * Events that the replica's state has seen already, when it was kept with a flush, are skipped.
-   */
+  /** Applies an event. Events that the flushed state already includes are skipped. */
   public static Replica evolve(Replica replica, ReplicaEvent event) {
     if (event.operation() <= replica.lastOperation()) {
       return replica;

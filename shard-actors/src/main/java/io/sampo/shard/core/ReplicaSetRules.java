@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of a shard's replicas together, as pure functions. */
+/** Pure routing and consistency rules for the replicas of a shard. */
 public final class ReplicaSetRules {
   private ReplicaSetRules() {}
 
-  /** The other peers to which a new operation is sent. */
+  /** Returns the other peers to which a new operation is replicated. */
   public static List<PeerId> targets(ReplicaSet set) {
     return set.states().entrySet().stream()
         .filter(entry -> entry.getValue().getsWrites())
@@ -32,10 +32,10 @@ public final class ReplicaSetRules {
   }
 
   /**
-   * The peers at which a write may begin, best first: this one before others where no order is
-   * asked for, else the one that all peers choose.
+   * Returns the peers that may lead a write, best first. With weak ordering this peer is preferred;
+   * otherwise all peers select the same leader.
    *
-   * @param alive which peers were heard of lately
+   * @param alive whether a peer has sent a recent heartbeat
    */
   public static List<PeerId> leaders(ReplicaSet set, Ordering ordering, Predicate<PeerId> alive) {
     return switch (ordering) {
@@ -65,10 +65,9 @@ public final class ReplicaSetRules {
   }
 
   /**
-   * The peers whose replica answers reads, best first: those that were heard of lately, then the
-   * others.
+   * Returns the peers that can serve a read, live ones first.
    *
-   * @param preferred in which order they are preferred besides
+   * @param preferred the order of preference among equally live peers
    * @param selfFirst whether this peer comes before all others
    */
   public static List<PeerId> readers(
@@ -96,7 +95,7 @@ public final class ReplicaSetRules {
     return state != null && state.servesReads();
   }
 
-  /** Whether this peer may stop using that replica: never the last good one. */
+  /** Returns true if this peer may stop using the replica, which is never the last healthy one. */
   public static boolean mayDisable(ReplicaSet set, PeerId peer) {
     return set.states().entrySet().stream()
         .anyMatch(
@@ -106,7 +105,10 @@ public final class ReplicaSetRules {
                     && set.isEnabled(entry.getKey()));
   }
 
-  /** Whether all copies would be lost without that replica, or the only one that has any. */
+  /**
+   * Returns true if the replica is the shard's only Active one or, if none is Active, may hold the
+   * only data.
+   */
   public static boolean isLastSource(ReplicaSet set, PeerId peer) {
     var active =
         set.states().entrySet().stream()
@@ -120,15 +122,15 @@ public final class ReplicaSetRules {
   }
 
   /**
-   * Whether a write can reach as many replicas as it must. One that only this peer has stopped to
-   * use does not lessen that number, as others may still write to it: where a copy is not enough,
-   * peers that cannot hear each other must not go on each with its own.
+   * Returns true if enough replicas are usable for the write consistency factor. A replica that
+   * only this peer has disabled still counts towards the requirement, because other peers may write
+   * to it: with a factor above one, the two sides of a partition must not both proceed.
    */
   public static boolean canReachFactor(ReplicaSet set) {
     return able(set).size() >= needed(set);
   }
 
-  /** Whether so many replicas took a write as must, see {@link #canReachFactor}. */
+  /** Returns true if enough in-sync replicas logged a write; see {@link #canReachFactor}. */
   public static boolean reachedFactor(ReplicaSet now, List<WriteOutcome> outcomes) {
     return outcomes.stream()
             .filter(outcome -> isTaken(outcome) && isTruth(now, outcome.peer()))
@@ -151,10 +153,10 @@ public final class ReplicaSetRules {
   }
 
   /**
-   * What a write is answered.
+   * Decides the response to a write, and which replicas to deactivate.
    *
-   * @param set as it was when the write was sent
-   * @param outcomes of all replicas to which it was sent, that of the one that led it first
+   * @param set the replica set when the write was sent
+   * @param outcomes one per replica that it was sent to, the leader's first
    */
   public static WriteVerdict judge(ReplicaSet set, List<WriteOutcome> outcomes) {
     var failures = new ArrayList<Failed>();
@@ -192,9 +194,9 @@ public final class ReplicaSetRules {
   }
 
   /**
-   * The replicas that count as complete now and did not take the operation.
+   * Returns the replicas that are now in sync but did not log the operation.
    *
-   * @param now the set when the write is about to be answered
+   * @param now the replica set just before the response is sent
    */
   public static List<PeerId> lacking(ReplicaSet now, List<WriteOutcome> outcomes) {
     var taken = outcomes.stream().filter(ReplicaSetRules::isTaken).map(WriteOutcome::peer).toList();
@@ -204,7 +206,10 @@ public final class ReplicaSetRules {
         .toList();
   }
 
-  /** A replica that is built anew gets the operation from its source. */
+  /**
+   * Returns true if this failure requires deactivation. A replica that rejects a write because it
+   * is being rebuilt will get it from its transfer source.
+   */
   private static boolean counts(ReplicaSet set, Failed failed) {
     var state = set.states().get(failed.peer());
     return state != null

@@ -16,13 +16,15 @@ public final class ShardTime {
   /** About 8.7 years: longer than a shard stays idle, and a timestamp has room for 500 of them. */
   static final long ERA_MILLIS = 1L << 38;
 
-  /** A timestamp that is ahead by less than this is simply waited out. */
+  /** A timestamp that is ahead by less than this causes no shift; the clock catches up with it. */
   static final Duration TOLERANCE = Duration.ofMinutes(10);
 
-  /** Two peers whose clocks keep disagreeing must not use up the eras. */
+  /**
+   * Minimum time between shifts, so that two peers with disagreeing clocks cannot use up the eras.
+   */
   static final Duration MIN_ERA_AGE = Duration.ofMinutes(1);
 
-  /** Writes of the previous era may be under way for this long. */
+  /** How long writes stamped in the previous era may still be in flight. */
   static final Duration SETTLING = Duration.ofMinutes(10);
 
   private static final int COUNTER_BITS = 16;

@@ -1,6 +1,6 @@
 /**
- * The rules of one replica as pure functions: what a command leads to, what an event changes. Must
- * not know actors, files or time.
+ * The state machine and replication rules of a replica, as pure functions. Must not know actors,
+ * files or time.
  */
 @NullMarked
 package io.sampo.shard.core;

@@ -4,24 +4,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * From where on a replica's log holds what others may lack. The log is given up from its old end,
- * so marks tell what was known at some of its events: many at the young end, fewer with age.
- * Immutable.
+ * An index from version vectors to positions in a replica's WAL, used to find where another
+ * replica's missing operations start. Checkpoints are dense near the WAL's end and sparser with
+ * age. Immutable.
  *
- * @param marks ascending
- * @param merged what came as merged states of another replica and is in no log here
+ * @param marks checkpoints in ascending order
+ * @param merged operations that arrived as merged points and so are not in this WAL
  */
 public record Coverage(List<Mark> marks, VersionVector merged) {
-  /** Events between the youngest marks; reading that many more than needed costs little. */
+  /** Events between the newest checkpoints. Reading this many extra events is cheap. */
   private static final long STEP = 256;
 
-  /** Marks are no further from each other than this part of their age. */
+  /** The distance between two checkpoints is at most their age divided by this. */
   private static final long PER_AGE = 8;
 
   public static final Coverage NONE =
       new Coverage(List.of(new Mark(0, VersionVector.NONE)), VersionVector.NONE);
 
-  /** What was known after that event. */
+  /** The replica's version vector after the given event. */
   public record Mark(long operation, VersionVector versionVector) {}
 
   public Coverage {
@@ -31,7 +31,7 @@ public record Coverage(List<Mark> marks, VersionVector merged) {
     }
   }
 
-  /** After an event: with a mark there, if one is due. */
+  /** Returns the index after an event, with a new checkpoint if one is due. */
   public Coverage after(long operation, VersionVector versionVector) {
     if (operation % STEP != 0) {
       return this;
@@ -49,21 +49,24 @@ public record Coverage(List<Mark> marks, VersionVector merged) {
     return new Coverage(kept, merged);
   }
 
-  /** With states of another replica merged that had all that. */
+  /** Returns the index after merging the points of a replica with the given version vector. */
   public Coverage merged(VersionVector more) {
     return new Coverage(marks, merged.with(more));
   }
 
-  /** After the event that emptied the shard: nothing before it counts. */
+  /**
+   * Returns the index after an event that emptied the shard, which invalidates all earlier
+   * checkpoints.
+   */
   public Coverage emptied(long operation) {
     return new Coverage(List.of(new Mark(operation, VersionVector.NONE)), VersionVector.NONE);
   }
 
   /**
-   * The event behind which everything lies in the log that somebody lacks who has {@code known}, or
-   * -1 if something may have been given up.
+   * Returns the event after which the WAL holds every operation missing from {@code known}, or -1
+   * if some may have been truncated.
    *
-   * @param firstKept the first event that can still be read
+   * @param firstKept the oldest event that can still be read
    */
   public long from(VersionVector known, long firstKept) {
     if (!known.covers(merged)) {

@@ -2,14 +2,14 @@ package io.sampo.shard.model;
 
 import io.sampo.storage.model.Refusal;
 
-/** What a command leads to. */
+/** The replica state machine's decision on a command. */
 public sealed interface Decision {
-  /** This happens. */
+  /** The command produces this event. */
   record Accepted(ReplicaEvent event) implements Decision {}
 
-  /** It must not happen; the caller is told. */
+  /** The command is not allowed; the caller gets the error. */
   record Rejected(Refusal why) implements Decision {}
 
-  /** It has happened already or changes nothing. */
+  /** The command is a duplicate or changes nothing. */
   record Ignored(String why) implements Decision {}
 }

@@ -6,23 +6,26 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.LocalView;
 import java.util.function.BiFunction;
 
-/** An operation on its way into the log. */
+/** An update that is submitted to a replica and not yet logged. */
 public sealed interface Draft {
-  /** A new one, which says already which points it is about. */
+  /** A new update whose target points are known. */
   record Resolved(UpdateOperation update) implements Draft {}
 
   /**
-   * A new one that must look at the data to know that. It is resolved when all before it are
-   * applied and before anything after it is logged, so that its ids hold when it is applied.
+   * A new update whose target points depend on the data, such as a delete by filter. It is resolved
+   * after all earlier updates are applied and before any later one is logged.
    *
-   * @param resolve reserves the heap that its result takes
+   * @param resolve computes the operation and reserves the heap for it
    */
   record Conditional(BiFunction<LocalView, Reservation, UpdateOperation> resolve)
       implements Draft {}
 
-  /** One that another replica has stamped, taken in every state: operations commute. */
+  /**
+   * An update that another replica has stamped. It is accepted in every state, because operations
+   * commute.
+   */
   record Copied(Stamp stamp, UpdateOperation update) implements Draft {}
 
-  /** One for this replica alone, taken in every state. */
+  /** An update that is not replicated. It is accepted in every state. */
   record Local(UpdateOperation update) implements Draft {}
 }

@@ -3,12 +3,12 @@ package io.sampo.shard.model;
 import io.sampo.shard.model.ReplicaEvent.OperationTaken;
 import java.util.List;
 
-/** What a replica can give to another that lacks operations. */
+/** A replica's response to another replica that requests its missing operations. */
 public sealed interface Missing {
   /**
-   * Operations in the order of this replica's log.
+   * Operations in WAL order.
    *
-   * @param more whether there was no room for all
+   * @param more whether further operations exceeded the size limit
    */
   record Operations(List<OperationTaken> operations, boolean more) implements Missing {
     public Operations {
@@ -16,6 +16,6 @@ public sealed interface Missing {
     }
   }
 
-  /** Its log no longer has all that is lacking. */
+  /** The WAL no longer holds all missing operations. */
   record GivenUp() implements Missing {}
 }

@@ -1,13 +1,12 @@
 package io.sampo.shard.model;
 
 /**
- * The state of one replica's machine.
+ * The state of one replica's FSM.
  *
- * @param state what it is good for
- * @param versionVector which stamped operations it has
- * @param latestHlt the largest hybrid-logical timestamp it has seen; new ones must be larger
- * @param lastOperation number of its last event; the next one has the number after it
- * @param coverage from where on others can be given what they lack
+ * @param versionVector the stamped operations that it has
+ * @param latestHlt the largest hybrid logical timestamp that it has seen; new ones must be larger
+ * @param lastOperation sequence number of its last event
+ * @param coverage where in its WAL the operations start that other replicas may be missing
  */
 public record Replica(
     ReplicaState state,
@@ -15,13 +14,13 @@ public record Replica(
     long latestHlt,
     long lastOperation,
     Coverage coverage) {
-  /** As it is when the shard is made. */
+  /** The state of a newly created replica. */
   public static final Replica NEW =
       new Replica(ReplicaState.INITIALIZING, VersionVector.NONE, 0, 0, Coverage.NONE);
 
   /**
-   * With the points of another replica in the place of its own: it has what that one had, and none
-   * of that in its log.
+   * Returns the state after this replica's points are replaced by another's. It then has that
+   * replica's operations, but none of them in its own WAL.
    */
   public Replica adopting(Replica other) {
     return new Replica(
@@ -32,12 +31,12 @@ public record Replica(
         Coverage.NONE.emptied(lastOperation).merged(other.versionVector));
   }
 
-  /** In another state after one more event. */
+  /** Returns the state after an event that changes the replica state. */
   public Replica after(long operation, ReplicaState next) {
     return new Replica(next, versionVector, latestHlt, operation, coverage);
   }
 
-  /** With a later version vector after one more event, and with a mark if one is due. */
+  /** Returns the state after an event that advances the version vector. */
   public Replica after(long operation, VersionVector now, long hlt, Coverage covered) {
     return new Replica(
         state, now, Math.max(latestHlt, hlt), operation, covered.after(operation, now));

@@ -3,18 +3,18 @@ package io.sampo.shard.model;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 
-/** What a replica can be told. */
+/** A command to the replica state machine. */
 public sealed interface ReplicaCommand {
   /**
-   * Take this operation.
+   * Logs an operation.
    *
-   * @param forced by the caller, also in states that take no writes
+   * @param forced whether to accept it even in a state that rejects writes
    */
   record Take(Stamp stamp, UpdateOperation update, boolean forced) implements ReplicaCommand {}
 
-  /** All peers agreed that this replica is in that state now. */
+  /** Changes to the state that was committed through Raft. */
   record Become(ReplicaState state) implements ReplicaCommand {}
 
-  /** Its points are those of another replica that had all this; older ones are gone. */
+  /** Records that the points of a replica with this version vector were merged. */
   record Adopt(VersionVector versionVector, long latestHlt) implements ReplicaCommand {}
 }

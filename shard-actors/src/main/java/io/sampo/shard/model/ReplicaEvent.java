@@ -4,26 +4,26 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 
 /**
- * What happened to a replica; its log consists of these. {@code operation} numbers them without
- * gaps from 1, but for {@link BegunAnew}, and equals the sequence number in the journal.
+ * An event in a replica's WAL. {@code operation} is its journal sequence number, which starts at 1
+ * and has no gaps except before {@link BegunAnew}.
  */
 public sealed interface ReplicaEvent {
   long operation();
 
-  /** An operation was logged; it is applied after that. */
+  /** An operation was logged. It is applied afterwards. */
   record OperationTaken(long operation, Stamp stamp, UpdateOperation update)
       implements ReplicaEvent {}
 
-  /** The agreed state changed. */
+  /** The replica changed to a committed state. */
   record StateChanged(long operation, ReplicaState from, ReplicaState to) implements ReplicaEvent {}
 
   /**
-   * An empty replica continues the numbers of one whose data were removed: others keep what its
-   * operations did. The only event that may leave numbers out.
+   * The replica's data was deleted, and it continues empty with the next sequence number. Other
+   * replicas retain its operations. This is the only event that may skip numbers.
    */
   record BegunAnew(long operation) implements ReplicaEvent {}
 
-  /** States of another replica were merged, with all that it knew. */
+  /** The points of another replica were merged, so this replica now covers its version vector. */
   record Adopted(long operation, VersionVector versionVector, long latestHlt)
       implements ReplicaEvent {}
 }

@@ -4,12 +4,12 @@ import io.sampo.storage.model.ShardId;
 import java.util.UUID;
 
 /**
- * A shard of one life of a collection; a collection made anew under an old name has other ids.
+ * Identifies a shard. A collection that is recreated under the same name gets new ids.
  *
- * @param collection identity of the collection, not its name
+ * @param collection the collection's UUID
  */
 public record ReplicaId(UUID collection, ShardId shard) {
-  /** Name of its log. */
+  /** Returns the Pekko persistence id of the replica's WAL. */
   public String persistenceId() {
     return "replica/" + collection + "/" + shard;
   }

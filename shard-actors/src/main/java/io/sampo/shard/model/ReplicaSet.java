@@ -11,14 +11,13 @@ import java.util.TreeSet;
 /**
  * The replicas of a shard as one peer sees them.
  *
- * @param self that peer, which may have none
- * @param states as all peers agreed, by peer
- * @param disabled peers whose replica this peer does not use until its state is changed
- * @param writeFactor how many must take a write
+ * @param self that peer, which may have no replica
+ * @param states the committed state of each peer's replica
+ * @param disabled peers whose replica this peer does not use until its state changes
+ * @param writeFactor the write consistency factor
  */
 public record ReplicaSet(
     PeerId self, SortedMap<PeerId, ReplicaState> states, Set<PeerId> disabled, int writeFactor) {
-  /** Peers by their id. */
   public static final Comparator<PeerId> BY_ID = Comparator.comparingLong(PeerId::value);
 
   public ReplicaSet {
@@ -30,7 +29,7 @@ public record ReplicaSet(
     disabled = Collections.unmodifiableSortedSet(sorted);
   }
 
-  /** Whether the peer is used, as far as this peer is concerned. */
+  /** Returns true unless this peer has locally disabled that peer's replica. */
   public boolean isEnabled(PeerId peer) {
     return !disabled.contains(peer);
   }

@@ -34,7 +34,7 @@ public enum ReplicaState {
     this.code = (byte) code;
   }
 
-  /** The state of that {@link #code()}. */
+  /** Returns the state with the given {@link #code()}. */
   public static ReplicaState ofCode(byte code) {
     for (var state : values()) {
       if (state.code == code) {
@@ -49,7 +49,7 @@ public enum ReplicaState {
     return code;
   }
 
-  /** The name in JSON. */
+  /** Returns the state's name in JSON. */
   public String label() {
     return label;
   }

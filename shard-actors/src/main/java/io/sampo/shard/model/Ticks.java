@@ -4,15 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A set of ticks of one clock: all from 1 up to one, and runs of later ones. Immutable.
+ * An immutable set of one clock's ticks: a contiguous prefix from 1, plus later ranges.
  *
- * @param upTo the last tick before the first that is missing; 0 = none
- * @param beyond what comes after a gap, ascending; neither touching {@code upTo} nor each other
+ * @param upTo the last tick before the first gap, or 0
+ * @param beyond ranges after the first gap, ascending and not adjacent to each other or to {@code
+ *     upTo}
  */
 public record Ticks(long upTo, List<Run> beyond) {
   public static final Ticks NONE = new Ticks(0, List.of());
 
-  /** Ticks without a gap, both ends included. */
+  /** A range of ticks, with both ends included. */
   public record Run(long from, long to) {
     public Run {
       if (from < 1 || to < from) {
@@ -25,7 +26,7 @@ public record Ticks(long upTo, List<Run> beyond) {
     beyond = List.copyOf(beyond);
   }
 
-  /** All ticks up to that one. */
+  /** Returns the set of ticks from 1 to {@code last}. */
   public static Ticks upTo(long last) {
     return new Ticks(last, List.of());
   }
@@ -45,12 +46,12 @@ public record Ticks(long upTo, List<Run> beyond) {
     return false;
   }
 
-  /** With that tick, which may be there already. */
+  /** Returns this set with the tick added. */
   public Ticks with(long tick) {
     return tick == upTo + 1 && beyond.isEmpty() ? upTo(tick) : with(new Run(tick, tick));
   }
 
-  /** All that is in this or in the other. */
+  /** Returns the union of both sets. */
   public Ticks with(Ticks other) {
     var all = other.upTo > 0 ? with(new Run(1, other.upTo)) : this;
     for (var run : other.beyond) {
@@ -84,7 +85,7 @@ public record Ticks(long upTo, List<Run> beyond) {
         : new Ticks(0, merged);
   }
 
-  /** Whether all of the other are in this. */
+  /** Returns true if this set is a superset of the other. */
   public boolean covers(Ticks other) {
     if (other.upTo > upTo && !coversRun(new Run(1, other.upTo))) {
       return false;
@@ -98,7 +99,7 @@ public record Ticks(long upTo, List<Run> beyond) {
         || (wanted.from() <= upTo && coversRun(new Run(upTo + 1, wanted.to())));
   }
 
-  /** The largest, 0 if there is none. */
+  /** Returns the largest tick, or 0 if the set is empty. */
   public long last() {
     return beyond.isEmpty() ? upTo : beyond.getLast().to();
   }

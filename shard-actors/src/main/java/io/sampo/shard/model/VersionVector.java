@@ -6,17 +6,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which stamped operations a replica has: a version vector with exceptions (Malkhi, Terry 2005), so
- * that operations may come in any order and a gap stays known until it is filled. Immutable.
+ * The set of stamped operations that a replica has, as a version vector with exceptions (Malkhi and
+ * Terry 2005). Operations may arrive in any order, and gaps are tracked until they are filled.
+ * Immutable.
  *
- * @param clocks the ticks taken, by clock
+ * @param clocks the received ticks of each clock
  */
 public record VersionVector(Map<Clock, Ticks> clocks) {
   public static final VersionVector NONE = new VersionVector(Map.of());
 
   /**
-   * One run of ticks of a peer. A replica begins a new clock at each start, because the last ticks
-   * before a crash may have reached others and be forgotten here.
+   * A peer's logical clock. A replica starts a new one at each start, because its last ticks before
+   * a crash may have reached other replicas but not its own WAL.
    */
   public record Clock(PeerId peer, int number) {
     static Clock of(Stamp stamp) {
@@ -28,17 +29,17 @@ public record VersionVector(Map<Clock, Ticks> clocks) {
     clocks = Map.copyOf(clocks);
   }
 
-  /** Whether that operation is among them; one without a tick never is. */
+  /** Returns true if the operation is included. A local operation has no tick and never is. */
   public boolean has(Stamp stamp) {
     return !stamp.isLocal() && of(Clock.of(stamp)).has(stamp.tick());
   }
 
-  /** The ticks taken from that clock. */
+  /** Returns the received ticks of a clock. */
   public Ticks of(Clock clock) {
     return clocks.getOrDefault(clock, Ticks.NONE);
   }
 
-  /** With that operation. */
+  /** Returns this vector with the operation added. */
   public VersionVector with(Stamp stamp) {
     if (stamp.isLocal()) {
       return this;
@@ -53,7 +54,7 @@ public record VersionVector(Map<Clock, Ticks> clocks) {
     return new VersionVector(changed);
   }
 
-  /** All that is in this or in the other. */
+  /** Returns the union of both vectors. */
   public VersionVector with(VersionVector other) {
     if (covers(other)) {
       return this;
@@ -63,13 +64,13 @@ public record VersionVector(Map<Clock, Ticks> clocks) {
     return new VersionVector(changed);
   }
 
-  /** Whether all of the other is in this. */
+  /** Returns true if this vector includes every operation of the other. */
   public boolean covers(VersionVector other) {
     return other.clocks.entrySet().stream()
         .allMatch(entry -> of(entry.getKey()).covers(entry.getValue()));
   }
 
-  /** The largest number of a clock of that peer, 0 if there is none. */
+  /** Returns the peer's highest clock number, or 0 if it has none. */
   public int lastClock(PeerId peer) {
     return clocks.keySet().stream()
         .filter(clock -> clock.peer().equals(peer))

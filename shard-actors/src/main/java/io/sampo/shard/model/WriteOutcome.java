@@ -4,19 +4,22 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.UpdateResult;
 
-/** What became of an operation at one replica. */
+/** The outcome of a write at one replica. */
 public sealed interface WriteOutcome {
   PeerId peer();
 
-  /** It is logged there, and as far as the result says. */
+  /** The replica logged the write; the result says whether it is also applied. */
   record Done(PeerId peer, UpdateResult result) implements WriteOutcome {}
 
-  /** It is logged there and had no full effect, for a reason that lies in the data. */
+  /**
+   * The replica logged the write, but rejected all or part of it because of the data, such as a
+   * missing point.
+   */
   record Refused(PeerId peer, Refusal why) implements WriteOutcome {}
 
-  /** It may be logged there or not. */
+  /** The write failed, and the replica may or may not have logged it. */
   record Failed(PeerId peer, Refusal why) implements WriteOutcome {}
 
-  /** That peer knows that the replica at which the write began is no longer to begin any. */
+  /** The peer knows that the replica that led the write has been deactivated. */
   record Outdated(PeerId peer, Refusal why) implements WriteOutcome {}
 }

@@ -8,11 +8,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a write is answered, and what follows from it for the replicas.
+ * The response to a write, and the replicas to deactivate because of it.
  *
- * @param result the answer; {@code null} where it is the refusal
- * @param refusal why it is refused
- * @param deactivate replicas that lack the operation and must not serve any more
+ * @param result the successful response, or {@code null} on error
+ * @param refusal the error, if any
+ * @param deactivate replicas that missed the write and must stop serving
  */
 public record WriteVerdict(
     @Nullable UpdateResult result,
@@ -25,7 +25,7 @@ public record WriteVerdict(
     }
   }
 
-  /** Peers of {@link #deactivate}. */
+  /** Returns the peers of {@link #deactivate}. */
   public List<PeerId> failed() {
     return deactivate.stream().map(WriteOutcome::peer).toList();
   }

@@ -1,6 +1,6 @@
 /**
- * What a shard replica is, was told and decided, as plain data. Must not know actors, files or
- * time.
+ * States, commands, events and decisions of a shard replica, as plain data. Must not know actors,
+ * files or time.
  */
 @NullMarked
 package io.sampo.shard.model;

@@ -2,5 +2,5 @@ package io.sampo.shard.port;
 
 import io.sampo.storage.model.PeerId;
 
-/** An operation at another replica. */
+/** The progress of a write at another peer's replica. */
 public record Copy(PeerId peer, Progress progress) {}

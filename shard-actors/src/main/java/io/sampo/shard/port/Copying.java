@@ -4,17 +4,17 @@ import io.sampo.shard.model.ReplicaEvent.OperationTaken;
 import io.sampo.shard.model.ReplicaId;
 import java.util.List;
 
-/** The way of new operations to the other replicas of their shard. */
+/** Sends new operations to the other replicas of their shard. */
 public interface Copying {
-  /** Of a server without a cluster. */
+  /** For a standalone node, which has no other replicas. */
   Copying NONE = (_, operations, _) -> operations.stream().map(_ -> List.<Copy>of()).toList();
 
   /**
-   * Sends them to every replica that takes writes, while this one logs them. Called by the
-   * replica's actor; does not block.
+   * Sends the operations to every replica that receives writes, in parallel with the local WAL
+   * write. Called by the replica's actor; does not block.
    *
-   * @param await whether somebody waits until they are applied
-   * @return for each operation its copies
+   * @param await whether a client waits until they are applied
+   * @return for each operation, its progress at each replica
    */
   List<List<Copy>> send(ReplicaId replica, List<OperationTaken> operations, boolean await);
 }

@@ -3,12 +3,13 @@ package io.sampo.shard.port;
 import io.sampo.shard.model.ReplicaId;
 
 /**
- * How long a replica has to remember what was deleted: as long as an older write of it may come.
+ * Decides how long a replica keeps tombstones: as long as an older write to a deleted point may
+ * still arrive.
  */
 public interface Deletions {
   /**
-   * The hybrid-logical time below which deletions may be forgotten; {@link Long#MAX_VALUE} for a
-   * replica that hears of every write first.
+   * Returns the hybrid logical timestamp below which tombstones may be purged; {@link
+   * Long#MAX_VALUE} if all writes originate at this replica.
    */
   long forgettable(ReplicaId replica, long nowMillis);
 }

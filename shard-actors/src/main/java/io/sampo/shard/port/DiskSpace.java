@@ -1,7 +1,10 @@
 package io.sampo.shard.port;
 
-/** Whether the disk that holds log and segments has room; asked before anything is logged. */
+/**
+ * Reports the free space of the disk that holds the WAL and segments. Checked before every WAL
+ * write.
+ */
 public interface DiskSpace {
-  /** Bytes that may still be written before the reserve for flushes is touched; may be negative. */
+  /** Returns the free bytes above the reserve for flushes; may be negative. */
   long availableBytes();
 }

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 
-/** Opens and removes the data of shards; blocks, and fails with a {@code StorageException}. */
+/**
+ * Opens and deletes the data of shards. Methods block, and fail with a {@code StorageException}.
+ */
 public interface EngineFactory {
   /**
    * Makes sure that the folder holds no data of another collection. Called before a replica's
@@ -14,17 +16,17 @@ public interface EngineFactory {
    */
   default void claim(Path folder, UUID collection) {}
 
-  /** Opens the shard in that folder, or makes a new one where there is none. */
+  /** Opens the shard in the directory, or creates it if there is none. */
   ShardEngine open(Path folder, CollectionConfig config);
 
   /**
-   * Gives the closed shard in that folder the frozen files of another one in the place of its own;
-   * the next {@link #open} finds them.
+   * Replaces the files of a closed shard with the frozen files of another; the next {@link #open}
+   * uses them.
    *
-   * @param replicaState what is to be kept, from what the shard keeps and what the other one kept
+   * @param replicaState computes the FSM state to store from this shard's state and the other's
    */
   void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState);
 
-  /** Removes the folder with all in it, at once for a later {@link #open} of the same folder. */
+  /** Deletes the directory. A later {@link #open} of the same path starts empty. */
   void remove(Path folder);
 }

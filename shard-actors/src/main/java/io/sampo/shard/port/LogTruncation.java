@@ -1,7 +1,7 @@
 package io.sampo.shard.port;
 
-/** Drops the part of a replica's log that its segments no longer need. */
+/** Truncates the part of a replica's WAL that is already flushed to segments. */
 public interface LogTruncation {
-  /** Forgets all events of that log up to and including the sequence number, in the background. */
+  /** Asynchronously drops all events up to and including the sequence number. */
   void truncate(String persistenceId, long toSequenceNumber);
 }

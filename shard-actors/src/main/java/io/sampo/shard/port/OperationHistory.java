@@ -4,18 +4,21 @@ import io.sampo.shard.model.ReplicaEvent;
 import java.util.function.Predicate;
 
 /**
- * The part of a replica's log that can still be read: more than a restart replays, because replicas
- * that were away are brought up to date from it. Any thread; calls block.
+ * The readable part of a replica's WAL. It reaches further back than a restart needs, so that
+ * lagging replicas can catch up from it. Thread-safe; calls block.
  */
 public interface OperationHistory {
-  /** The first event from which on none is missing; the one after the last if there is none. */
+  /**
+   * Returns the oldest event from which the WAL is complete, or the next sequence number if it is
+   * empty.
+   */
   long firstKept(String persistenceId);
 
   /**
-   * Reads events in their order.
+   * Reads events in order.
    *
-   * @param sink says whether to go on
-   * @return whether none was missing of those that the sink wanted
+   * @param sink returns false to stop
+   * @return false if an event that the sink wanted is no longer available
    */
   boolean read(String persistenceId, long from, long to, Predicate<ReplicaEvent> sink);
 }

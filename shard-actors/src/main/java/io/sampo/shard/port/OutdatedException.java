@@ -3,7 +3,7 @@ package io.sampo.shard.port;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 
-/** The replica at which an operation began was deactivated, and did not know it yet. */
+/** Signals that the replica that led a write had already been deactivated. */
 public final class OutdatedException extends RefusedException {
   private static final long serialVersionUID = 1;
 

@@ -3,10 +3,10 @@ package io.sampo.shard.port;
 import java.util.concurrent.CompletionStage;
 
 /**
- * How far an operation has come at one replica. Both stages carry the operation's number there,
- * both fail with {@link io.sampo.storage.model.RefusedException} when it had no effect.
+ * The progress of a write at one replica. Both stages yield the operation's sequence number there,
+ * and fail with {@link io.sampo.storage.model.RefusedException} if it had no effect.
  *
- * @param logged completes when the operation survives a crash
- * @param applied completes when every later read sees it
+ * @param logged completes when the operation is durable
+ * @param applied completes when the operation is visible to reads
  */
 public record Progress(CompletionStage<Long> logged, CompletionStage<Long> applied) {}

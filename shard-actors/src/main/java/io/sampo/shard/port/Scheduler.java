@@ -6,22 +6,22 @@ import java.util.concurrent.Executor;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has work done at a later time: that of this process, or the virtual time of a simulation. As an
- * executor it does work at once, and never on the caller's thread. Any thread.
+ * Runs tasks in real time or in a simulation's virtual time. As an executor it runs tasks without
+ * delay, but never on the caller's thread. Thread-safe.
  */
 public interface Scheduler extends Executor {
-  /** Grows with time, from any value. */
+  /** Returns a monotonic time with an arbitrary origin. */
   long nanoTime();
 
-  /** Hands the task to the executor after that time. */
+  /** Submits the task to the executor after the delay. */
   void later(Duration delay, Executor executor, Runnable task);
 
-  /** Runs a short task after that time. */
+  /** Runs a short task after the delay. */
   default void later(Duration delay, Runnable task) {
     later(delay, this, task);
   }
 
-  /** Completes after that time. */
+  /** Returns a future that completes after the delay. */
   default CompletableFuture<Void> pause(Duration time) {
     var over = new CompletableFuture<Void>();
     later(time, () -> over.complete(null));
@@ -29,15 +29,15 @@ public interface Scheduler extends Executor {
   }
 
   /**
-   * Sets a time limit.
+   * Adds a timeout to a future.
    *
-   * @return the same future, which fails with a {@code TimeoutException} if it is not done by then
+   * @return the same future, which fails with a {@code TimeoutException} if it is not done in time
    */
   <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future);
 
   /**
-   * Runs the task again and again for as long as the process lives, with a pause before each run. A
-   * run that throws is logged, and the next one comes all the same.
+   * Runs the task repeatedly with a fixed delay, until the process ends. An exception is logged and
+   * does not cancel later runs.
    */
   default void repeat(Duration pause, Executor executor, Runnable task) {
     later(

@@ -1,5 +1,6 @@
 /**
- * What a replica needs from outside its actor, as small interfaces. Must not know who provides it.
+ * Small interfaces for the services that a replica needs from outside its actor. Must not know
+ * their implementations.
  */
 @NullMarked
 package io.sampo.shard.port;

@@ -11,23 +11,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** What all peers have agreed on about replicas, as far as this peer knows. Any thread. */
+/** This peer's view of the replica metadata committed through Raft. Thread-safe. */
 public interface AgreedReplicas {
-  /** Number of the last agreement. */
+  /** Returns the index of the last applied metadata change. */
   long index();
 
-  /** Empty if there is no such shard. */
+  /** Returns the shard's metadata, or empty if it does not exist. */
   Optional<AgreedShard> shard(ReplicaId id);
 
   /**
-   * Which points belong to other shards than that one, before and after a resharding that goes on.
+   * Returns a test for points that belong to other shards, both before and after any running
+   * resharding.
    */
   Predicate<PointId> foreign(ReplicaId id);
 
-  /** The peers that have a replica of any shard of that collection to bring back. */
+  /** Returns the peers that have a replica of this collection awaiting recovery. */
   Set<PeerId> recovering(UUID collection);
 
-  /** Is called after every agreement, by the thread that makes it known. */
+  /** Adds a listener that is called after every metadata change, on the publishing thread. */
   void listen(Runnable changed);
 
   /** Completes when the condition holds; fails with a {@code TimeoutException}. */

@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A shard as all peers agree that it is.
+ * The committed metadata of a shard.
  *
- * @param params those of its collection
- * @param indexes of payloads, by path
- * @param movesPoints whether points of its collection are given to other shards
- * @param transfers numbers of the transfers that go on to its replicas
- * @param copiedAnew peers whose replicas these replace, by the files or points of another one
+ * @param params the parameters of its collection
+ * @param indexes payload indexes by path
+ * @param movesPoints whether points of its collection are migrating between shards
+ * @param transfers ids of the running transfers to its replicas
+ * @param copiedAnew peers whose replicas those transfers replace with a full copy
  */
 public record AgreedShard(
     Map<PeerId, ReplicaState> replicas,

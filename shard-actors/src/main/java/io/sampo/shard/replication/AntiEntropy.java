@@ -17,15 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds replicas that differ though nobody noticed a failure, as when a peer dies between sending
- * an operation to one replica and to the next: what this peer's replica had some seconds ago, every
- * complete replica must have now, and each that listens. One that has not is told to get it. Any
- * thread.
+ * Detects replicas that missed operations without a reported failure, for example when a leader
+ * died while replicating a write. Every Active or Listener replica must have the operations that
+ * the local one had a few seconds ago; one that does not is told to catch up. Thread-safe.
  */
 public final class AntiEntropy {
   private static final Logger LOG = LoggerFactory.getLogger(AntiEntropy.class);
 
-  /** Longer than operations are under way, as a rule; nothing is lost if one takes longer. */
+  /** Longer than a write is usually in flight. A slower write only causes a needless catch-up. */
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
   private static final Duration LONGEST_QUESTION = Duration.ofSeconds(10);
@@ -40,16 +39,14 @@ public final class AntiEntropy {
   private final Map<ReplicaId, Seen> seen = new ConcurrentHashMap<>();
 
   /**
-   * What a replica had at the last look.
+   * A replica's version vector at the last check.
    *
-   * @param settled whether all others have it
+   * @param settled whether it was already compared with the other replicas
    */
   private record Seen(VersionVector versionVector, boolean settled) {}
 
   /**
-   * Looks when it is started.
-   *
-   * @param found is told of each replica that lacks something
+   * @param found called for each replica that is found to miss operations
    */
   public AntiEntropy(
       ReplicaRegistry replicas,
@@ -68,7 +65,7 @@ public final class AntiEntropy {
     this.executor = executor;
   }
 
-  /** Looks now and then, for as long as the process lives. */
+  /** Starts the periodic check. */
   public void start() {
     scheduler.repeat(PERIOD, executor, this::look);
   }
@@ -125,7 +122,7 @@ public final class AntiEntropy {
                   repair(id, peer);
                 }
               })
-          .exceptionally(_ -> null); // a peer that cannot be asked is looked after elsewhere
+          .exceptionally(_ -> null); // unreachable peers are handled by failure detection
     }
   }
 

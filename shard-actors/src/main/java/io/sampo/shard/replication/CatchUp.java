@@ -22,11 +22,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Gets from another replica the operations that this peer's replica lacks. They commute with all
- * others, so writes go on meanwhile; doing it twice does no harm. Any thread.
+ * Fetches from another replica's WAL the operations that the local replica is missing. Operations
+ * commute, so writes continue meanwhile. Idempotent and thread-safe.
  */
 public final class CatchUp {
-  /** Given at once: a few seconds of a busy shard, and no large part of the memory. */
+  /** Batch size: a few seconds of a busy shard's writes, and a small part of the heap. */
   private static final long PORTION_BYTES = 8L << 20;
 
   private static final Duration LONGEST_PORTION = Duration.ofSeconds(20);
@@ -36,7 +36,10 @@ public final class CatchUp {
   private final ReplicaClient client;
   private final KeyedQueue<Way> turns = new KeyedQueue<>();
 
-  /** Two that go it at once would both take the same. */
+  /**
+   * A source and replica pair. Catch-ups of one pair are serialized, because concurrent ones would
+   * fetch the same operations.
+   */
   private record Way(PeerId source, ReplicaId replica) {}
 
   public CatchUp(ReplicaRegistry replicas, ReplicaSets sets, ReplicaClient client) {
@@ -45,28 +48,28 @@ public final class CatchUp {
     this.client = client;
   }
 
-  /** How it ended. */
+  /** The result of a catch-up. */
   public sealed interface Result {
     /**
-     * The replica has all that the other had when it was asked last, and shows it to readers.
+     * The local replica has applied all operations that the source had at the last request.
      *
-     * @param yours the state of this peer's replica as the other peer treats it
+     * @param yours the local replica's state as the source peer sees it
      */
     record Even(long operations, Optional<ReplicaState> yours) implements Result {}
 
     /**
-     * The other's log no longer has all that is lacking, or would bring points of other shards: its
-     * points must be copied.
+     * The source's WAL no longer has all missing operations, or they include points of other
+     * shards. A full copy is needed.
      *
-     * @param yours the state of this peer's replica as the other peer treats it
+     * @param yours the local replica's state as the source peer sees it
      */
     record GivenUp(Optional<ReplicaState> yours) implements Result {}
 
-    /** This peer cannot log what the other has; its disk is full, for example. */
+    /** This peer cannot log the operations, for example because its disk is full. */
     record NotTaken(Refusal why) implements Result {}
   }
 
-  /** Takes all that the replica of that peer has, after whoever is just doing so. */
+  /** Catches up from the source, after any running catch-up from it has finished. */
   public CompletionStage<Result> from(PeerId source, ReplicaId id) {
     return turns.take(new Way(source, id), () -> portion(source, id, 0));
   }
@@ -119,8 +122,8 @@ public final class CatchUp {
   }
 
   /**
-   * No resharding waits for a replica that was dropped. What it took alone may be of points that
-   * have moved since, which two shards would show then.
+   * Returns true if an out-of-sync source offers points that now belong to other shards. Resharding
+   * does not wait for such a replica, so applying them would duplicate points that have moved.
    */
   private boolean bringsForeign(PeerId source, ReplicaId id, Missing.Operations lacking) {
     var state = sets.of(id).states().get(source);
@@ -130,7 +133,7 @@ public final class CatchUp {
             .anyMatch(sets.foreign(id));
   }
 
-  /** The points that may be there only because of it. */
+  /** Returns the ids of the points that the operation may create. */
   private static Stream<PointId> created(UpdateOperation update) {
     if (update instanceof UpdateOperation.Upsert(var points)) {
       return points.stream().map(Point::id);

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a replica that was away from answering with what it remembers: before it serves, it asks
- * all other replicas for what it lacks; those that are complete must answer, unless they are gone
- * for a while, so that the only survivor serves. Any thread.
+ * Prevents stale reads from a replica that was offline. Before it serves, the replica fetches
+ * missing operations from all other replicas. The Active ones must respond, unless they stay
+ * unreachable for a while, so that a sole survivor can serve. Thread-safe.
  */
 public final class CaughtUpCheck {
   private static final Logger LOG = LoggerFactory.getLogger(CaughtUpCheck.class);
@@ -35,7 +35,7 @@ public final class CaughtUpCheck {
 
   private static final Duration LATER_PAUSE = Duration.ofSeconds(1);
 
-  /** Those that are not complete keep nobody from serving. */
+  /** Timeout for out-of-sync replicas, which must not delay serving for long. */
   private static final Duration LONGEST_ASIDE = Duration.ofSeconds(2);
 
   private final ReplicaRegistry replicas;
@@ -47,10 +47,10 @@ public final class CaughtUpCheck {
   private final Scheduler scheduler;
   private final Executor executor;
 
-  /** When the replicas that are looked after were doubted last. */
+  /** For each replica being checked, when it was last marked stale. */
   private final Map<ReplicaId, Long> doubted = new ConcurrentHashMap<>();
 
-  /** Those of them that another replica has shown to lack something. */
+  /** The replicas being checked that are known to miss operations. */
   private final Set<ReplicaId> behind = ConcurrentHashMap.newKeySet();
 
   public CaughtUpCheck(
@@ -72,14 +72,17 @@ public final class CaughtUpCheck {
     this.executor = executor;
   }
 
-  /** From now on every replica that opens is confirmed. */
+  /** Starts checking every replica that opens. */
   public void start() {
     replicas.onOpened(this::confirm);
     replicas.onLacking(this::lacks);
     replicas.all().keySet().forEach(this::confirm);
   }
 
-  /** A write of others could not be logged here: it is not to be missed in what is read here. */
+  /**
+   * Marks a replica stale after it failed to log a replicated write, so that reads do not miss the
+   * write.
+   */
   private void lacks(ReplicaId id) {
     if (sets.hasOthers(id)) {
       replicas.find(id).ifPresent(ReplicaHandle::markStale);
@@ -88,8 +91,8 @@ public final class CaughtUpCheck {
   }
 
   /**
-   * Others may have written without this peer: its process stood still for a while, or it hears no
-   * more what they agree on.
+   * Marks all replicated shards stale, because this process was paused or lost contact with
+   * consensus and may have missed writes.
    */
   public void mayLack() {
     replicas
@@ -98,7 +101,7 @@ public final class CaughtUpCheck {
             (id, replica) -> {
               if (sets.hasOthers(id)) {
                 replica.markStale();
-                // Who lives was known before: less silence says enough.
+                // Peer liveness is already known, so a shorter wait suffices.
                 confirm(
                     id,
                     nanoTime.getAsLong()
@@ -111,7 +114,7 @@ public final class CaughtUpCheck {
     confirm(id, nanoTime.getAsLong());
   }
 
-  /** Whoever is asked already is waited for as long as if that began now. */
+  /** Starts a check. If one is already running, only its timeout restarts. */
   private void confirm(ReplicaId id, long doubtedNanos) {
     if (replicas.find(id).filter(replica -> !replica.isCaughtUp()).isPresent()
         && doubted.put(id, doubtedNanos) == null) {
@@ -122,12 +125,12 @@ public final class CaughtUpCheck {
   private void attempt(ReplicaId id) {
     var set = sets.of(id);
     if (!set.states().containsKey(set.self()) && replicas.find(id).isPresent()) {
-      // It was dropped, and must not serve until it is gone or agreed on anew.
+      // The replica was dropped. It must not serve until it is deleted or assigned again.
       scheduler.later(PAUSE, executor, () -> attempt(id));
       return;
     }
     if (sets.isCopiedAnew(id)) {
-      // To ask now would fetch from the others' logs all that the copy brings.
+      // A catch-up now would fetch operations that the running copy brings anyway.
       replicas.find(id).filter(ReplicaHandle::isCaughtUp).ifPresent(ReplicaHandle::markStale);
       sets.awaitCopy(id, LATER_PAUSE).whenCompleteAsync((_, _) -> attempt(id), executor);
       return;
@@ -148,7 +151,10 @@ public final class CaughtUpCheck {
     return state.isActive() ? askComplete(id, peer) : askIncomplete(id, peer);
   }
 
-  /** Before the others declared it Dead it may have taken writes alone. */
+  /**
+   * Catches up from an out-of-sync replica, which may have accepted writes alone before it was
+   * marked Dead.
+   */
   private CompletableFuture<Said> askIncomplete(ReplicaId id, PeerId peer) {
     if (!peers.isAlive(peer)) {
       return CompletableFuture.completedFuture(Said.ASIDE);
@@ -163,8 +169,8 @@ public final class CaughtUpCheck {
   }
 
   /**
-   * As far as this peer knows. Where it does not hear what all agree on, the other may be complete
-   * by now, and this peer's replica not any more.
+   * Interprets the response of a replica that this peer believes to be out of sync. If this peer's
+   * metadata is stale, the roles may be reversed by now.
    */
   private Said incomplete(CatchUp.Result result) {
     return switch (result) {
@@ -210,7 +216,7 @@ public final class CaughtUpCheck {
     return peers.canAgree() ? Hearing.MAJORITY : Hearing.TOO_FEW;
   }
 
-  /** What was said before the replica was doubted anew is of no use. */
+  /** Acts on the responses. They are discarded if the replica was marked stale again meanwhile. */
   private void conclude(ReplicaId id, int epoch, List<Said> said) {
     var local = replicas.find(id);
     var since = doubted.get(id);
@@ -258,8 +264,8 @@ public final class CaughtUpCheck {
   }
 
   /**
-   * What the others agree on since is not heard here, so it is asked for now and then. The replica
-   * serves meanwhile.
+   * Repeats the check periodically while this peer receives no metadata updates. The replica keeps
+   * serving meanwhile.
    */
   private void lookAgain(ReplicaId id) {
     if (replicas.find(id).filter(ReplicaHandle::isCaughtUp).isPresent()

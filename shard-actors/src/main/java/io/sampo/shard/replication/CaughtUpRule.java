@@ -6,81 +6,85 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Whether a replica that was away may answer with what it has, by what the complete replicas say
- * that it asked for what it lacks.
+ * Decides from the responses of other replicas whether a replica that was offline may serve reads.
+ * Pure.
  */
 final class CaughtUpRule {
-  /** A peer that is just starting, as after a power cut, is waited for so long. */
+  /** How long to wait for a peer that is starting, for example after a power failure. */
   static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
   /**
-   * A peer that does not answer may live: right after a start nobody was heard of yet, and
-   * connections take their time. Only after this it is passed over.
+   * How long to wait for a peer that does not respond. It may be alive, because connections take
+   * time right after a start.
    */
   static final Duration LONGEST_SILENCE = Duration.ofSeconds(3);
 
   private CaughtUpRule() {}
 
-  /** What another complete replica says to one that asks it for what it lacks. */
+  /** Another replica's response to a catch-up request. */
   enum Said {
-    /** This replica has all that the other has. */
+    /** This replica now has all operations of the other. */
     EVEN,
-    /** The others agreed that this replica must be brought back. */
+    /** The other peer considers this replica out of sync and in need of recovery. */
     NOT_YOU,
-    /** It would take more than the other's log. */
+    /** This replica is further behind than the other's WAL reaches. */
     TOO_FAR,
-    /** This peer cannot log what the other has. */
+    /** This peer cannot log the other's operations. */
     NOT_TAKEN,
-    /** The peer lives, and its replica is not open yet. */
+    /** The other peer is alive, but its replica is not open yet. */
     NOT_YET,
-    /** Nobody is there. */
+    /** The other peer is unreachable. */
     GONE,
-    /** It is not complete itself; nobody waits for it, and nothing follows from it. */
+    /** The other replica is itself out of sync, so its response is ignored. */
     ASIDE
   }
 
-  /** What this peer hears of the others. */
+  /** This peer's connectivity to the rest of the cluster. */
   enum Hearing {
-    /** What the peers agree on. */
+    /** It receives committed metadata changes. */
     AGREEMENTS,
     /**
-     * Not that, but so many of them that they can agree, and may have agreed to go on without it.
+     * It reaches a majority but receives no metadata changes, so its replica may have been
+     * deactivated.
      */
     MAJORITY,
-    /** Too few to agree on anything. */
+    /** It reaches fewer peers than a quorum. */
     TOO_FEW
   }
 
-  /** What follows. */
+  /** The action to take for the replica. */
   enum Verdict {
     SERVE,
     ASK_AGAIN,
-    /** Each attempt has others send megabytes, and a full disk is not emptied in a moment. */
+    /**
+     * Retry after a longer delay: each attempt transfers megabytes, and a full disk is not freed
+     * quickly.
+     */
     ASK_AGAIN_LATER,
-    /** To be brought back by a transfer. */
+    /** Mark the replica Dead, so that a transfer recovers it. */
     GIVE_UP
   }
 
   /**
-   * Whether a replica in that state that lacks too much is to be declared Dead. One that is known
-   * to lack something is brought back already, or soon: to declare it Dead then would end the
-   * transfer, and never let another come to its end.
+   * Returns true if a replica in this state should be marked Dead when it is too far behind. A Dead
+   * replica or a transfer target is already being recovered, and marking it Dead would abort every
+   * transfer.
    */
   static boolean mayGiveUp(ReplicaState own) {
     return own != ReplicaState.DEAD && !own.isTransferLike();
   }
 
   /**
-   * Whether the replica lacks operations. That another peer takes it for incomplete proves nothing:
-   * that one may not have heard of a new replica yet.
+   * Returns true if the responses prove that operations are missing. Being considered out of sync
+   * proves nothing, because the other peer may not know of a new replica yet.
    */
   static boolean provesBehind(List<Said> said) {
     return said.contains(Said.NOT_TAKEN) || said.contains(Said.TOO_FAR);
   }
 
   /**
-   * What the answers mean to a replica that lacks operations: it still lacks them when their
-   * holders fall silent.
+   * Adjusts the responses for a replica that is known to miss operations. It stays behind even if
+   * the peers that have them become unreachable.
    */
   static List<Said> whileBehind(List<Said> said, boolean upToDate) {
     boolean silent = said.contains(Said.GONE) && !said.contains(Said.EVEN) && !provesBehind(said);
@@ -88,15 +92,15 @@ final class CaughtUpRule {
   }
 
   /**
-   * Decides.
+   * Decides whether to serve, retry or recover.
    *
-   * @param said by each of the other complete replicas; none where there is no other
-   * @param doubtedAgain whether there was a new reason for doubt since they were asked
-   * @param hearing one that does not hear what the peers agree on cannot know that they went on
-   *     without it; where they can, it waits longer for one that may know more, and is only silent
-   * @param upToDate whether nobody is known to know later agreements; if not, the replicas may be
-   *     on other peers by now
-   * @param waited since the first attempt
+   * @param said the response of each other Active replica
+   * @param doubtedAgain whether the replica was marked stale again since the requests were sent
+   * @param hearing this peer's connectivity; if a majority may have deactivated the replica without
+   *     its knowledge, it waits longer for silent peers
+   * @param upToDate whether no peer is known to have newer metadata; otherwise the replicas may
+   *     have moved
+   * @param waited time since the first attempt
    */
   static Verdict decide(
       Collection<Said> said,

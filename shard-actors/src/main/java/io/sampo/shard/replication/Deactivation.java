@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has replicas that lack a write declared Dead, again and again with growing pauses until it is
- * agreed on. Until then this peer does not use them. Any thread.
+ * Marks replicas that missed a write as Dead through Raft, retrying with backoff until the change
+ * is committed. Until then this peer disables them locally. Thread-safe.
  */
 public final class Deactivation {
   private static final Logger LOG = LoggerFactory.getLogger(Deactivation.class);
@@ -26,7 +26,7 @@ public final class Deactivation {
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
-  /** How often it is looked whether there can be an agreement at all. */
+  /** Interval for checking that a quorum is still reachable. */
   private static final Duration LOOK = Duration.ofMillis(100);
 
   private final ReplicaSets sets;
@@ -37,14 +37,14 @@ public final class Deactivation {
   private final Scheduler scheduler;
   private final Map<Target, Attempts> attempts = new ConcurrentHashMap<>();
 
-  /** How all come to agree that a replica is Dead. */
+  /** Commits a replica's change to Dead through Raft. */
   @FunctionalInterface
   public interface Declaring {
     /**
-     * Completes when they do, and fails when they did not within that time.
+     * Completes when the change is committed, or fails after {@code limit}.
      *
-     * @param from the state in which the replica failed; in another one it is left alone
-     * @param claimant the peer that lacks its answers
+     * @param from the state in which the replica failed; the change is skipped in any other state
+     * @param claimant the peer that observed the failure
      */
     CompletionStage<?> execute(
         ReplicaId replica, PeerId peer, ReplicaState from, PeerId claimant, Duration limit);
@@ -52,7 +52,7 @@ public final class Deactivation {
 
   private record Target(ReplicaId replica, PeerId peer) {}
 
-  /** How often it was proposed, and when it may be again. */
+  /** The number of proposals so far, and the earliest time of the next one. */
   private record Attempts(int count, long nextNanos, boolean running) {}
 
   public Deactivation(
@@ -70,7 +70,7 @@ public final class Deactivation {
     this.scheduler = scheduler;
   }
 
-  /** Looks now and then after replicas whose deactivation is not agreed on yet. */
+  /** Starts periodically retrying deactivations that are not committed yet. */
   public void start() {
     scheduler.repeat(
         PERIOD,
@@ -83,11 +83,11 @@ public final class Deactivation {
   }
 
   /**
-   * Stops using these replicas and has them declared Dead.
+   * Disables the replicas locally and proposes to mark them Dead.
    *
-   * @return completes when all peers agreed and this one knows; fails with a {@code
-   *     TimeoutException} when they cannot agree now, and with an {@code IllegalStateException}
-   *     where no other replica would be left
+   * @return completes when this peer has applied the change; fails with a {@code TimeoutException}
+   *     without a quorum, and with an {@code IllegalStateException} if no other replica would be
+   *     left
    */
   public CompletionStage<Void> deactivate(ReplicaId replica, List<PeerId> failed) {
     var all = failed.stream().map(peer -> deactivate(replica, peer)).toList();
@@ -106,14 +106,14 @@ public final class Deactivation {
     }
     if (before.isEnabled(peer)) {
       LOG.info("replica of shard {} on peer {} lacks a write and is to be Dead", replica, peer);
-      attempts.computeIfPresent( // the pauses of an earlier claim are not those of this one
+      attempts.computeIfPresent( // reset the backoff of an earlier deactivation
           new Target(replica, peer), (_, earlier) -> earlier.running() ? earlier : null);
     }
     propose(replica, peer, state);
     return agreed(replica, peer);
   }
 
-  /** Completes when the replica is known not to serve any more. */
+  /** Completes when the committed state shows that the replica no longer serves. */
   private CompletableFuture<Void> agreed(ReplicaId replica, PeerId peer) {
     if (!peers.canAgree()) {
       return CompletableFuture.failedFuture(new TimeoutException(NO_MAJORITY));
@@ -123,7 +123,7 @@ public final class Deactivation {
     return done;
   }
 
-  /** Whether others may still use a replica that this peer does not use any more. */
+  /** Returns true if this peer has disabled the replica but other peers may still use it. */
   private boolean isOpen(ReplicaId replica, PeerId peer) {
     var set = sets.of(replica);
     var state = set.states().get(peer);
@@ -131,8 +131,8 @@ public final class Deactivation {
   }
 
   /**
-   * Completes when nobody uses a replica any more to which this peer has stopped to send writes;
-   * fails with a {@code TimeoutException} when that cannot be agreed on now.
+   * Completes when the deactivation of every locally disabled replica is committed. Fails with a
+   * {@code TimeoutException} without a quorum.
    */
   public CompletionStage<Void> pending(ReplicaId replica) {
     return CompletableFuture.allOf(
@@ -192,8 +192,8 @@ public final class Deactivation {
   }
 
   /**
-   * That peer is there and wants to serve, which it must not before what is held against its
-   * replica was agreed on, or dropped: a long pause between attempts is cut short.
+   * Skips the backoff of a pending deactivation. Called when that peer is back, because it cannot
+   * serve until the deactivation is committed or dropped.
    */
   public void hurry(ReplicaId replica, PeerId peer) {
     var state = sets.disabled().getOrDefault(replica, Map.of()).get(peer);

@@ -27,19 +27,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds replicas that hold different points although each has all operations, which {@link
- * AntiEntropy} cannot see: of each shard the complete replica of the lowest peer is compared with
- * the others when its {@link DigestSchedule} says so. What differs is joined in both, by the stamps
- * of its writes. One comparison goes on at a time.
+ * Detects replicas whose contents differ although they have the same operations, which {@link
+ * AntiEntropy} cannot see. For each shard, the Active replica with the lowest peer id compares
+ * digests with the others when its {@link DigestSchedule} is due. Differing points are merged on
+ * both sides by last-write-wins. One comparison runs at a time.
  */
 public final class DigestAntiEntropy {
   private static final Logger LOG = LoggerFactory.getLogger(DigestAntiEntropy.class);
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
-  /** Between two looks at what seems to differ; an operation that is under way arrives sooner. */
+  /** Delay before a difference is checked again, so that in-flight writes can arrive. */
   private static final Duration SETTLING = Duration.ofSeconds(2);
 
-  /** Every point is read: after each comparison there is a pause of so many times its length. */
+  /**
+   * A comparison reads every point, so it is followed by a pause of this many times its duration.
+   */
   private static final int REST = 20;
 
   private static final Duration LONGEST_DIGEST = Duration.ofMinutes(10);
@@ -50,34 +52,37 @@ public final class DigestAntiEntropy {
   private final Dependencies dependencies;
   private final Map<ReplicaId, DigestSchedule> schedules = new HashMap<>();
 
-  /** What was joined last. Where that did not help, another join would only fill the logs. */
+  /**
+   * The last repaired difference of each pair. If that repair did not help, repeating it would only
+   * fill the WALs.
+   */
   private final Map<Pair, Discrepancy> joined = new HashMap<>();
 
-  /** When another comparison may begin. */
+  /** The earliest start of the next comparison. */
   private long restsUntilNanos;
 
   private record Pair(ReplicaId replica, PeerId other) {}
 
-  /** Sums up the replicas of other peers. */
+  /** Fetches the digests of remote replicas. */
   @FunctionalInterface
   public interface Digests {
-    /** What that peer's replica contains. */
+    /** Returns the content digest of that peer's replica. */
     CompletionStage<Digest> of(PeerId peer, ReplicaId replica, Deadline deadline);
   }
 
-  /** Is told what is found. */
+  /** Receives the results of comparisons. */
   public interface Listener {
-    /** The replica of that peer differs from the one here. */
+    /** Called when that peer's replica differs from the local one. */
     void differs(ReplicaId replica, PeerId peer);
 
-    /** It does not, or not any more. */
+    /** Called when that peer's replica equals the local one. */
     void agrees(ReplicaId replica, PeerId peer);
   }
 
   /**
-   * What it works with.
+   * Dependencies of the comparison.
    *
-   * @param executor may read all points
+   * @param executor runs scans of all points
    */
   public record Dependencies(
       ReplicaRegistry replicas,
@@ -94,7 +99,7 @@ public final class DigestAntiEntropy {
     this.restsUntilNanos = nanos();
   }
 
-  /** Looks now and then, for as long as the process lives. */
+  /** Starts the periodic check. */
   public void start() {
     dependencies
         .scheduler()
@@ -112,7 +117,7 @@ public final class DigestAntiEntropy {
                         }));
   }
 
-  /** One after the other; who has waited longest comes first. */
+  /** Checks the replicas sequentially, least recently compared first. */
   private CompletionStage<Void> look() {
     var all = dependencies.replicas().all();
     schedules.keySet().retainAll(all.keySet());
@@ -144,7 +149,9 @@ public final class DigestAntiEntropy {
     return dependencies.nanoTime().getAsLong();
   }
 
-  /** The other complete replicas, if this peer is the one that compares. */
+  /**
+   * Returns the other Active replicas if this peer is responsible for comparing, otherwise none.
+   */
   private List<PeerId> others(ReplicaId id) {
     var set = dependencies.sets().of(id);
     var complete =
@@ -173,7 +180,7 @@ public final class DigestAntiEntropy {
             dependencies.executor());
   }
 
-  /** Whether all of them hold the same as the one here. */
+  /** Returns true if all given replicas equal the local one. */
   private CompletionStage<Boolean> compare(
       ReplicaId id, ReplicaHandle replica, List<PeerId> others) {
     CompletionStage<Boolean> equal = CompletableFuture.completedFuture(true);
@@ -186,23 +193,23 @@ public final class DigestAntiEntropy {
     return equal;
   }
 
-  /** What two replicas contain at about the same time. */
+  /** The digests of two replicas, taken at about the same time. */
   private record Digested(Digest own, Digest other) {}
 
-  /** What two replicas have logged. */
+  /** The version vectors of two replicas. */
   private record Logged(VersionVector own, VersionVector other) {
-    /** Whether each has all that the other had before. */
+    /** Returns true if each replica now has all operations that the other had before. */
     boolean covers(Logged before) {
       return own.covers(before.other()) && other.covers(before.own());
     }
   }
 
-  /** Points behind that one, ascending. */
+  /** Reads a replica's points page by page, in ascending id order. */
   private interface Pages {
     CompletionStage<List<PointState>> after(@Nullable PointId last);
   }
 
-  /** Of the replica here with that of one other peer. */
+  /** One comparison of the local replica with another peer's. */
   private final class Comparison {
     private final ReplicaId id;
     private final ReplicaHandle replica;
@@ -214,7 +221,9 @@ public final class DigestAntiEntropy {
       this.peer = peer;
     }
 
-    /** Whether they hold the same. */
+    /**
+     * Compares the replicas, repairs any lasting difference, and returns true if they were equal.
+     */
     CompletionStage<Boolean> run() {
       return digests()
           .thenCompose(
@@ -228,7 +237,7 @@ public final class DigestAntiEntropy {
               });
     }
 
-    /** Reads all points here, on this thread. */
+    /** Computes both digests. Scans all local points on the calling thread. */
     private CompletionStage<Digested> digests() {
       var theirs = dependencies.digests().of(peer, id, Deadline.in("Digest", LONGEST_DIGEST));
       long begin = nanos();
@@ -239,8 +248,8 @@ public final class DigestAntiEntropy {
     }
 
     /**
-     * Looks once more when all that either had logged has had time to arrive. What one of them
-     * still lacks then is not what this looks for: {@link AntiEntropy} brings it.
+     * Compares again after in-flight writes have had time to arrive. If operations are still
+     * missing then, {@link AntiEntropy} handles them.
      */
     private CompletionStage<Void> again(Digested first) {
       var paused = new CompletableFuture<Void>();
@@ -257,7 +266,7 @@ public final class DigestAntiEntropy {
 
     private CompletionStage<Void> judge(Digested first, Digested later) {
       if (!replica.isCaughtUp() || !others(id).contains(peer)) {
-        return DONE; // one of them is not complete any more
+        return DONE; // one of the replicas is no longer in sync
       }
       var found = Discrepancy.lasting(first.own(), first.other(), later.own(), later.other());
       var pair = new Pair(id, peer);
@@ -270,7 +279,7 @@ public final class DigestAntiEntropy {
       return join(fresh).thenRun(() -> joined.put(pair, found));
     }
 
-    /** What both have logged, when it is applied. */
+    /** Returns both version vectors, after the logged operations are applied. */
     private CompletionStage<Logged> logged() {
       return dependencies
           .client()
@@ -281,8 +290,8 @@ public final class DigestAntiEntropy {
     }
 
     /**
-     * All replicas get what both know of these points: the latest write of each value stays. What
-     * has the same stamp and is not the same cannot be joined, and nobody knows which is right.
+     * Replicates both sides' versions of the differing points, so that the latest write of each
+     * value wins. Different values with the same stamp cannot be reconciled.
      */
     private CompletionStage<Void> join(Discrepancy found) {
       return share(this::own, null, found).thenCompose(_ -> share(this::theirs, null, found));

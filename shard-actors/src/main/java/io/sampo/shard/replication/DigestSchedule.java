@@ -5,26 +5,25 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When one replica is due to be compared with the others: after it has changed, and once a day.
- * While writes go on the comparison is put off, since it takes their processors. One thread at a
- * time.
+ * Decides when a replica is compared with the others: after it has changed, and once a day. Ongoing
+ * writes postpone the comparison, because it competes with them for CPU. Not thread-safe.
  */
 final class DigestSchedule {
-  /** Leaves time to find a difference within a minute. */
+  /** Maximum postponement, so that a difference is found within a minute. */
   static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
 
-  /** For what changed without an operation, such as a disk that lies. */
+  /** Interval for unchanged replicas, to detect silent corruption. */
   static final Duration UNCHANGED = Duration.ofDays(1);
 
-  /** What the replica had at the last look. */
+  /** The replica's version vector at the last check. */
   private @Nullable VersionVector seen;
 
-  /** What it had when it was last compared, if all others held the same. */
+  /** The version vector at the last comparison, if all replicas were equal. */
   private @Nullable VersionVector equal;
 
   private long comparedNanos;
 
-  /** The last moment at which no comparison was owed. */
+  /** The last time at which no comparison was pending. */
   private long settledNanos;
 
   DigestSchedule(long nowNanos) {
@@ -32,7 +31,7 @@ final class DigestSchedule {
     settledNanos = nowNanos;
   }
 
-  /** Takes note of what the replica has, and tells whether it is due. */
+  /** Records the current version vector, and returns true if a comparison is due. */
   boolean look(VersionVector has, long nowNanos) {
     boolean isQuiet = has.equals(seen);
     seen = has;
@@ -43,7 +42,7 @@ final class DigestSchedule {
     return isQuiet || nowNanos - settledNanos >= LONGEST_DELAY.toNanos();
   }
 
-  /** It was compared as it was at the last look. */
+  /** Records a comparison of the state seen at the last check. */
   void compared(boolean wasEqual, long nowNanos) {
     equal = wasEqual ? seen : null;
     comparedNanos = nowNanos;

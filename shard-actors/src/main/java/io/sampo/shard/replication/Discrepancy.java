@@ -7,17 +7,16 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Where the contents of two replicas differ, by the buckets of their digests. Pure.
+ * The digest buckets in which two replicas differ.
  *
- * @param gaps by how much the sums of buckets differ, by their numbers
+ * @param gaps the difference of the hash sums, by bucket number
  */
 record Discrepancy(Map<Integer, Long> gaps) {
   static final Discrepancy NONE = new Discrepancy(Map.of());
 
   /**
-   * What both comparisons show in the same way. Writes go on meanwhile and reach one replica before
-   * the other; but they change a sum of hashes, so what differs by the very same amount twice does
-   * not come from them.
+   * Returns the buckets that differ by the same amount in both comparisons. In-flight writes also
+   * make sums differ, but not by the same amount twice.
    */
   static Discrepancy lasting(Digest own, Digest other, Digest ownLater, Digest otherLater) {
     var gaps = new HashMap<Integer, Long>();
@@ -31,7 +30,7 @@ record Discrepancy(Map<Integer, Long> gaps) {
     return new Discrepancy(gaps);
   }
 
-  /** Without the buckets that differ just as they did then. */
+  /** Returns this discrepancy without the buckets that are unchanged since the earlier one. */
   Discrepancy since(Discrepancy earlier) {
     var changed = new HashMap<>(gaps);
     changed.entrySet().removeAll(earlier.gaps.entrySet());
@@ -42,7 +41,7 @@ record Discrepancy(Map<Integer, Long> gaps) {
     return gaps.isEmpty();
   }
 
-  /** Whether that point may be what differs. */
+  /** Returns true if the point is in a differing bucket. */
   boolean touches(PointId id) {
     return gaps.containsKey(DigestBuilder.bucketOf(id));
   }

@@ -7,15 +7,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Has work of the same kind done one after the other, whatever becomes of the one before. Any
- * thread.
+ * Runs asynchronous tasks with the same key sequentially, even if one fails. Thread-safe.
  *
- * @param <K> kinds
+ * @param <K> the key type
  */
 public final class KeyedQueue<K> {
   private final Map<K, CompletableFuture<?>> last = new ConcurrentHashMap<>();
 
-  /** Begins the work when all of its kind that was given before has ended. */
+  /** Starts the task after all earlier tasks with the same key have finished. */
   public <T> CompletionStage<T> take(K kind, Supplier<CompletionStage<T>> work) {
     var mine = new CompletableFuture<T>();
     var before = last.put(kind, mine);
@@ -34,7 +33,7 @@ public final class KeyedQueue<K> {
     return mine;
   }
 
-  /** Kinds of which something is being done. */
+  /** Returns the number of keys with a running task. */
   int size() {
     return last.size();
   }

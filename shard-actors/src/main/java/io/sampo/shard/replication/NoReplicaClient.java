@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Leads nowhere. */
+/** The replica client of a standalone node, for which every request to a peer fails. */
 final class NoReplicaClient implements ReplicaClient {
   @Override
   public List<List<Copy>> send(

@@ -9,12 +9,12 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * What follows when this peer hears a majority of the peers again. Where one copy is enough for a
- * write, either side may have gone on by itself: this peer gets what the others took without it,
- * and has them get what it took, before they have agreed on whose replica is complete. Any thread.
+ * Reconciles replicas when this peer regains a quorum. With a write consistency factor of 1, both
+ * sides of a partition may have accepted writes. This peer fetches the operations that it missed
+ * and has the others fetch its own, before consensus decides which replica is in sync. Thread-safe.
  */
 public final class PartitionHealing {
-  /** The first question may go the way of a connection that ended meanwhile. */
+  /** Several attempts, because the first may use a connection that has since closed. */
   private static final int MOST_ATTEMPTS = 5;
 
   private static final Duration PAUSE = Duration.ofMillis(300);
@@ -32,11 +32,11 @@ public final class PartitionHealing {
   private final long begunNanos;
   private volatile Company company = Company.NOT_YET;
 
-  /** Whom this peer hears. */
+  /** Whether this peer can reach a quorum. */
   private enum Company {
-    /** It has just started, and its replicas ask the others before they are read. */
+    /** The peer has just started, and its replicas are checked before they serve anyway. */
     NOT_YET,
-    /** Too few; some replicas may be read all the same. */
+    /** No quorum is reachable, although some replicas may still serve reads. */
     ALONE,
     MAJORITY
   }
@@ -61,7 +61,10 @@ public final class PartitionHealing {
     this.executor = executor;
   }
 
-  /** To be called several times a second, by one thread; does not block. */
+  /**
+   * Checks for a regained quorum. One thread must call this several times a second; it does not
+   * block.
+   */
   public void look() {
     var before = company;
     company = next(before);

@@ -8,26 +8,26 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The other peers, as far as collections need to know them. */
+/** This peer's view of cluster membership, liveness and clocks. */
 public interface PeerView {
-  /** This peer and all others that were heard of lately. */
+  /** Returns this peer and all peers with a recent heartbeat. */
   List<PeerId> alive();
 
-  /** Those of them that may get new replicas: none that is being emptied. */
+  /** Returns the live peers that may receive new replicas, which excludes draining ones. */
   default List<PeerId> takers() {
     return alive();
   }
 
-  /** Whether that peer is this one, or was heard of lately. */
+  /** Returns true for this peer and for peers with a recent heartbeat. */
   boolean isAlive(PeerId peer);
 
-  /** All peers of the cluster, whether they live or not, this one among them. */
+  /** Returns all members of the cluster, alive or not, including this peer. */
   List<PeerId> known();
 
-  /** Completes when all living peers know the metadata up to that index. */
+  /** Completes when all live peers have applied the metadata up to the index. */
   CompletionStage<Void> awaitCatalog(long index, Duration limit);
 
-  /** This moment, on this peer's clock. */
+  /** Returns the current time on this peer's clock. */
   Instant now();
 
   /** The time for timestamps: that of the local clock, bounded by the clocks of other peers. */
@@ -40,32 +40,32 @@ public interface PeerView {
     return Map.of();
   }
 
-  /** Whether that moment on the clock of that peer has passed. */
+  /** Returns true if that peer's clock is estimated to have passed the instant. */
   boolean hasPassed(Instant moment, PeerId onClockOf);
 
-  /** Whether so many voters were heard of lately that they can agree on something. */
+  /** Returns true if a quorum of voters has sent recent heartbeats. */
   boolean canAgree();
 
-  /** Whether this peer hears what the peers agree on, or would if they did. */
+  /** Returns true if this peer would receive any metadata change that the cluster commits. */
   boolean isInformed();
 
   /**
-   * Whether this peer hears a majority, and nobody who knows later metadata. It is not so right
-   * after a start, when others may have gone on without this peer.
+   * Returns true if this peer reaches a quorum and no peer has newer metadata. False right after a
+   * start.
    */
   boolean isUpToDate();
 
   /**
-   * Whether this peer has just started or stood still, and has not heard since that it is up to
-   * date.
+   * Returns true if this peer has just started or was paused, and has not yet confirmed that its
+   * metadata is current.
    */
   default boolean mayHaveMissedMetadata() {
     return false;
   }
 
   /**
-   * Whether the others have removed this peer, as far as it knows: what it holds is of the past,
-   * and nobody is to read or change it.
+   * Returns true if this peer knows that it was removed from the cluster. Its data is then stale
+   * and must not be read or changed.
    */
   boolean isRemoved();
 
@@ -78,7 +78,7 @@ public interface PeerView {
   /** Whether that peer's replica can take over points and keep its own. */
   boolean joinsPoints(PeerId peer);
 
-  /** Of a server without a cluster. */
+  /** Returns the view of a standalone node. */
   static PeerView alone(PeerId self) {
     return new PeerView() {
       @Override

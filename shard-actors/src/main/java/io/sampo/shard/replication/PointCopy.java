@@ -28,12 +28,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes over all points of another replica, with the stamps they have there. They are merged, so
- * that writes which come meanwhile are not lost. Done in steps of some seconds; what was done is
- * remembered between them. Any thread.
+ * Copies all points of another replica with their stamps. The points are merged by last-write-wins,
+ * so concurrent writes are not lost. The copy runs in steps of a few seconds and keeps its position
+ * between them. Thread-safe.
  */
 public final class PointCopy {
-  /** Points per page: about a megabyte of usual vectors. */
+  /** Points per page: about a megabyte with typical vectors. */
   private static final int PAGE = 500;
 
   private static final Duration LONGEST_STEP = Duration.ofSeconds(10);
@@ -46,25 +46,25 @@ public final class PointCopy {
   private final Executor executor;
   private final Map<Way, Progress> progress = new ConcurrentHashMap<>();
 
-  /** The last transfer by which a replica got all points of another one. */
+  /** The last completed transfer of each source and replica pair. */
   private final Map<Way, Long> done = new ConcurrentHashMap<>();
 
-  /** A second one that empties the replica would undo what the first has done. */
+  /**
+   * Serializes the steps per replica, because a second copy would empty what the first has filled.
+   */
   private final KeyedQueue<ReplicaId> turns = new KeyedQueue<>();
 
   private record Way(PeerId source, ReplicaId replica) {}
 
   /**
-   * How far it has come.
+   * The position of a copy.
    *
-   * @param after the last id that was taken over
+   * @param after the last id that was copied
    */
   private record Progress(long transfer, ReplicaClient.Holding holding, @Nullable PointId after) {}
 
   /**
-   * None has begun.
-   *
-   * @param executor may read points
+   * @param executor runs reads of local points
    */
   public PointCopy(
       ReplicaRegistry replicas,
@@ -80,24 +80,23 @@ public final class PointCopy {
   }
 
   /**
-   * Makes this peer's replica what the source is: it is emptied, gets the vector names and payload
-   * indexes that the collection has now, and then takes over points for some seconds. May be asked
-   * for again when it is done: a coordinator that has moved does not know that, or an answer was
-   * lost.
+   * Runs one step of replacing the local replica with a copy of the source. The first step empties
+   * it and creates the collection's current vector names and payload indexes. Idempotent, because a
+   * new coordinator or a lost response may repeat the request.
    *
-   * @param transfer a number that is the same in all steps, and larger in later transfers
-   * @return whether that was all
+   * @param transfer an id that is the same in all steps and larger in later transfers
+   * @return whether the copy is complete
    */
   public CompletionStage<Boolean> from(PeerId source, ReplicaId id, long transfer) {
     return turns.take(id, () -> step(source, id, transfer, false));
   }
 
   /**
-   * The same for a replica that is complete and keeps what it has: it takes over what the source
-   * knows besides, before that one is emptied. Points that belong to other shards are left out.
+   * Runs one step of merging the source's points into an in-sync local replica, before the source
+   * is emptied. Points of other shards are skipped.
    *
-   * @param transfer the number of an agreement by which the source is not complete; a peer that
-   *     knows less might take points for foreign that have come to this shard since
+   * @param transfer the index of a metadata change at which the source is out of sync; with older
+   *     metadata, this peer might skip points that now belong to this shard
    */
   public CompletionStage<Boolean> join(PeerId source, ReplicaId id, long transfer) {
     return sets.awaitAgreement(transfer, LONGEST_STEP)
@@ -158,12 +157,12 @@ public final class PointCopy {
                       .thenApply(_ -> remember(new Progress(transfer, holding, null))));
     }
 
-    /** Without points, with the vectors that the source's points may have, and all indexes. */
+    /** Deletes all points, and recreates the collection's vector names and payload indexes. */
     private CompletionStage<?> empty() {
       var done = apply(new UpdateOperation.Reset());
       for (var vector : sets.vectors(id).entrySet()) {
         var name = vector.getKey();
-        if (!name.isEmpty()) { // the unnamed one is never added or taken away
+        if (!name.isEmpty()) { // the unnamed vector is never added or deleted
           done =
               done.thenCompose(_ -> apply(new UpdateOperation.DeleteVectorName(name)))
                   .thenCompose(
@@ -179,7 +178,10 @@ public final class PointCopy {
       return done;
     }
 
-    /** Whoever asks may have gone on meanwhile, and the replica be complete in another way. */
+    /**
+     * Applies an operation locally, unless the transfer has ended and the replica may be in sync by
+     * other means.
+     */
     private CompletionStage<Long> apply(UpdateOperation operation) {
       if (!complete && !sets.isFilledBy(id, transfer)) {
         return refuse("transfer " + transfer + " is over");
@@ -202,7 +204,7 @@ public final class PointCopy {
           .thenApply(ReplicaClient.Page::points);
     }
 
-    /** The source reads the next page while this one is written here. */
+    /** Merges a page while the source reads the next one. */
     private CompletionStage<Boolean> take(Progress before, List<PointState> points) {
       if (points.isEmpty()) {
         return end(before);
@@ -227,7 +229,7 @@ public final class PointCopy {
           : apply(new UpdateOperation.MergePoints(points));
     }
 
-    /** Those that say more than is known here; most are the same. */
+    /** Returns the points with writes that the local replica lacks. Usually there are few. */
     private List<PointState> news(List<PointState> points) {
       var ids = points.stream().map(PointState::id).collect(Collectors.toUnmodifiableSet());
       var here =

@@ -4,22 +4,22 @@ import io.sampo.storage.schema.CollectionParams;
 import java.time.Duration;
 
 /**
- * How many replicas a read asks beyond those that it needs.
+ * How many replicas a read queries beyond those that its consistency requires.
  *
- * @param more asked from the beginning
- * @param hedgeDelay after so long without an answer one more is asked
+ * @param more extra replicas queried from the start
+ * @param hedgeDelay time without a response after which one more replica is queried
  */
 public record ReadSpread(int more, Duration hedgeDelay) {
-  /** A replica that takes longer may be frozen; asking another one costs little. */
+  /** A slower replica may be paused, and a hedged request is cheap. */
   private static final Duration USUAL_HEDGE_DELAY = Duration.ofMillis(100);
 
   /** More replicas than any shard has; callers add to it, which must not overflow. */
   private static final int MAX_MORE = Short.MAX_VALUE;
 
-  /** Where a collection says nothing. */
+  /** The default for collections without read fan-out settings. */
   public static final ReadSpread USUAL = new ReadSpread(0, USUAL_HEDGE_DELAY);
 
-  /** As a collection wants it. */
+  /** Returns the fan-out configured in the collection's parameters. */
   public static ReadSpread of(CollectionParams params) {
     var more = params.readFanOutFactor();
     var delayMs = params.readFanOutDelayMs();

@@ -15,14 +15,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The way to the replicas on other peers. Any thread; does not block. */
+/** Client for the replicas on other peers. Thread-safe and non-blocking. */
 public interface ReplicaClient {
   /**
    * Sends operations to each of the peers.
    *
-   * @param await whether their progress is told up to the end, or only until they are logged
-   * @return for each operation its copies; their stages fail with a {@code RefusedException} if the
-   *     replica refused, and with another exception if it is not known what became of it
+   * @param await whether progress is reported until they are applied, or only until they are logged
+   * @return for each operation, its progress at each peer; a stage fails with a {@code
+   *     RefusedException} if the replica rejected it, and with another exception if the outcome is
+   *     unknown
    */
   List<List<Copy>> send(
       List<PeerId> peers,
@@ -32,46 +33,49 @@ public interface ReplicaClient {
       Duration limit);
 
   /**
-   * What another peer's replica can give.
+   * The response to a catch-up request.
    *
-   * @param yours the state of the asking peer's replica as that peer treats it
+   * @param yours the state of the requesting peer's replica as the responding peer sees it
    */
   record Offer(Missing missing, Optional<ReplicaState> yours) {}
 
-  /** Asks what that replica has and this peer's replica, which has {@code known}, has not. */
+  /** Requests the operations of that peer's replica that are not in {@code known}. */
   CompletionStage<Offer> missing(
       PeerId peer, ReplicaId replica, VersionVector known, long mostBytes, Duration limit);
 
-  /** What a replica has: all of it is in the pages that are asked for afterwards. */
+  /**
+   * A replica's version vector and latest timestamp. Pages requested afterwards include all these
+   * operations.
+   */
   record Holding(VersionVector versionVector, long latestHlt) {}
 
-  /** Asks a replica what it has. */
+  /** Requests the replica's version vector. */
   CompletionStage<Holding> holding(PeerId peer, ReplicaId replica, Duration limit);
 
   /**
-   * Has that peer's replica get from this peer's log what it lacks.
+   * Makes that peer's replica catch up from this peer's WAL.
    *
-   * @return whether the log had all of it
+   * @return whether the WAL held all missing operations
    */
   CompletionStage<Boolean> bringUp(PeerId peer, ReplicaId replica, Duration limit);
 
   /**
-   * Has that peer's complete replica take over, or go on to take over, what this peer's knows
-   * besides.
+   * Makes that peer's in-sync replica run one step of merging this peer's points.
    *
-   * @param number the same until that is done, and larger the next time
-   * @return whether that was all
+   * @param number an id that is the same in all steps and larger in the next merge
+   * @return whether the merge is complete
    */
   CompletionStage<Boolean> join(PeerId peer, ReplicaId replica, long number, Duration limit);
 
   /**
-   * Has that peer's complete replica, and so its shard, forget points that belong to other shards.
+   * Makes that peer's in-sync replica delete points that belong to other shards, on all replicas of
+   * the shard.
    *
    * @return whether none is left
    */
   CompletionStage<Boolean> clean(PeerId peer, ReplicaId replica, Duration limit);
 
-  /** Some of a replica's points, ascending by id; an empty page is the last. */
+  /** A page of a replica's points in ascending id order. An empty page is the last. */
   record Page(List<PointState> points) {
     public Page {
       points = List.copyOf(points);
@@ -79,14 +83,14 @@ public interface ReplicaClient {
   }
 
   /**
-   * Asks for points.
+   * Requests a page of points.
    *
-   * @param after the last id of the page before, {@code null} for the first
+   * @param after the last id of the previous page, or {@code null} for the first
    */
   CompletionStage<Page> page(
       PeerId peer, ReplicaId replica, @Nullable PointId after, int most, Duration limit);
 
-  /** Of a server without a cluster: there are no others. */
+  /** Returns the client of a standalone node. */
   static ReplicaClient none() {
     return new NoReplicaClient();
   }

@@ -21,8 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * The replicas of every shard as this peer sees them: what all agreed on, less those that failed
- * this peer and whose state was not changed since. Any thread.
+ * The replica set of every shard as this peer sees it: the committed states, plus the replicas that
+ * this peer has disabled after a failure. Thread-safe.
  */
 public final class ReplicaSets {
   private final AgreedReplicas agreed;
@@ -30,7 +30,7 @@ public final class ReplicaSets {
   private final Map<ReplicaId, Map<PeerId, ReplicaState>> disabled = new ConcurrentHashMap<>();
   private final Map<ReplicaId, Known> known = new ConcurrentHashMap<>();
 
-  /** A set, how it is read, and the number of the agreement it was made of. */
+  /** A cached replica set and read fan-out, with the metadata index that they were derived from. */
   private record Known(long index, ReplicaSet set, ReadSpread spread, Set<PeerId> recovering) {}
 
   public ReplicaSets(AgreedReplicas agreed, PeerId self) {
@@ -43,37 +43,37 @@ public final class ReplicaSets {
     return self;
   }
 
-  /** The replicas of that shard; none if there is no such shard. */
+  /** Returns the shard's replica set, which is empty if the shard does not exist. */
   public ReplicaSet of(ReplicaId id) {
     return known(id).set();
   }
 
-  /** Whether other peers have a replica of that shard, also where this one has none any more. */
+  /** Returns true if other peers have a replica of the shard, whether or not this peer has one. */
   public boolean hasOthers(ReplicaId id) {
     return of(id).states().keySet().stream().anyMatch(peer -> !peer.equals(self));
   }
 
-  /** How many of them a read asks. */
+  /** Returns the read fan-out of the shard. */
   public ReadSpread spread(ReplicaId id) {
     return known(id).spread();
   }
 
-  /** The peers that have a replica of this or another shard of the collection to bring back. */
+  /** Returns the peers that have a replica of the shard's collection awaiting recovery. */
   public Set<PeerId> recovering(ReplicaId id) {
     return known(id).recovering();
   }
 
-  /** The vectors that a point of that shard may have, by name; none if there is no such shard. */
+  /** Returns the collection's vectors by name, or none if the shard does not exist. */
   public Map<String, NewVector> vectors(ReplicaId id) {
     return agreed.shard(id).map(shard -> NewVector.of(shard.params())).orElse(Map.of());
   }
 
-  /** The payload indexes that the collection of that shard has, by path. */
+  /** Returns the collection's payload indexes by path. */
   public Map<String, FieldSchema> indexes(ReplicaId id) {
     return agreed.shard(id).map(AgreedShard::indexes).orElse(Map.of());
   }
 
-  /** Whether points of that shard's collection are given to other shards. */
+  /** Returns true if points of the shard's collection are migrating between shards. */
   public boolean movesPoints(ReplicaId id) {
     return agreed.shard(id).filter(AgreedShard::movesPoints).isPresent();
   }
@@ -83,22 +83,25 @@ public final class ReplicaSets {
     return agreed.foreign(id);
   }
 
-  /** Completes when this peer knows the agreement of that number; fails after that time. */
+  /**
+   * Completes when this peer has applied the metadata up to the index, or fails after {@code
+   * limit}.
+   */
   CompletionStage<Void> awaitAgreement(long index, Duration limit) {
     return agreed.await(() -> agreed.index() >= index, limit);
   }
 
-  /** Whether that transfer to a replica of the shard still goes on, as far as this peer knows. */
+  /** Returns true if this peer's metadata shows the transfer as still running. */
   public boolean isFilledBy(ReplicaId id, long transfer) {
     return agreed.shard(id).filter(shard -> shard.transfers().contains(transfer)).isPresent();
   }
 
-  /** Whether a transfer replaces this peer's replica by the files or points of another one. */
+  /** Returns true if a transfer is replacing the local replica with a full copy. */
   boolean isCopiedAnew(ReplicaId id) {
     return agreed.shard(id).filter(shard -> shard.copiedAnew().contains(self)).isPresent();
   }
 
-  /** Completes when none does any more; fails after that time. */
+  /** Completes when no transfer is replacing the local replica, or fails after {@code limit}. */
   CompletionStage<Void> awaitCopy(ReplicaId id, Duration limit) {
     return agreed.await(() -> !isCopiedAnew(id), limit);
   }
@@ -111,10 +114,10 @@ public final class ReplicaSets {
   }
 
   /**
-   * Called within the map's lock of that shard: whoever changes {@link #disabled} removes what is
-   * known afterwards, and so also what was made of the state before.
+   * Builds a cache entry, under the map's lock for that shard. Writers of {@link #disabled}
+   * invalidate the entry afterwards, so no stale entry survives.
    *
-   * @param index not later than what the set is made of, so that it is made anew if that is newer
+   * @param index read before the metadata, so that the entry is rebuilt if the metadata is newer
    */
   private Known make(long index, ReplicaId id) {
     var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
@@ -135,9 +138,9 @@ public final class ReplicaSets {
   }
 
   /**
-   * Stops using a replica, unless no good one would be left.
+   * Disables a replica locally, unless it is the last healthy one.
    *
-   * @return whether it is not used any more
+   * @return whether it is now disabled
    */
   public synchronized boolean disable(ReplicaId id, PeerId peer) {
     var set = of(id);
@@ -158,8 +161,8 @@ public final class ReplicaSets {
   }
 
   /**
-   * State of a replica as this peer treats it: one that it wants declared Dead, and sends no writes
-   * to, is Dead to it before all agree. Empty if there is to be none.
+   * Returns the replica's state as this peer treats it: a locally disabled replica counts as Dead
+   * before that is committed. Empty if the peer has no replica.
    */
   public Optional<ReplicaState> treated(ReplicaId id, PeerId peer) {
     var set = of(id);
@@ -167,16 +170,15 @@ public final class ReplicaSets {
         .map(state -> set.isEnabled(peer) ? state : ReplicaState.DEAD);
   }
 
-  /** Replicas that are not used, by shard, with the state in which they failed; a live view. */
+  /** Returns a live view of the disabled replicas by shard, with the state in which each failed. */
   public Map<ReplicaId, Map<PeerId, ReplicaState>> disabled() {
     return Collections.unmodifiableMap(disabled);
   }
 
   /**
-   * A replica whose state was changed by agreement is used again as that state says. So are all
-   * others of a shard of which this peer's own replica is not complete: what it had alone they get
-   * from it before it is complete again, so that then they lack nothing. The same holds where no
-   * other replica is left to use: the last one is never declared Dead.
+   * Re-enables replicas after a metadata change. A replica is re-enabled when its committed state
+   * has changed. All replicas of a shard are re-enabled if the local one is out of sync, because
+   * they will fetch its extra writes before it recovers, or if no other usable replica is left.
    */
   private synchronized void changed() {
     for (var id : Set.copyOf(disabled.keySet())) {
@@ -206,6 +208,6 @@ public final class ReplicaSets {
     known.keySet().removeIf(id -> known.size() > MOST_KNOWN && agreed.shard(id).isEmpty());
   }
 
-  /** Sets of shards that are gone are looked for when so many are kept. */
+  /** Cache size above which the entries of deleted shards are evicted. */
   private static final int MOST_KNOWN = 10_000;
 }

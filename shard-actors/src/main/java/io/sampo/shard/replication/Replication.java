@@ -6,7 +6,7 @@ import io.sampo.storage.model.PeerId;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
-/** All that keeps the replicas of this peer and those of others equal. */
+/** The components that keep this peer's replicas consistent with those of other peers. */
 public record Replication(
     ReplicaSets sets,
     Deactivation deactivation,
@@ -18,10 +18,10 @@ public record Replication(
     WriteCoordinator writeCoordinator) {
 
   /**
-   * What it works with.
+   * Dependencies of replication.
    *
-   * @param foundDifference is told when a replica of another peer lacks what this one has
-   * @param executor may wait for other peers
+   * @param foundDifference called when another peer's replica is found to miss operations
+   * @param executor may block on other peers
    */
   public record Dependencies(
       PeerId self,
@@ -35,7 +35,7 @@ public record Replication(
       Scheduler scheduler,
       Executor executor) {}
 
-  /** Puts it together; nothing runs yet. */
+  /** Creates the components without starting them. */
   public static Replication of(ReplicaSets sets, Dependencies dependencies) {
     var deactivation =
         new Deactivation(
@@ -87,7 +87,7 @@ public record Replication(
         new WriteCoordinator(sets, deactivation, dependencies.scheduler()));
   }
 
-  /** Begins to look after this peer's replicas. */
+  /** Starts the background checks of this peer's replicas. */
   public void start() {
     caughtUp.start();
     deactivation.start();

@@ -8,9 +8,9 @@ import io.sampo.shard.port.Copying;
 import java.time.Duration;
 import java.util.List;
 
-/** Sends new operations to all replicas of the set that take writes now. */
+/** Sends new operations to all replicas of the shard that currently receive writes. */
 public record SetCopying(ReplicaSets sets, ReplicaClient client) implements Copying {
-  /** As long as a request between peers may take. */
+  /** Timeout of a replication request. */
   private static final Duration LONGEST = Duration.ofSeconds(60);
 
   @Override

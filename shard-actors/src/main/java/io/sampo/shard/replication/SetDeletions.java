@@ -6,15 +6,16 @@ import io.sampo.shard.port.Deletions;
 import java.time.Duration;
 
 /**
- * Deletions are remembered while a replica is away, while points go to other shards, which may have
- * got them before, and long enough for what is under way. The latter also where a shard has one
- * replica: another one that has just left may still bring older writes, which it took alone.
+ * Decides when tombstones may be purged. They are kept while any replica is not Active, while
+ * points migrate between shards, and otherwise long enough for in-flight writes. That applies to a
+ * shard with one replica too, because a replica that was just removed may still deliver older
+ * writes.
  */
 public record SetDeletions(ReplicaSets sets, PeerView peers) implements Deletions {
-  /** Many times what an operation may take from its stamp to the last replica. */
+  /** Many times longer than a write takes to reach its last replica. */
   private static final Duration UNDER_WAY = Duration.ofMinutes(10);
 
-  /** Milliseconds are in the upper bits of a hybrid-logical time. */
+  /** The low bits of a hybrid logical timestamp, which hold the counter. */
   private static final int COUNTER_BITS = 16;
 
   @Override

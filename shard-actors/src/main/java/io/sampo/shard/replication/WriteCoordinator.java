@@ -29,9 +29,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write that begins at this peer's replica: it is logged here and sent to the others at the same
- * time; all answers are waited for, and who lacks the write is deactivated before the client hears
- * that it succeeded.
+ * Leads a write at the local replica. The write is logged locally and sent to the other replicas in
+ * parallel. The coordinator waits for all responses, and deactivates replicas that missed the write
+ * before it reports success.
  */
 public final class WriteCoordinator {
   private final ReplicaSets sets;
@@ -45,9 +45,9 @@ public final class WriteCoordinator {
   }
 
   /**
-   * Has all replicas take the update; the local one must lead.
+   * Replicates the update to all replicas. The local replica must be allowed to lead.
    *
-   * @param mayBegin asked when the update gets its timestamp
+   * @param mayBegin checked when the update gets its timestamp
    */
   public CompletionStage<UpdateResult> write(
       ReplicaId id,
@@ -97,7 +97,7 @@ public final class WriteCoordinator {
     return draft instanceof Draft.Resolved(UpdateOperation.MergePoints _);
   }
 
-  /** Outcomes of all, that of this peer first. */
+  /** Collects the outcomes of all replicas, the local one first. */
   private CompletionStage<List<WriteOutcome>> gather(
       ReplicaSet set,
       CompletableFuture<WriteOutcome> here,
@@ -115,7 +115,7 @@ public final class WriteCoordinator {
         .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
   }
 
-  /** Nobody waits until a listener has applied what it logged. */
+  /** Returns the outcome at a Listener replica, which only has to log the write. */
   private static CompletableFuture<WriteOutcome> listening(Copy copy) {
     return logged(copy.peer(), copy.progress(), Status.COMPLETED);
   }
@@ -130,7 +130,7 @@ public final class WriteCoordinator {
         .toCompletableFuture();
   }
 
-  /** Never fails. */
+  /** Returns the outcome at one replica. The future never fails. */
   private CompletableFuture<WriteOutcome> outcome(
       PeerId peer, Progress progress, WriteOptions options) {
     var logged = logged(peer, progress, Status.ACKNOWLEDGED);
@@ -147,7 +147,7 @@ public final class WriteCoordinator {
         .thenCompose(end -> end.after(peer, logged));
   }
 
-  /** How the second half of an operation ended. */
+  /** The result of applying an operation that was logged. */
   private record Applied(@Nullable Long operation, @Nullable Throwable failure) {
     CompletionStage<WriteOutcome> after(PeerId peer, CompletableFuture<WriteOutcome> logged) {
       if (operation != null) {
@@ -192,7 +192,7 @@ public final class WriteCoordinator {
     return failure == null ? null : Failures.cause(failure);
   }
 
-  /** A write of which all replicas have said what became of it. */
+  /** The final phase of a write, after all replicas have reported their outcome. */
   private final class End {
     private final ReplicaId id;
     private final ReplicaHandle local;
@@ -217,9 +217,10 @@ public final class WriteCoordinator {
     }
 
     /**
-     * The answer.
+     * Computes the response.
      *
-     * @param needsAll whether every replica that may serve must have it, whatever the write factor
+     * @param needsAll whether every serving replica must have the write, regardless of the write
+     *     consistency factor
      */
     CompletionStage<UpdateResult> conclude(boolean needsAll) {
       if (local.leadershipEpoch() != epoch) {
@@ -239,7 +240,10 @@ public final class WriteCoordinator {
           .thenCompose(failure -> failure == null ? agreed(verdict) : unagreed(verdict, needsAll));
     }
 
-    /** All agree on who serves; whoever does has the write. */
+    /**
+     * Responds once all deactivations are committed, provided that every in-sync replica has the
+     * write.
+     */
     private CompletionStage<UpdateResult> agreed(WriteVerdict verdict) {
       if (local.leadershipEpoch() != epoch) {
         return outdated();
@@ -251,8 +255,8 @@ public final class WriteCoordinator {
     }
 
     /**
-     * The peers cannot agree now: the first write that a replica lacks fails, later ones are
-     * answered by the replicas that are left, if they are enough for the write factor.
+     * Responds when deactivations cannot be committed. The first write that a replica misses fails;
+     * later ones succeed if the remaining replicas satisfy the write consistency factor.
      */
     private CompletionStage<UpdateResult> unagreed(WriteVerdict verdict, boolean needsAll) {
       if (verdict.failed().isEmpty()) {

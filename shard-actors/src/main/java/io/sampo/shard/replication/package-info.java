@@ -1,6 +1,6 @@
 /**
- * The replicas of a shard together: how a write reaches all of them, which of them are used, and
- * what becomes of one that failed. Must not know what clients can ask for.
+ * Replication of a shard: how a write reaches all replicas, which replicas are used, and how a
+ * failed one is deactivated and caught up. Must not know the client API.
  */
 @NullMarked
 package io.sampo.shard.replication;
