@@ -31,6 +31,11 @@
   <build>
     <plugins>
       <plugin>
+        <!-- As bin/sampo does, so that paths outside ASCII work where no locale is set. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+        <configuration><environmentVariables><LC_ALL>C.UTF-8</LC_ALL></environmentVariables></configuration>
+      </plugin>
+      <plugin>
         <!-- What ./dev bench plan runs with. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions><execution>

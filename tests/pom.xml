@@ -14,7 +14,7 @@
   </dependencies>
 
   <properties>
-    <!-- Slow cluster tests; -Dexcluded.tags= runs them too. -->
+    <!-- Slow cluster tests, and those that need Python or namespaces; -Dexcluded.tags= runs them too. -->
     <excluded.tags>long</excluded.tags>
   </properties>
 

@@ -76,6 +76,19 @@ class TidyTest {
   }
 
   @Test
+  void noTestSkipsItselfSilently() {
+    assertThat(Sources.all())
+        .filteredOn(file -> !file.endsWith("TidyTest.java"))
+        .filteredOn(file -> Sources.read(file).contains("Assumptions"))
+        .allSatisfy(
+            file ->
+                assertThat(Sources.read(file))
+                    .as("%s", file)
+                    .contains("println(\"SKIPPED: ")
+                    .doesNotContainPattern("assume(True|False|That)"));
+  }
+
+  @Test
   void everyTypeIsUsedSomewhere() {
     var product = Sources.ofProduct();
     var others =

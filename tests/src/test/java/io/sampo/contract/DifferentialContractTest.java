@@ -1,17 +1,18 @@
 package io.sampo.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A few cases of {@code ./dev differential}, always the same, where Python and its client are. */
+/** Runs fixed seeds of {@code ./dev differential}. Needs Python with qdrant-client. */
+@Tag("long")
 class DifferentialContractTest {
   private static final int LIMIT_SECONDS = 120;
 
@@ -19,9 +20,10 @@ class DifferentialContractTest {
 
   @Test
   void answersWhatOtherEnginesAnswer() throws Exception {
-    assumeTrue(
-        run(List.of("python3", "-c", "import qdrant_client")) == 0,
-        "needs python3 with qdrant-client");
+    var python = System.getenv().getOrDefault("PYTHON", "python3");
+    assertThat(run(List.of(python, "-c", "import qdrant_client")))
+        .as("%s needs qdrant-client from pip; PYTHON selects another interpreter", python)
+        .isZero();
     try (var server = SampoProcess.start(folder)) {
       var dev = SampoProcess.launcher().orElseThrow().resolveSibling("../dev").normalize();
       var asked =

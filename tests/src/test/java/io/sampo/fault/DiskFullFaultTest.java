@@ -2,10 +2,10 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sampo.peers.Clusters;
 import io.sampo.peers.Ledger;
+import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.time.Duration;
 import java.util.Optional;
@@ -40,13 +40,26 @@ class DiskFullFaultTest {
     fullDisk(true);
   }
 
+  /** The first peer leads unless there was an election. Each restart of a leader causes another. */
+  private static void makeLeader(LocalCluster cluster, Peer wanted) {
+    for (int restarts = 0; restarts < 10 && cluster.leader() != wanted; restarts++) {
+      var leader = cluster.leader();
+      leader.kill();
+      leader.launch();
+      cluster.awaitHealth();
+    }
+    assertThat(cluster.leader()).isSameAs(wanted);
+  }
+
   private void fullDisk(boolean ofTheLeader) throws Exception {
     var cluster = clusters.direct(3);
     var small = cluster.peer(ofTheLeader ? 0 : 2);
     try (var disk = SmallDisk.of(small, SIZE);
         cluster) {
       cluster.start();
-      assumeTrue(!ofTheLeader || cluster.leader() == small, "another peer leads");
+      if (ofTheLeader) {
+        makeLeader(cluster, small);
+      }
       var other = cluster.peer(1);
       var ledger = new Ledger();
       disk.fill();

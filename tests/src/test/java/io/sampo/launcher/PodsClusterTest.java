@@ -11,7 +11,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -87,7 +86,7 @@ class PodsClusterTest {
     try {
       return new PodNetwork();
     } catch (IOException e) {
-      return Assumptions.abort("no network namespaces: " + e.getMessage());
+      throw new AssertionError("this test needs the right to create network namespaces", e);
     }
   }
 

@@ -1,7 +1,5 @@
 package io.sampo.peers;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -27,8 +26,16 @@ public final class Clusters implements AfterEachCallback {
 
   /** Peers with a network between them that can be cut; none is started yet. */
   public LocalCluster cuttable(int size) {
-    assumeTrue(CutNetwork.isPossible(), "this machine has one loopback address only");
+    requireLoopbackNetwork();
     return opened(LocalCluster.cuttable(folder(), size));
+  }
+
+  /** Skips the test, with a message, on systems with a single loopback address such as macOS. */
+  static void requireLoopbackNetwork() {
+    if (!CutNetwork.isPossible()) {
+      System.err.println("SKIPPED: tests with network partitions need all of 127.0.0.0/8");
+      Assumptions.abort();
+    }
   }
 
   private LocalCluster opened(LocalCluster cluster) {

@@ -2,7 +2,6 @@ package io.sampo.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.wire.FreePorts;
@@ -43,7 +42,7 @@ class CutNetworkArteryTest {
 
   @BeforeEach
   void open() {
-    assumeTrue(CutNetwork.isPossible(), "this machine has one loopback address only");
+    Clusters.requireLoopbackNetwork();
     network = CutNetwork.create();
     for (int peer = 0; peer < PEERS; peer++) {
       int port = FreePorts.next();

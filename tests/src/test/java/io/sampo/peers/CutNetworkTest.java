@@ -2,7 +2,6 @@ package io.sampo.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sampo.cluster.wire.FreePorts;
 import java.io.IOException;
@@ -28,7 +27,7 @@ class CutNetworkTest {
 
   @BeforeEach
   void open() throws IOException {
-    assumeTrue(CutNetwork.isPossible(), "this machine has one loopback address only");
+    Clusters.requireLoopbackNetwork();
     network = CutNetwork.create();
     server = new ServerSocket(FreePorts.next(), 8, InetAddress.ofLiteral("127.0.0.1"));
     network.serve(CALLED, server.getLocalPort());

@@ -25,12 +25,6 @@ final class CandidateScan implements Searcher {
   private final long bytesPerRow;
   private final Supplier<BlockScorer> newScorer;
 
-  /** Scores blocks of rows. Not thread-safe. */
-  interface BlockScorer {
-    /** Writes the scores of {@code rows[0..count)} into {@code scores}. */
-    void scores(int[] rows, int count, float[] scores);
-  }
-
   /**
    * Creates the scan for one segment.
    *

@@ -95,7 +95,7 @@ final class DenseSlot extends GraphSlot {
   }
 
   /** Returns a scorer that scores several rows at a time. The segment must be sealed. */
-  CandidateScan.BlockScorer blockScorer(float[] query) {
+  BlockScorer blockScorer(float[] query) {
     var vectors = sealed();
     return (chosen, count, scores) -> vectors.scores(query, chosen, count, scores);
   }

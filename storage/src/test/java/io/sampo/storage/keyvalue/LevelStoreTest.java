@@ -2,7 +2,6 @@ package io.sampo.storage.keyvalue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -184,8 +183,6 @@ class LevelStoreTest {
 
   @Test
   void opensInAFolderWhosePathTheNativeLibraryCannotEncode() {
-    assumeTrue("UTF-8".equals(System.getProperty("sun.jnu.encoding")), "needs a UTF-8 locale");
-
     try (var store = LevelStore.open(temp.resolve("\uD83D\uDCDA"))) {
       store.write(new Changes().put(bytes("a"), bytes("1")), true);
 

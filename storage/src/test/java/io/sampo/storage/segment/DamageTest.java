@@ -223,9 +223,10 @@ class DamageTest {
   void aRealDiskThatIsFullIsTold() throws IOException, InterruptedException {
     var mount = folder.resolve("small");
     Files.createDirectories(mount);
-    Assumptions.assumeTrue(
-        run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", mount.toString()),
-        "a small tmpfs cannot be mounted here");
+    if (!run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", mount.toString())) {
+      System.err.println("SKIPPED: the test of a real full disk needs the right to mount a tmpfs");
+      Assumptions.abort();
+    }
     try (var rig =
         new EngineRig(
             mount.resolve("shard"),
