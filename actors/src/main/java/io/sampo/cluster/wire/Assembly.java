@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Puts messages of a connection together that come in parts. Bounded: where more messages are under
- * way than it keeps, or their bytes are more, the oldest is given up, as if it had been lost; what
- * is announced and does not come takes nothing. Not thread-safe.
+ * Reassembles the messages of one connection that arrive in several frames. If too many messages or
+ * bytes are incomplete, the oldest message is dropped as if it had been lost. Only received bytes
+ * take memory. Not thread-safe.
  */
 final class Assembly {
-  /** More than can be under way between a few peers. */
+  /** The limit on incomplete messages; well above what a few peers have in flight. */
   private static final int MOST_MESSAGES = 256;
 
-  /** What a part takes besides its body. */
+  /** The heap overhead of one part, in addition to its body. */
   static final int PART_BYTES = 64;
 
   private final long mostBytes;
@@ -24,7 +24,7 @@ final class Assembly {
 
   private record Key(Frame.Kind kind, long number) {}
 
-  /** Of one message. */
+  /** The received parts of one message. */
   private static final class Parts {
     final TreeMap<Integer, byte[]> bodies = new TreeMap<>();
     final int all;
@@ -34,7 +34,7 @@ final class Assembly {
       this.all = all;
     }
 
-    /** Whether it was not there yet. */
+    /** Adds a part; returns false for a duplicate. */
     boolean add(int part, byte[] body) {
       if (bodies.putIfAbsent(part, body) != null) {
         return false;
@@ -58,16 +58,12 @@ final class Assembly {
     }
   }
 
-  /**
-   * Nothing came yet.
-   *
-   * @param mostBytes that are kept
-   */
+  /** Creates an assembler that buffers at most {@code mostBytes}. */
   Assembly(long mostBytes) {
     this.mostBytes = mostBytes;
   }
 
-  /** The whole body, if this was its last part. */
+  /** Adds a frame, and returns the whole body if that completes its message. */
   Optional<ByteBuffer> add(Frame frame) {
     if (frame.parts() == 1) {
       return Optional.of(frame.content());

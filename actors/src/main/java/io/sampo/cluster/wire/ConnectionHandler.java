@@ -19,37 +19,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection, at one of its ends: greets, authenticates, puts together what comes, and leaves
- * what is to be sent to its {@link Outbox}. A connection over which nothing comes back ends: the
- * network may have forgotten it. {@link #send} and {@link #close} may be called by any thread, the
- * rest by the connection's.
+ * The Netty handler for one end of a peer connection. It runs the handshake, reassembles incoming
+ * messages and sends through an {@link Outbox}. It closes a connection that receives nothing,
+ * because the network may have dropped it silently. Any thread may call {@link #send} and {@link
+ * #close}; all else runs on the event loop.
  */
 final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
-  /** Changes with the form of frames; peers with another one cannot talk to each other at all. */
+  /** The version of the frame layout. Peers with different layouts cannot connect. */
   private static final byte FORM = 2;
 
-  /** Of these without anything read the last ends the connection. */
+  /** The number of consecutive read timeouts that closes the connection. */
   private static final int MOST_SILENCES = 3;
 
   private static final int MAX_FRAME_BYTES = (4 << 20) + Frame.HEAD_BYTES;
 
-  /** The limits of a connection that has not greeted, or has not authenticated where it must. */
+  /** The frame size limit until the other end has greeted and, if required, authenticated. */
   private static final int MAX_HANDSHAKE_FRAME_BYTES = 1 << 10;
 
   private static final int MAX_HANDSHAKE_FRAMES = 4;
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Who takes part in conversations. */
+  /** The receiver of a connection's events. */
   interface Party {
-    /** Whether something that comes is let in; something came from that peer. */
+    /** Reports that a frame has arrived from a trusted peer. */
     void heard(PeerAddress peer);
 
-    /** That peer has said which {@link Protocol} it understands. */
+    /** Reports the {@link Protocol} version that a peer has announced. */
     void understands(PeerAddress peer, int protocol);
 
-    /** A whole message of that peer. */
+    /** Delivers a complete message. */
     void received(Frame last, ByteBuffer body, PeerAddress sender, ConnectionHandler from);
   }
 
@@ -64,7 +64,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private int silences;
   private int untrustedFrames;
 
-  /** The version in the greeting or its echo, which precede all messages; 0 until then. */
+  /** The other peer's protocol version, from its greeting or echo. Both precede all messages. */
   private long protocol;
 
   private ConnectionHandler(
@@ -86,9 +86,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   }
 
   /**
-   * That this peer begins; it says who it is.
+   * Creates the handler of an outgoing connection, which sends the greeting.
    *
-   * @param mostBytes that wait to be sent, and of messages of which parts are missing
+   * @param mostBytes the limit of the send queue, and also of incomplete incoming messages
    */
   static ConnectionHandler begun(
       Party party,
@@ -100,15 +100,15 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     return new ConnectionHandler(party, auth, channel, Optional.of(self), peer, mostBytes);
   }
 
-  /** That another peer begins; otherwise the same. */
+  /** Creates the handler of an incoming connection. */
   static ConnectionHandler taken(Party party, PeerAuth auth, Channel channel, long mostBytes) {
     return new ConnectionHandler(party, auth, channel, Optional.empty(), null, mostBytes);
   }
 
   /**
-   * Sends these one after the other, as soon as the connection is made. Any thread.
+   * Sends frames in order, once the connection is open. Thread-safe.
    *
-   * @return false where too much waits already; nothing is sent then
+   * @return false if the send queue is full; nothing is sent then
    */
   boolean send(List<Frame> frames) {
     return outbox.send(frames);
@@ -118,7 +118,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     channel.close();
   }
 
-  /** The longest frame that the other end may send now. */
+  /** Returns the current size limit for incoming frames. */
   int maxFrameBytes() {
     return isTrusted() ? MAX_FRAME_BYTES : MAX_HANDSHAKE_FRAME_BYTES;
   }
@@ -207,7 +207,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     close();
   }
 
-  /** Acts on a step of the handshake. The initiator's outbox is shut until the last one. */
+  /** Continues after a handshake frame. The initiator's outbox opens after the last one. */
   private void proceed(PeerAddress sender, Optional<Frame> response) {
     if (handshake.trustsOther()) {
       party.understands(sender, Math.toIntExact(protocol));
@@ -229,14 +229,14 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     }
   }
 
-  /** Closes after the last frame of the handshake is written, which tells the other end why. */
+  /** Closes after the last handshake frame is written, so that the other end learns the reason. */
   private void closeSoon() {
     channel.eventLoop().execute(this::close);
   }
 
   private static PeerAddress greeted(Frame frame) {
     if (frame.kind() != Frame.Kind.GREETING || frame.service() != FORM) {
-      throw new IllegalArgumentException("does not greet as a peer");
+      throw new IllegalArgumentException("the first frame is not a peer greeting");
     }
     return PeerAddress.of("http://" + new String(frame.body(), UTF_8));
   }
@@ -245,7 +245,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
     if (event instanceof IdleStateEvent) {
       if (++silences == MOST_SILENCES) {
-        LOG.debug("nothing comes back from {}", peer);
+        LOG.debug("Closing the connection with {}: no response to keep-alive requests", peer);
         close();
       } else {
         send(List.of(Frame.probe()));
@@ -257,7 +257,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     LOG.debug(
-        "the connection with {} ends: {}", peer == null ? "a stranger" : peer, cause.toString());
+        "Closing the connection with {}: {}",
+        peer == null ? "an unknown peer" : peer,
+        cause.toString());
     close();
   }
 }

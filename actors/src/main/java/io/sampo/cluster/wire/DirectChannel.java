@@ -15,20 +15,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to which any thread can write, and not only the one that serves it: to wake that one
- * for a short message takes longer than to send it.
+ * A Netty channel that any thread can write to directly. Waking the event loop for a short message
+ * takes longer than sending it.
  */
 final class DirectChannel extends NioSocketChannel implements Outbox.Socket {
   private static final Logger LOG = LoggerFactory.getLogger(DirectChannel.class);
 
-  /** To be connected. */
+  /** Creates an unconnected channel. */
   DirectChannel() {}
 
   private DirectChannel(Channel server, SocketChannel socket) {
     super(server, socket);
   }
 
-  /** The same channel, if what its socket carries need not pass through TLS. */
+  /** Returns the channel if it allows direct socket access, or {@code null} if it uses TLS. */
   static @Nullable DirectChannel unencrypted(Channel channel) {
     return channel instanceof DirectChannel plain
             && channel.pipeline().get(SslHandler.class) == null
@@ -37,22 +37,22 @@ final class DirectChannel extends NioSocketChannel implements Outbox.Socket {
   }
 
   /**
-   * Reads what has come; on the connection's thread, when all that it has read before is used up.
+   * Reads available bytes. Call it on the event loop, after all earlier input has been consumed.
    */
   void readNow(ByteBuffer into) throws IOException {
     javaChannel().read(into);
   }
 
-  /** Only while nothing waits in the channel to be written. */
+  /** Writes to the socket directly. Call it only while Netty has no pending writes. */
   @Override
   public boolean writeNow(ByteBuffer[] bytes) throws IOException {
     javaChannel().write(bytes);
     return Arrays.stream(bytes).noneMatch(ByteBuffer::hasRemaining);
   }
 
-  /** Accepts connections of that kind. One that cannot be taken does not keep others from it. */
+  /** A server channel that accepts {@code DirectChannel}s and survives a failed accept. */
   static class Server extends NioServerSocketChannel {
-    /** The next that waits, if one does. */
+    /** Returns the next pending connection, or {@code null}. */
     @Nullable SocketChannel accept() throws IOException {
       return javaChannel().accept();
     }
@@ -66,8 +66,8 @@ final class DirectChannel extends NioSocketChannel implements Outbox.Socket {
       try {
         accepted.add(new DirectChannel(this, socket));
         return 1;
-      } catch (ChannelException e) { // thrown on, it would close the server
-        LOG.warn("a connection cannot be taken: {}", e.getMessage());
+      } catch (ChannelException e) { // rethrowing would close the server channel
+        LOG.warn("Cannot accept a peer connection: {}", e.getMessage());
         socket.close();
         return 0;
       }

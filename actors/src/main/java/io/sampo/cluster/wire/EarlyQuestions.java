@@ -6,8 +6,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Questions that come to a peer before it serves what they ask for, because it is just starting:
- * they wait until it does, so many of them, and so many bytes. Any thread.
+ * Delays requests that arrive during startup until their service is registered. The number and
+ * total size of waiting requests are bounded. Thread-safe.
  */
 final class EarlyQuestions {
   private final int mostQuestions;
@@ -21,17 +21,17 @@ final class EarlyQuestions {
     this.mostBytes = mostBytes;
   }
 
-  /** That service is there; what waited for it goes on, on other threads. */
+  /** Marks a service as registered, and resumes its waiting requests on another thread. */
   void begin(Service service) {
     of(service).completeAsync(() -> null, Thread::startVirtualThread);
   }
 
   /**
-   * Waits for a service.
+   * Waits until a service is registered.
    *
-   * @param size of the question
-   * @return completes when the service is there; fails at once with an {@code
-   *     IllegalStateException} where too much waits already
+   * @param size the request's size in bytes
+   * @return a stage that fails at once with an {@code IllegalStateException} if too many requests
+   *     wait
    */
   CompletionStage<Void> await(Service service, int size) {
     if (!room(size)) {

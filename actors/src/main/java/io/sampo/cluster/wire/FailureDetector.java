@@ -12,26 +12,26 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Notices that a peer which owes an answer is gone, long before the question's time is over:
- * nothing at all was heard of it, though it sends heartbeats all the time, or its port refuses.
- * Knows that it may have been this process that stood still. Any thread.
+ * Fails pending requests to a dead peer long before they time out. A peer counts as dead if its
+ * heartbeats stop or its port refuses connections. Pauses of this process are detected and not
+ * blamed on other peers. Thread-safe.
  */
 final class FailureDetector {
-  /** A question this old is looked after; nearly all are answered before. */
+  /** The age at which a request is first checked; nearly all complete sooner. */
   private static final Duration FIRST_LOOK = Duration.ofMillis(150);
 
   private static final Duration NEXT_LOOK = Duration.ofMillis(50);
 
-  /** A little more than the time between two heartbeats: time to try the port. */
+  /** The silence after which the peer's port is probed; slightly above the heartbeat interval. */
   private static final Duration DOUBT = Duration.ofMillis(250);
 
-  /** Three heartbeats are missing: the peer stands still, or is cut off. */
+  /** The silence after which a peer counts as paused or partitioned: three missed heartbeats. */
   private static final Duration SILENCE = Duration.ofMillis(700);
 
-  /** A look that is late by so much comes from a process that stood still itself. */
+  /** A check that runs this late shows that this process itself was paused. */
   private static final Duration LATE = Duration.ofMillis(200);
 
-  /** After that everybody gets so long to be heard again. */
+  /** The time after a pause of this process during which no peer counts as silent. */
   private static final Duration GRACE = Duration.ofMillis(400);
 
   private static final Duration LONGEST_TRY = Duration.ofMillis(200);
@@ -42,7 +42,7 @@ final class FailureDetector {
   private volatile long lastStallNanos;
   private volatile boolean stalled;
 
-  /** Of one peer. */
+  /** The last contact with one peer, and the result of the last port probe. */
   private static final class Heard {
     volatile long nanos;
     volatile boolean trying;
@@ -55,16 +55,16 @@ final class FailureDetector {
   }
 
   /**
-   * Has heard nobody yet.
+   * Creates a detector.
    *
-   * @param tries runs what blocks for moments
+   * @param tries runs the port probes, which block briefly
    */
   FailureDetector(LongSupplier nanoTime, Executor tries) {
     this.nanoTime = nanoTime;
     this.tries = tries;
   }
 
-  /** Something came from that peer. */
+  /** Records that a frame has arrived from a peer. */
   void heard(PeerAddress peer) {
     long now = nanoTime.getAsLong();
     var known = peers.get(peer);
@@ -75,7 +75,7 @@ final class FailureDetector {
     }
   }
 
-  /** Fails the question with a {@link PeerFailure} when that peer turns out to be gone. */
+  /** Fails a pending request with a {@link PeerFailure} if its peer turns out to be dead. */
   void watch(PeerAddress peer, CompletableFuture<?> question) {
     later(peer, question, nanoTime.getAsLong(), FIRST_LOOK);
   }
@@ -97,11 +97,11 @@ final class FailureDetector {
     var known = peers.computeIfAbsent(peer, _ -> new Heard(askedNanos));
     long silence = now - known.nanos;
     if (!grace && silence >= SILENCE.toNanos()) {
-      question.completeExceptionally(new PeerFailure(peer + " is silent"));
+      question.completeExceptionally(new PeerFailure(peer + " sends no heartbeats"));
       return;
     }
     if (known.refused && known.refusedNanos - known.nanos > 0) {
-      question.completeExceptionally(new PeerFailure("nobody listens at " + peer));
+      question.completeExceptionally(new PeerFailure("connection refused by " + peer));
       return;
     }
     if (silence >= DOUBT.toNanos() && !known.trying) {
@@ -119,7 +119,7 @@ final class FailureDetector {
       known.refusedNanos = nanoTime.getAsLong();
       known.refused = true;
     } catch (IOException _) {
-      known.refused = false; // slow, or not to be reached: silence decides
+      known.refused = false; // slow or unreachable: the silence limit decides
     } finally {
       known.trying = false;
     }

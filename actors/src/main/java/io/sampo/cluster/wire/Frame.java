@@ -7,38 +7,38 @@ import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
 /**
- * What travels between peers: a message, or a part of one that is too large for one frame.
+ * The unit of transmission between peers: a message, or one part of a large message.
  *
- * @param service code of the service it is for, of a greeting the lane; 0 in answers
- * @param number chosen by who asks, repeated in the answer; also tells the parts of messages apart;
- *     of a greeting and an echo the {@link Protocol} that the sender understands
- * @param part counts from 0
- * @param content all of it, which nobody consumes; may be a mapped file
+ * @param service the code of the {@link Service}; in a greeting, the version of the frame layout
+ * @param number the correlation id, which the response and all parts repeat; in a greeting and an
+ *     echo, the sender's {@link Protocol} version
+ * @param part the zero-based index of this part
+ * @param content the body, whose position must not be changed; may be a mapped file
  */
 record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuffer content) {
-  /** What stands before the body: kind, service, number, part, parts; big-endian. */
+  /** The size of the header: kind, service, number, part and parts, big-endian. */
   static final int HEAD_BYTES = 1 + 1 + Long.BYTES + 2 * Integer.BYTES;
 
-  /** The length of the rest, and the head. */
+  /** The size of the length prefix and the header together. */
   static final int START_BYTES = Integer.BYTES + HEAD_BYTES;
 
   private static final byte[] NOTHING = new byte[0];
 
-  /** What a message is. The letters are part of the format. */
+  /** The frame type. The letters are part of the wire format. */
   enum Kind {
-    /** The first of a connection: who made it. */
+    /** The first frame of a connection, with the initiator's address. */
     GREETING('g'),
-    /** Needs no answer. */
+    /** A one-way message. */
     MESSAGE('m'),
-    /** Wants one. */
+    /** A request. */
     QUESTION('q'),
-    /** Is one. */
+    /** A successful response. */
     ANSWER('a'),
-    /** Says that there is none, and why, as UTF-8. */
+    /** An error response, with the reason in UTF-8. */
     FAILURE('f'),
-    /** Asks whether the connection still leads anywhere. */
+    /** A keep-alive request. */
     PROBE('p'),
-    /** It does; also the answer to a greeting. */
+    /** The response to a keep-alive request or a greeting. */
     ECHO('e'),
     /** Responds to a challenge, see {@link Handshake}. */
     PROOF('k');
@@ -69,12 +69,14 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     this(kind, service, number, part, parts, ByteBuffer.wrap(body));
   }
 
-  /** The content; where it is a whole array, that very one. */
+  /** Returns the content as an array, without a copy if possible. */
   byte[] body() {
     return array(content);
   }
 
-  /** What remains in a buffer, copied only where it is not a whole array. */
+  /**
+   * Returns the remaining bytes of a buffer; copies them unless they are its whole backing array.
+   */
   static byte[] array(ByteBuffer content) {
     if (content.hasArray()
         && content.arrayOffset() == 0
@@ -86,17 +88,17 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     return copy;
   }
 
-  /** Asks for an echo. */
+  /** Returns a keep-alive request. */
   static Frame probe() {
     return new Frame(Kind.PROBE, (byte) 0, 0, 0, 1, NOTHING);
   }
 
-  /** Answers a greeting or a probe. */
+  /** Returns the response to a greeting or a keep-alive request. */
   static Frame echo() {
     return echo(NOTHING);
   }
 
-  /** Answers a greeting with a challenge. */
+  /** Returns a response to a greeting that carries an authentication challenge. */
   static Frame echo(byte[] challenge) {
     return new Frame(Kind.ECHO, (byte) 0, Protocol.CURRENT, 0, 1, challenge);
   }
@@ -105,7 +107,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     return new Frame(Kind.PROOF, (byte) 0, 0, 0, 1, body);
   }
 
-  /** The same head with another body. */
+  /** Returns a frame with this header and another body. */
   Frame with(ByteBuffer body) {
     return new Frame(kind, service, number, part, parts, body);
   }
@@ -114,7 +116,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     return HEAD_BYTES + content.remaining();
   }
 
-  /** As {@link #begun} reads it, and the body behind that. */
+  /** Encodes the frame: one buffer with the length and header, and one with the body. */
   ByteBuffer[] toBuffers() {
     var start =
         ByteBuffer.allocate(START_BYTES)
@@ -129,11 +131,12 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
   }
 
   /**
-   * Reads the start, length and head; the body has yet to be filled.
+   * Decodes the length and header into a frame whose body is still to be filled.
    *
-   * @param places where the answer of that number is wanted; empty = in a new array
-   * @param maxNewBytes a new array is no longer than this, even if the body is
-   * @throws IllegalArgumentException where it is none
+   * @param places returns the caller's buffer for a response by correlation id; empty = allocate
+   *     one
+   * @param maxNewBytes the size limit of a new buffer, even if the body is longer
+   * @throws IllegalArgumentException if the header is invalid
    */
   static Frame begun(
       ByteBuffer start, LongFunction<Optional<ByteBuffer>> places, long maxNewBytes) {
@@ -153,7 +156,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     return new Frame(kind, service, number, part, parts, content);
   }
 
-  /** A message in frames that are as large as its lane allows. */
+  /** Splits a message into frames of its lane's maximum size. */
   static List<Frame> parts(
       Frame.Kind kind, byte service, Service.Lane lane, long number, ByteBuffer body) {
     int size = lane.partBytes();

@@ -12,10 +12,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames from bytes, however these come in pieces. Copies what comes to where it stays and keeps no
- * buffer of the connection; a body's array is at most twice as long as all that the connection has
- * delivered, whatever length is announced. What is no frame, or a longer one, ends the connection:
- * nothing behind it is read. On the connection's thread.
+ * Decodes frames from a byte stream, on the event loop. It copies each body to its final buffer and
+ * retains no Netty buffers. A body's buffer is at most twice the bytes received on the connection
+ * so far, whatever length is announced. An invalid or oversized frame closes the connection.
  */
 final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -23,25 +22,25 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   private final IntSupplier longest;
   private final LongFunction<Optional<ByteBuffer>> places;
 
-  /** What stands before a body; the limit is behind the length until that is found good. */
+  /** The length prefix and header. The limit covers only the prefix until that is validated. */
   private final ByteBuffer start = ByteBuffer.allocate(Frame.START_BYTES).limit(Integer.BYTES);
 
-  /** Whose body comes now. */
+  /** The frame whose body is being received. */
   private @Nullable Frame frame;
 
-  /** What of its body is still to come. */
+  /** The unfilled part of the current frame's body. */
   private ByteBuffer rest = NOTHING;
 
-  /** The announced length of that body. Its array may still be shorter. */
+  /** The announced length of the current body. Its buffer may still be shorter. */
   private int bodyBytes;
 
   private long receivedBytes;
   private boolean failed;
 
   /**
-   * At the start of a frame.
+   * Creates a decoder.
    *
-   * @param longest bytes of head and body; asked for each frame
+   * @param longest the size limit of header and body, evaluated for each frame
    * @param places see {@link Frame#begun}
    */
   FrameDecoder(IntSupplier longest, LongFunction<Optional<ByteBuffer>> places) {
@@ -55,7 +54,7 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
     if (failed) {
       return;
     }
-    failed = true; // unless all of it can be read
+    failed = true; // reset below unless decoding throws
     receivedBytes += in.readableBytes();
     while (in.isReadable()) {
       readOn(in).ifPresent(context::fireChannelRead);
@@ -63,15 +62,14 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
     if (frame != null && rest.isDirect()) {
       var plain = DirectChannel.unencrypted(context.channel());
       if (plain != null) {
-        plain.readNow(
-            rest); // which spares a piece of a file the way through the connection's buffers
+        plain.readNow(rest); // saves a copy of a file chunk through Netty's buffers
         whole(frame).ifPresent(context::fireChannelRead);
       }
     }
     failed = false;
   }
 
-  /** Takes a part of what came: the frame, if it is whole now. */
+  /** Consumes some input, and returns the current frame if it is now complete. */
   private Optional<Frame> readOn(ByteBuf in) {
     if (frame == null) {
       frame = begun(in);
@@ -79,7 +77,7 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
     return frame == null ? Optional.empty() : filled(frame, in);
   }
 
-  /** The frame without its body, if all that stands before that has come. */
+  /** Reads the header; returns the frame without its body, or {@code null} if bytes are missing. */
   private @Nullable Frame begun(ByteBuf in) {
     int bytes = Math.min(in.readableBytes(), start.remaining());
     in.readBytes(start.array(), start.position(), bytes);
@@ -118,7 +116,7 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
     return whole(begun);
   }
 
-  /** Only the first large frames of a connection are copied like this. */
+  /** Enlarges the body's buffer. Only the first large frames of a connection need this copy. */
   private void grow(Frame begun) {
     var larger = ByteBuffer.allocate((int) Math.min(bodyBytes, 2 * receivedBytes));
     frame = begun.with(larger);

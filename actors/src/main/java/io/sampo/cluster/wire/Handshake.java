@@ -15,7 +15,7 @@ import java.util.Optional;
 /// | proof | initiator | its nonce, and its proof over both nonces |
 /// | proof | acceptor | its proof over both nonces; empty if the initiator's was wrong |
 ///
-/// Earlier builds ignore the body of an echo and send none, so they never get a proof.
+/// Peers of efaf6ca ignore the body of an echo and send none, so they never get a proof.
 final class Handshake {
   private static final byte[] NOTHING = new byte[0];
   private static final String HINT =
@@ -41,19 +41,21 @@ final class Handshake {
     this.ownNonce = auth.keys().isEmpty() ? NOTHING : PeerKeys.nonce();
   }
 
-  /** Whether the other end may send messages. Turns false if enforcement begins later. */
+  /** Returns whether the other end may send messages. Turns false if enforcement begins later. */
   boolean trustsOther() {
     return stage == Stage.AUTHENTICATED || !auth.isEnforced();
   }
 
-  /** Whether this end may send messages. An initiator with a key waits for the result. */
+  /**
+   * Returns whether this end may send messages. An initiator with a key waits for the handshake.
+   */
   boolean maySend() {
     return auth.keys().isEmpty()
         || stage == Stage.AUTHENTICATED
         || (stage == Stage.UNAUTHENTICATED && !isRejected());
   }
 
-  /** Whether authentication has failed, and one of the two ends demands it. */
+  /** Returns whether authentication has failed although one of the two ends requires it. */
   boolean isRejected() {
     return stage == Stage.UNAUTHENTICATED && (otherEnforces || auth.isEnforced());
   }
@@ -67,7 +69,7 @@ final class Handshake {
     return Frame.echo(concat(new byte[] {(byte) (auth.isEnforced() ? 1 : 0)}, ownNonce));
   }
 
-  /** Takes an echo, of which only the initiator's first matters, and returns what to send. */
+  /** Handles an echo and returns the frame to send. Only the initiator's first echo matters. */
   Optional<Frame> onEcho(byte[] body, PeerAddress other) {
     if (!initiates || stage != Stage.BEGUN) {
       return Optional.empty();
@@ -88,7 +90,10 @@ final class Handshake {
     return Optional.empty();
   }
 
-  /** Takes the other end's proof, and returns what to send. One attempt per connection. */
+  /**
+   * Verifies the other end's proof and returns the frame to send. Allows one attempt per
+   * connection.
+   */
   Optional<Frame> onProof(byte[] body, PeerAddress other) {
     if (stage != Stage.AWAITING_PROOF) {
       throw new IllegalArgumentException("a proof without a challenge");
@@ -103,7 +108,7 @@ final class Handshake {
         : Optional.of(Frame.proof(valid ? auth.keys().prove(Purpose.ACCEPT, nonces) : NOTHING));
   }
 
-  /** The other end has sent a message although it is not trusted. */
+  /** Rejects the connection because the other end sent a message without authenticating. */
   void onUntrustedMessage(PeerAddress other) {
     stage = Stage.UNAUTHENTICATED;
     warn(other, "has not authenticated with the API key");

@@ -2,11 +2,11 @@ package io.sampo.cluster.wire;
 
 import javax.net.ssl.SSLEngine;
 
-/** TLS of the connections between peers: engines that let in only who belongs here. Any thread. */
+/** Creates the TLS engines for peer connections, which admit only trusted peers. Thread-safe. */
 public interface LineSecurity {
-  /** For a connection that another peer makes. */
+  /** Returns an engine for an incoming connection. */
   SSLEngine accepting(String host, int port);
 
-  /** For a connection to another peer. */
+  /** Returns an engine for an outgoing connection. */
   SSLEngine connecting(String host, int port);
 }

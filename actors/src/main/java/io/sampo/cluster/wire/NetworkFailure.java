@@ -1,6 +1,6 @@
 package io.sampo.cluster.wire;
 
-/** The network between peers cannot be had: its port is in use, or its address is not here. */
+/** Thrown if the peer port cannot be bound: it is in use, or the address is not local. */
 public final class NetworkFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
 

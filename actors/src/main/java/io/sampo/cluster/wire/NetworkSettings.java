@@ -4,14 +4,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * This peer's place in the network.
+ * The settings of this peer's network endpoint.
  *
- * @param self where others reach it; port 0 = that which it listens on
- * @param bindHost of the interface that it listens on
- * @param bindPort 0 = any free one
- * @param connectTimeout for a connection to be made
+ * @param self the advertised address; port 0 = the bound port
+ * @param bindHost the interface to listen on
+ * @param bindPort 0 = any free port
  * @param security empty = no TLS
- * @param auth the API keys between peers
+ * @param auth the API key authentication between peers
  */
 public record NetworkSettings(
     PeerAddress self,
@@ -20,7 +19,7 @@ public record NetworkSettings(
     Duration connectTimeout,
     Optional<LineSecurity> security,
     PeerAuth auth) {
-  /** Without API keys. */
+  /** Creates settings without API keys. */
   public NetworkSettings(
       PeerAddress self,
       String bindHost,

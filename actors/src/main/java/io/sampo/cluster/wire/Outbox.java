@@ -18,68 +18,64 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is to be sent over one connection: it waits here, bounded, until the connection is open and
- * its socket takes it, in the order in which it was given.
+ * The bounded FIFO send queue of one connection.
  *
- * <p>Any thread may {@link #send}; one at a time pumps, which is to move what waits into the
- * socket, and what others add meanwhile goes along. Where the socket takes no more the connection's
- * thread goes on. A write that fails ends the connection, and nobody pumps again: after a part of a
- * frame nothing else can be said. The {@link ConnectionHandler} owns it, and opens and shuts it on
- * the connection's thread.
+ * <p>Any thread may {@link #send}. One sender at a time drains the queue into the socket, including
+ * frames that others add meanwhile. When the socket is full, the event loop takes over. A failed
+ * write closes the connection, because nothing can follow a partial frame. The {@link
+ * ConnectionHandler} opens and shuts the queue on the event loop.
  */
 final class Outbox {
   private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
 
   /**
-   * What a thread that sends writes at most for all the others, but for a last frame. As long as
-   * they add more it would find no end; after so much the connection's thread goes on, and it
-   * returns to work of its own. What one thread has to send at once is mostly less.
+   * The bytes after which a sending thread hands draining over to the event loop. Without this
+   * limit, other senders could keep it busy indefinitely.
    */
   static final long MOST_BYTES_AT_ONCE = 1 << 20;
 
-  /** A connection to which any thread can write, one at a time. */
+  /** A socket that any thread can write to, one thread at a time. */
   interface Socket {
     /**
-     * Writes what is taken now; never waits.
+     * Writes as much as the socket accepts, without blocking.
      *
-     * @return whether that was all of it; the buffers' positions tell the rest
-     * @throws IOException where the connection has ended
+     * @return whether all bytes were written; the buffer positions show what remains
+     * @throws IOException if the connection is closed
      */
     boolean writeNow(ByteBuffer[] bytes) throws IOException;
   }
 
-  /** How far a thread got with what waits. */
+  /** The result of one attempt to drain the queue. */
   private enum Progress {
-    /** Nothing waits. */
+    /** The queue is empty. */
     DONE,
-    /** The connection's thread has to go on. */
+    /** The event loop must continue. */
     STOPPED,
-    /** The connection ends. */
+    /** A write failed, and the connection is being closed. */
     FAILED
   }
 
   private final Channel channel;
 
-  /** Empty: only the connection's thread can write, as where it is encrypted. */
+  /** The socket for direct writes; {@code null} if only the event loop may write, as with TLS. */
   private final @Nullable Socket socket;
 
   private final long mostBytes;
   private final AtomicLong pendingBytes = new AtomicLong();
   private final Queue<Frame> queue = new ConcurrentLinkedQueue<>();
 
-  /** Whether a thread pumps; what it leaves to another is seen by that one. */
+  /** Set while a thread drains the queue. It also publishes that thread's state to the next one. */
   private final AtomicBoolean pumps = new AtomicBoolean();
 
-  /** What a socket that was full did not take; of whoever pumps. */
+  /** The unwritten part of a frame when the socket was full. Owned by the draining thread. */
   private @Nullable ByteBuf rest;
 
   private volatile boolean open;
 
   /**
-   * Not open yet: what is sent waits.
+   * Creates a queue that buffers frames until it is opened.
    *
-   * @param socket of the channel
-   * @param mostBytes that wait; one message may be larger
+   * @param mostBytes the queue's size limit; a single message may exceed it
    */
   Outbox(Channel channel, @Nullable Socket socket, long mostBytes) {
     this.channel = channel;
@@ -88,10 +84,9 @@ final class Outbox {
   }
 
   /**
-   * Sends these one after the other, as soon as the outbox is open. Any thread; never waits for the
-   * socket.
+   * Sends frames in order, once the queue is open. Thread-safe and non-blocking.
    *
-   * @return false where too much waits already; nothing is sent then
+   * @return false if the queue is full; nothing is sent then
    */
   boolean send(List<Frame> frames) {
     long bytes = frames.stream().mapToLong(Frame::bytes).sum();
@@ -105,26 +100,26 @@ final class Outbox {
       pump();
       return true;
     } catch (RejectedExecutionException _) {
-      return false; // all connections of this peer have ended
+      return false; // the event loop has shut down
     }
   }
 
-  /** What waits is sent from now on. */
+  /** Starts sending the queued frames. */
   void open() {
     open = true;
     pump();
   }
 
-  /** Nothing is sent from now on. */
+  /** Stops sending. */
   void shut() {
     open = false;
   }
 
-  /** Sends what waits, unless another thread does or the outbox is not open. */
+  /** Drains the queue, unless another thread is doing so or the queue is not open. */
   private void pump() {
     while (open && !queue.isEmpty() && pumps.compareAndSet(false, true)) {
       switch (socket == null ? Progress.STOPPED : writeTo(socket)) {
-        case DONE -> pumps.set(false); // and looks again: what came meanwhile is not forgotten
+        case DONE -> pumps.set(false); // the loop then picks up frames added meanwhile
         case STOPPED -> {
           channel.eventLoop().execute(this::pumpHere);
           return;
@@ -143,7 +138,7 @@ final class Outbox {
       well = true;
       return progress;
     } catch (IOException e) {
-      LOG.debug("the connection with {} ends: {}", channel.remoteAddress(), e.toString());
+      LOG.debug("Closing the connection with {}: {}", channel.remoteAddress(), e.toString());
       return Progress.FAILED;
     } finally {
       if (!well) {
@@ -182,7 +177,10 @@ final class Outbox {
     channel.close();
   }
 
-  /** On the connection's thread, which alone sends until the socket has taken all of it. */
+  /**
+   * Drains the queue on the event loop, which stays the only writer until the socket has taken it
+   * all.
+   */
   private void pumpHere() {
     var last = channel.newSucceededFuture();
     if (rest != null) {

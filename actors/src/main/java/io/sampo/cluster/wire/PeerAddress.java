@@ -3,14 +3,14 @@ package io.sampo.cluster.wire;
 import java.net.URI;
 import java.net.URISyntaxException;
 
-/** Where a peer is reached by others. */
+/** The host and port at which other peers reach a peer. */
 public record PeerAddress(String host, int port) {
   private static final int DEFAULT_PORT = 6335;
 
   /**
-   * The address in a peer's URI.
+   * Parses the address from a peer's URI.
    *
-   * @throws IllegalArgumentException where it has no host
+   * @throws IllegalArgumentException if the URI is invalid or has no host
    */
   public static PeerAddress of(String uri) {
     try {

@@ -13,23 +13,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether this peer's two ports demand the API key. Thread-safe.
+ * Decides whether this peer's two cluster ports require the API key. Thread-safe.
  *
- * <p>Peers of earlier builds cannot authenticate, so enforcement waits until all other members have
- * authenticated, or one that enforces has. It then lasts as long as the process.
+ * <p>Peers of efaf6ca cannot authenticate, so enforcement starts only when all other members have
+ * authenticated, or one that already enforces has. It then lasts until the process ends.
  */
 public final class PeerAuth {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAuth.class);
 
-  /** A rejected peer reconnects ten times a second. Each warning is logged once in this time. */
+  /**
+   * The period in which each warning is logged only once; a rejected peer reconnects ten times a
+   * second.
+   */
   private static final Duration WARNING_PERIOD = Duration.ofSeconds(30);
 
   private static final int MAX_WARNINGS_PER_PERIOD = 32;
 
-  /** For a peer without keys, which accepts every connection. */
+  /** The instance for a peer without keys, which accepts every connection. */
   public static final PeerAuth NONE = new PeerAuth(PeerKeys.NONE, false, System::nanoTime);
 
-  /** How the last handshake on a connection to a peer ended. */
+  /** The result of the last handshake on an outgoing connection to a peer. */
   enum Outcome {
     UNAUTHENTICATED,
     AUTHENTICATED,
@@ -45,7 +48,7 @@ public final class PeerAuth {
   private final Set<String> warnings = new HashSet<>();
   private long warningsSinceNanos;
 
-  /** Null until the address book lists this peer. */
+  /** The addresses of the other members; {@code null} until the membership lists this peer. */
   private @Nullable Set<PeerAddress> others;
 
   /**
@@ -64,12 +67,12 @@ public final class PeerAuth {
     return keys;
   }
 
-  /** Whether this peer is configured to demand the key once it can. */
+  /** Returns whether this peer is configured to require the key once all members support it. */
   public boolean isEnabled() {
     return enabled;
   }
 
-  /** Whether connections that have not authenticated are rejected now. */
+  /** Returns whether unauthenticated connections are rejected now. */
   public boolean isEnforced() {
     return enforced.isDone();
   }
@@ -86,7 +89,7 @@ public final class PeerAuth {
     }
   }
 
-  /** Whether every member is known to understand a challenge. */
+  /** Returns whether every member is known to support authentication. */
   public synchronized boolean clusterAuthenticates() {
     if (isEnforced()) {
       return true;
@@ -105,7 +108,9 @@ public final class PeerAuth {
     review();
   }
 
-  /** Counts only connections made by this peer: an incoming one can claim any address. */
+  /**
+   * Records the handshake result of an outgoing connection. Incoming ones can claim any address.
+   */
   synchronized void connected(PeerAddress to, Outcome outcome) {
     outcomes.put(to, outcome);
     review();
@@ -117,7 +122,7 @@ public final class PeerAuth {
     }
   }
 
-  /** Logs a failed authentication, at a bounded rate. */
+  /** Logs a failed handshake, at a bounded rate. */
   public synchronized void warn(String message) {
     long now = nanoTime.getAsLong();
     if (now - warningsSinceNanos > WARNING_PERIOD.toNanos()) {

@@ -1,6 +1,6 @@
 package io.sampo.cluster.wire;
 
-/** Another peer could not do what it was asked. */
+/** Thrown if a request failed on another peer, or the connection to that peer failed. */
 public final class PeerFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -27,7 +27,8 @@ public record PeerKeys(List<String> keys) {
   public static final int PROOF_BYTES = MAX_KEYS * MAC_BYTES;
 
   /**
-   * What a proof is valid for, so that it cannot be reflected. The names are part of the format.
+   * The context of a proof, which prevents reflection attacks. The names are part of the wire
+   * format.
    */
   public enum Purpose {
     CONNECT,
@@ -53,7 +54,7 @@ public record PeerKeys(List<String> keys) {
     return nonce;
   }
 
-  /** Returns {@link #PROOF_BYTES} bytes; a single key is used twice. There must be a key. */
+  /** Returns a proof of {@link #PROOF_BYTES} bytes; a single key is used twice. Requires a key. */
   public byte[] prove(Purpose purpose, byte[] challenge) {
     var proof = ByteBuffer.allocate(PROOF_BYTES);
     for (int i = 0; i < MAX_KEYS; i++) {
@@ -62,7 +63,7 @@ public record PeerKeys(List<String> keys) {
     return proof.array();
   }
 
-  /** Whether the proof was made with one of these keys, for this purpose and challenge. */
+  /** Returns whether the proof was made with one of these keys, for this purpose and challenge. */
   public boolean verify(Purpose purpose, byte[] challenge, byte[] proof) {
     if (proof.length != PROOF_BYTES) {
       return false;
@@ -77,7 +78,10 @@ public record PeerKeys(List<String> keys) {
     return valid;
   }
 
-  /** The prefix has a zero byte, which the signed text of a JWT made with the same key cannot. */
+  /**
+   * Computes an HMAC. The prefix contains a zero byte, so the result cannot double as a JWT
+   * signature.
+   */
   private static byte[] mac(String key, Purpose purpose, byte[] challenge) {
     try {
       var mac = Mac.getInstance(ALGORITHM);

@@ -13,22 +13,21 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to one peer for one kind of messages: a connection that is made when there is something
- * to send, and again after it has ended. Whoever waits for an answer over it hears at once when it
- * ends. Any thread.
+ * The outgoing connection to one peer for one lane. It connects on demand and reconnects after a
+ * failure. Pending requests fail as soon as the connection closes. Thread-safe.
  */
 final class PeerLink {
-  /** A port that refuses is not tried at every message. */
+  /** The backoff after a refused connection. */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /** One that ends sooner is taken for refused: by the other's TLS, or by what stands between. */
+  /** A connection that closes sooner counts as refused, for example by TLS or by a proxy. */
   private static final Duration SHORT = Duration.ofSeconds(1);
 
   /**
-   * What lines have in common.
+   * The dependencies that all links share.
    *
-   * @param mostBytes that wait to be sent
-   * @param connects runs what may block while a name is looked up
+   * @param mostBytes the size limit of the send queue
+   * @param connects runs connection attempts, which may block on DNS
    */
   record Dependencies(
       Sockets sockets,
@@ -46,9 +45,9 @@ final class PeerLink {
   private boolean closed;
 
   /**
-   * Connects nowhere yet.
+   * Creates a link without connecting.
    *
-   * @param lost is told the number of an answer that cannot come any more, and why
+   * @param lost receives the correlation id of a response that cannot arrive, and the reason
    */
   PeerLink(PeerAddress to, Dependencies dependencies, BiConsumer<Long, String> lost) {
     this.to = to;
@@ -56,7 +55,7 @@ final class PeerLink {
     this.lost = lost;
   }
 
-  /** One, from its first attempt to its end. */
+  /** One connection, from the attempt to connect until it closes. */
   private static final class Connection {
     private final Set<Long> awaited = ConcurrentHashMap.newKeySet();
     private final List<Frame> early = new ArrayList<>();
@@ -68,7 +67,7 @@ final class PeerLink {
       this.begunNanos = begunNanos;
     }
 
-    /** Whether it may wait until the other's address is known. */
+    /** Buffers frames until the peer's name is resolved; returns false if the buffer is full. */
     boolean keep(List<Frame> frames, long mostBytes) {
       earlyBytes += frames.stream().mapToLong(Frame::bytes).sum();
       return earlyBytes <= mostBytes && early.addAll(frames);
@@ -76,9 +75,9 @@ final class PeerLink {
   }
 
   /**
-   * Sends these one after the other.
+   * Sends frames in order.
    *
-   * @param answers numbers under which answers are waited for
+   * @param answers the correlation ids of the expected responses
    */
   void send(List<Frame> frames, List<Long> answers) {
     if (!accept(frames, answers)) {
@@ -99,10 +98,10 @@ final class PeerLink {
         return connection.keep(frames, dependencies.mostBytes());
       }
     }
-    return conversation.send(frames); // which may take as long as the system takes to copy them
+    return conversation.send(frames); // outside the lock, because it may copy them into the socket
   }
 
-  /** That answer has come, or is not waited for any more. */
+  /** Stops tracking a response that has arrived or timed out. */
   void forget(long number) {
     var now = connection();
     if (now != null) {

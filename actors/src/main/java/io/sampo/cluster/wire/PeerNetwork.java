@@ -21,20 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages and questions to other peers, and the services that answer theirs. Any thread. A message
- * may be lost, a question may stay without answer until its time is over; neither blocks. What is
- * larger than a frame travels in parts, so that it holds up nothing for long.
+ * The RPC layer between peers: sends one-way messages and requests, and routes incoming ones to
+ * services. Thread-safe and non-blocking. A message may be lost, and a request may time out. Large
+ * messages are split into frames so that they do not delay others for long.
  */
 public final class PeerNetwork implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
 
-  /** The largest message there is: what a client may send, in the form between peers. */
+  /** The size limit of a message; large enough for any client request in the peer encoding. */
   public static final int LARGEST_BYTES = 64 << 20;
 
-  /** That wait for one connection: the largest message, and what goes beside it. */
+  /** The size limit of a connection's send queue: the largest message plus other traffic. */
   private static final long MOST_PENDING_BYTES = LARGEST_BYTES + (16L << 20);
 
-  /** Answers up to this size are looked at on the connection's thread. */
+  /** Responses up to this size are processed on the event loop. */
   private static final int MOST_BYTES_HERE = 64 << 10;
 
   private final LongSupplier nanoTime;
@@ -67,22 +67,21 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Listens, and starts to receive; services that are not set yet drop the messages that come for
-   * them.
+   * Binds the peer port and starts receiving. Services are registered afterwards.
    *
-   * @param nanoTime a clock that is never set
-   * @throws NetworkFailure where that cannot be listened on
+   * @param nanoTime a monotonic clock
+   * @throws NetworkFailure if the port cannot be bound
    */
   public static PeerNetwork start(NetworkSettings settings, LongSupplier nanoTime) {
     return new PeerNetwork(settings, nanoTime);
   }
 
-  /** Where others reach this peer. */
+  /** Returns this peer's advertised address. */
   public PeerAddress address() {
     return self;
   }
 
-  /** The same as {@link PeerAddress#of}, for URIs of peers, which are few and asked for often. */
+  /** Returns the cached result of {@link PeerAddress#of} for a peer's URI. */
   public PeerAddress at(String uri) {
     var known = addresses.get(uri);
     return known != null ? known : addresses.computeIfAbsent(uri, PeerAddress::of);
@@ -98,12 +97,15 @@ public final class PeerNetwork implements AutoCloseable {
         : protocols.getOrDefault(peer, Protocol.MIN_SUPPORTED);
   }
 
-  /** Receives the messages of a service, one at a time per lane; must not block. */
+  /**
+   * Registers the receiver of a service's one-way messages. It runs serially per lane and must not
+   * block.
+   */
   public void onMessage(Service service, Consumer<byte[]> receiver) {
     onMessage(service, (_, body) -> receiver.accept(body));
   }
 
-  /** The same, with the address at which the sender can be reached. */
+  /** Registers a receiver of one-way messages that also gets the sender's address. */
   public void onMessage(Service service, BiConsumer<PeerAddress, byte[]> receiver) {
     services.serve(
         service,
@@ -113,23 +115,25 @@ public final class PeerNetwork implements AutoCloseable {
         });
   }
 
-  /** Answers the questions to a service; must not block. */
+  /** Registers the handler of a service's requests. It must not block. */
   public void onQuestion(Service service, Function<byte[], CompletionStage<byte[]>> answer) {
     services.serve(service, (_, body) -> Answers.once(answer.apply(body)));
   }
 
-  /** The same with parts of mapped files, which go to the socket from where they lie. */
+  /**
+   * Registers a request handler whose responses are slices of mapped files, sent without a copy.
+   */
   public void onFileQuestion(
       Service service, Function<byte[], CompletionStage<ByteBuffer>> answer) {
     services.serve(service, (_, body) -> new Answers(answer.apply(body), Optional.empty()));
   }
 
-  /** Answers the questions to a service, each twice; must not block. */
+  /** Registers a request handler that sends two responses per request. It must not block. */
   public void onSteps(Service service, Function<byte[], Steps> answers) {
     services.serve(service, (_, body) -> Answers.twice(answers.apply(body)));
   }
 
-  /** Sends, or loses. */
+  /** Sends a one-way message, which may be lost. */
   public void tell(PeerAddress to, Service service, byte[] body) {
     if (to.equals(self)) {
       Thread.startVirtualThread(() -> services.answer(Optional.of(service), self, body));
@@ -147,9 +151,9 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Asks; fails with a {@code TimeoutException}, or with a {@link PeerFailure} of the other or of
-   * the connection to it. Of a service that peers are quick to answer the failure comes soon when
-   * the other stands still.
+   * Sends a request. Fails with a {@code TimeoutException}, or with a {@link PeerFailure} if the
+   * peer or the connection fails. For services that the failure detector watches, it fails early if
+   * the peer is dead.
    */
   public CompletionStage<byte[]> ask(PeerAddress to, Service service, byte[] body, Duration limit) {
     if (to.equals(self)) {
@@ -162,8 +166,8 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * The same of another peer, with the answer in that buffer where it fits. After a failure the
-   * buffer may still be written to.
+   * Sends a request to another peer and receives the response into {@code place} if it fits. The
+   * buffer may still be written to after a failure.
    */
   public CompletionStage<ByteBuffer> askInto(
       ByteBuffer place, PeerAddress to, Service service, byte[] body, Duration limit) {
@@ -175,9 +179,9 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Asks for something that is done in two steps; the same failures.
+   * Sends a request that has two responses. It fails like a plain request.
    *
-   * @param both whether the end of the second is waited for; if not, it never completes
+   * @param both whether to wait for the second response; if false, that stage never completes
    */
   public Steps askInSteps(
       PeerAddress to, Service service, byte[] body, boolean both, Duration limit) {
@@ -195,7 +199,7 @@ public final class PeerNetwork implements AutoCloseable {
     return new Steps(first, last);
   }
 
-  /** What this peer asks itself: the same answers, without a connection that could fail. */
+  /** Serves a request to this peer itself, without a connection. */
   private Steps own(Service service, byte[] body, Duration limit) {
     var first = new CompletableFuture<byte[]>();
     var last = new CompletableFuture<byte[]>();
@@ -284,7 +288,7 @@ public final class PeerNetwork implements AutoCloseable {
                 this::lost));
   }
 
-  /** What comes from others; on the threads of the connections. */
+  /** Handles incoming frames, on the event loops. */
   private final class Inbound implements ConnectionHandler.Party {
     @Override
     public void heard(PeerAddress peer) {
@@ -324,8 +328,8 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     /**
-     * What is done with a small answer, or one that is in its place, takes less than to wake
-     * another thread for it.
+     * Completes a pending request. Small responses and those in the caller's buffer are processed
+     * inline, which is cheaper than waking another thread.
      */
     private void answered(Frame frame, ByteBuffer body) {
       var waiter = waiting.get(frame.number());
@@ -347,7 +351,7 @@ public final class PeerNetwork implements AutoCloseable {
             var body =
                 good
                     ? answer
-                    : UTF_8.encode(failure == null ? "the answer is too large" : reason(failure));
+                    : UTF_8.encode(failure == null ? "the response is too large" : reason(failure));
             var lane = Service.of(question.service()).map(Service::lane).orElse(Service.Lane.SMALL);
             asker.send(
                 Frame.parts(
@@ -360,7 +364,7 @@ public final class PeerNetwork implements AutoCloseable {
     }
   }
 
-  /** Ends all connections and listens no more; returns when that is done. */
+  /** Closes all connections and the listening socket, and waits for that. */
   @Override
   public void close() {
     lines.values().forEach(PeerLink::close);

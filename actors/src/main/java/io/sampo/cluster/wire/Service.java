@@ -2,36 +2,35 @@ package io.sampo.cluster.wire;
 
 import java.util.Optional;
 
-/** What a message is for. The codes are part of the format. */
+/** The service that a peer message is addressed to. The codes are part of the wire format. */
 public enum Service {
-  /** A message of the consensus group. */
+  /** A Raft message. */
   RAFT(1, Lane.RAFT),
-  /** A heartbeat. */
   HEARTBEAT(2, Lane.SMALL),
-  /** An operation for the leader to propose. */
+  /** An operation forwarded to the Raft leader. */
   PROPOSE(3, Lane.SMALL),
-  /** A peer that wants to belong to the cluster, or tells its new address. */
+  /** A request to join the cluster, or to change a peer's address. */
   JOIN(4, Lane.SMALL),
-  /** What a peer says of itself. */
+  /** A request for a peer's status. */
   STATUS(5, Lane.SMALL),
-  /** A question about a replica, or a change of it. */
+  /** A read, write or transfer request for a replica. */
   SHARD(6, Lane.BULK),
-  /** New operations for another replica of their shard. */
+  /** Operations that a leader replicates to another replica. */
   COPY(7, Lane.BULK),
-  /** A change of the metadata, for the coordinator. */
+  /** A metadata command for the coordinator. */
   COORDINATE(8, Lane.SMALL),
   /** A request for a chunk of a replica's file. */
   FILE(9, Lane.FILES),
   /** A request for a peer's quota usage. */
   QUOTA(10, Lane.SMALL);
 
-  /** A stream of its own per kind of message, so that large ones never hold up small ones. */
+  /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
     SMALL(512 << 10),
-    /** A message of the log is never larger than a frame. */
+    /** Raft messages, which always fit in one frame. */
     RAFT(4 << 20),
     BULK(512 << 10),
-    /** A piece is sent whole. */
+    /** File chunks, which always fit in one frame. */
     FILES(1 << 20);
 
     private final int partBytes;
@@ -40,7 +39,7 @@ public enum Service {
       this.partBytes = partBytes;
     }
 
-    /** A longer body is sent in parts of this size. */
+    /** Returns the frame size at which longer bodies are split. */
     int partBytes() {
       return partBytes;
     }
@@ -54,7 +53,7 @@ public enum Service {
     this.lane = lane;
   }
 
-  /** Whether a peer that lives answers soon, or shows by other messages that it lives. */
+  /** Returns whether the failure detector watches requests to this service. */
   boolean isWatched() {
     return switch (this) {
       case SHARD, COPY, FILE -> true;
@@ -62,7 +61,7 @@ public enum Service {
     };
   }
 
-  /** Whether its questions are answered twice. */
+  /** Returns whether each request to this service has two responses. */
   boolean isInSteps() {
     return this == COPY;
   }

@@ -8,21 +8,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Who answers for each {@link Service} of this peer, as soon as somebody does. Any thread. */
+/** The registry of this peer's handlers, one per {@link Service}. Thread-safe. */
 final class Services {
-  /** Questions that wait until this peer has started; as large as one message together. */
+  /** The limit on requests that wait for this peer to finish starting. */
   private static final int MOST_EARLY = 256;
 
   private final Map<Service, Server> servers = new ConcurrentHashMap<>();
   private final EarlyQuestions early = new EarlyQuestions(MOST_EARLY, PeerNetwork.LARGEST_BYTES);
 
-  /** Whoever answers for a service. */
+  /** The handler of one service. */
   @FunctionalInterface
   interface Server {
     Answers serve(PeerAddress from, byte[] body);
   }
 
-  /** What a service has to say to a question. */
+  /** The response to a request, and the second response if the service sends two. */
   record Answers(CompletionStage<ByteBuffer> first, Optional<CompletionStage<ByteBuffer>> last) {
     static Answers once(CompletionStage<byte[]> only) {
       return new Answers(only.thenApply(ByteBuffer::wrap), Optional.empty());
@@ -40,7 +40,7 @@ final class Services {
     early.begin(service);
   }
 
-  /** What there is to say to a question or message; empty if it is for no service. */
+  /** Passes a request or message to its handler; returns empty for an unknown service. */
   Optional<Answers> answer(Optional<Service> asked, PeerAddress from, byte[] body) {
     return asked.map(
         service -> {
@@ -50,8 +50,9 @@ final class Services {
   }
 
   /**
-   * Whoever asks a peer that is starting for its status asks again; of a replica it would think
-   * that it has failed, so it has to wait.
+   * Handles a request for a service that is not registered yet. Most callers retry, so they get an
+   * error. Requests for replicas wait, because an error would make the caller treat the replica as
+   * failed.
    */
   private Answers notYet(Service asked, PeerAddress from, byte[] body) {
     if (!asked.isWatched()) {
@@ -69,7 +70,9 @@ final class Services {
             : Optional.empty());
   }
 
-  /** A service that throws has a bug, or was told what makes no sense; others go on. */
+  /**
+   * Calls a handler, and turns an exception into an error response so that the connection survives.
+   */
   private static Answers answer(Server service, PeerAddress from, byte[] body) {
     try {
       return service.serve(from, body);

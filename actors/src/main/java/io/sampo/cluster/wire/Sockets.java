@@ -28,26 +28,24 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import javax.net.ssl.SSLEngine;
 
-/** The connections of a peer, and the threads that serve them. */
+/** This peer's listening socket, its connections and their Netty event loops. */
 final class Sockets implements AutoCloseable {
-  /** What one lane has to say does not wait for another's, on any number of processors. */
+  /** Two event loops on any machine, so that one lane need not wait for another. */
   private static final int THREADS = 2;
 
-  /** A connection over which nothing came for this long is asked for an echo. */
+  /** The read idle time after which a keep-alive request is sent. */
   private static final int SILENCE_SECONDS = 4;
 
-  /** So much is handed to a socket beyond what the system takes. */
+  /** The bounds on the bytes that Netty buffers for a full socket. */
   private static final WriteBufferWaterMark WRITABLE = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
   private static final int LEAST_READ_BYTES = 1 << 10;
   private static final int FIRST_READ_BYTES = 16 << 10;
 
   /**
-   * Netty's allocator keeps buffers up to 1 MiB, but only up to 16.5 KiB where the heap is not
-   * above 512 MiB: there a larger one is taken from the system and cleared for each read, which
-   * takes 9 µs for 512 KiB, also before a short message that follows a long one, and 1.5 µs for
-   * this. Reads of 16 KiB would be kept everywhere, and cost more than that where a message is
-   * large.
+   * The largest read buffer. With a heap of 512 MiB or less, Netty pools buffers only up to 16.5
+   * KiB and allocates and clears larger ones for each read: 1.5 µs at this size, 9 µs at 512 KiB.
+   * Reads of 16 KiB would always be pooled, but cost more for large messages.
    */
   private static final int MOST_READ_BYTES = 64 << 10;
 
@@ -63,11 +61,11 @@ final class Sockets implements AutoCloseable {
   private final Channel server;
 
   /**
-   * Listens.
+   * Binds the listening socket.
    *
-   * @param taken the conversation in a connection that another peer makes
+   * @param taken creates the handler of an incoming connection
    * @param places see {@link Frame#begun}
-   * @throws NetworkFailure where that cannot be listened on
+   * @throws NetworkFailure if the port cannot be bound
    */
   Sockets(
       NetworkSettings settings,
@@ -96,22 +94,21 @@ final class Sockets implements AutoCloseable {
     server = listening.channel();
   }
 
-  /** The port that is listened on. */
+  /** Returns the bound port. */
   int port() {
     return ((InetSocketAddress) server.localAddress()).getPort();
   }
 
   /**
-   * Makes a connection. Blocks while the name is looked up; the rest is told on the connection's
-   * thread.
+   * Opens a connection. Blocks during the DNS lookup; the callbacks then run on the event loop.
    *
-   * @param begun the conversation in it
-   * @param ended is told the reason, also when there never was a connection
+   * @param begun creates the connection's handler
+   * @param ended receives the reason when the connection closes or cannot be opened
    */
   void connect(PeerAddress to, Function<Channel, ConnectionHandler> begun, Consumer<String> ended) {
     var address = new InetSocketAddress(to.host(), to.port());
     if (address.isUnresolved()) {
-      ended.accept("the name " + to.host() + " is not known");
+      ended.accept("cannot resolve host " + to.host());
       return;
     }
     ChannelFuture connecting =
@@ -132,14 +129,16 @@ final class Sockets implements AutoCloseable {
     connecting.addListener(
         (ChannelFuture done) -> {
           if (done.isSuccess()) {
-            done.channel().closeFuture().addListener(_ -> ended.accept("the connection has ended"));
+            done.channel()
+                .closeFuture()
+                .addListener(_ -> ended.accept("the connection was closed"));
           } else {
             ended.accept(String.valueOf(done.cause().getMessage()));
           }
         });
   }
 
-  /** As large as what came last. */
+  /** Returns an allocator that sizes each read buffer by the previous reads. */
   private static RecvByteBufAllocator readBuffers() {
     return new AdaptiveRecvByteBufAllocator(LEAST_READ_BYTES, FIRST_READ_BYTES, MOST_READ_BYTES);
   }
@@ -168,7 +167,7 @@ final class Sockets implements AutoCloseable {
     };
   }
 
-  /** Ends all connections; returns when they have ended. */
+  /** Closes all connections and waits for that. */
   @Override
   public void close() {
     server.close().awaitUninterruptibly(LONGEST_END_MILLIS);

@@ -2,5 +2,8 @@ package io.sampo.cluster.wire;
 
 import java.util.concurrent.CompletionStage;
 
-/** The two answers to a question whose work is done in two steps. */
+/**
+ * The two responses to a two-phase request, such as "logged" and "applied" for replicated
+ * operations.
+ */
 public record Steps(CompletionStage<byte[]> first, CompletionStage<byte[]> last) {}

@@ -9,9 +9,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * What is to be done later unless it has become needless, which it nearly always has: every
- * question between peers has such times. They are put off to the next tick, so that the timers'
- * thread wakes once for many of them, and never in an idle peer.
+ * Coarse timers for request timeouts, nearly all of which are cancelled. Deadlines are rounded up
+ * to a tick, so the timer thread wakes once for many of them, and never in an idle peer.
  */
 public final class Timers {
   static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
@@ -23,26 +22,27 @@ public final class Timers {
   private static ScheduledThreadPoolExecutor thread() {
     var daemon = Thread.ofPlatform().daemon().name("sampo-timers").factory();
     var thread = new ScheduledThreadPoolExecutor(1, daemon);
-    thread.setRemoveOnCancelPolicy(true); // else answers would be kept for their whole limit
+    // otherwise each response stays reachable until its timeout
+    thread.setRemoveOnCancelPolicy(true);
     return thread;
   }
 
   /**
-   * Does it after that time, on a thread that may block for moments.
+   * Runs {@code work} after a delay, on a thread that may block briefly.
    *
-   * @param needed asked first, on the timers' own thread; must be quick
+   * @param needed checked first, on the timer thread; must be fast
    */
   public static void later(Duration pause, BooleanSupplier needed, Runnable work) {
     var _ = schedule(pause, needed, work);
   }
 
-  /** Fails it with a {@code TimeoutException} if it is not complete by then. */
+  /** Fails a future with a {@code TimeoutException} unless it completes within {@code limit}. */
   static void limit(CompletableFuture<?> answer, Duration limit) {
     var timeout =
         schedule(
             limit,
             () -> !answer.isDone(),
-            () -> answer.completeExceptionally(new TimeoutException("no answer in time")));
+            () -> answer.completeExceptionally(new TimeoutException("the request timed out")));
     answer.whenComplete((_, _) -> timeout.cancel(false));
   }
 
@@ -57,7 +57,7 @@ public final class Timers {
         TimeUnit.NANOSECONDS);
   }
 
-  /** The nanoseconds from now to the first tick that is not before the end of the pause. */
+  /** Returns the nanoseconds from now to the first tick at or after the end of the delay. */
   static long untilTick(long nowNanos, long pauseNanos) {
     long pause = Math.clamp(pauseNanos, 0, Long.MAX_VALUE - 2 * TICK_NANOS);
     return pause + Math.floorMod(-(Math.floorMod(nowNanos, TICK_NANOS) + pause), TICK_NANOS);

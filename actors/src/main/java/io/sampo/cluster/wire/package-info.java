@@ -1,6 +1,6 @@
 /**
- * Connections and messages between peers. Knows addresses, services and bytes, and must not know
- * what the bytes mean.
+ * Connections and messages between peers. This package handles addresses, services and bytes, and
+ * must not depend on what the bytes mean.
  */
 @NullMarked
 package io.sampo.cluster.wire;
