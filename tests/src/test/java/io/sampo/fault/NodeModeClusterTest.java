@@ -114,7 +114,7 @@ class NodeModeClusterTest {
   private static long transfers(LocalCluster cluster) {
     return cluster.peers().stream()
         .flatMap(peer -> peer.process().output().lines())
-        .filter(line -> line.contains("TransferActor") && line.contains(" begins with "))
+        .filter(line -> line.contains("Starting ") && line.contains(" transfer of shard "))
         .count();
   }
 

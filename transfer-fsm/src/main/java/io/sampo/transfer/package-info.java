@@ -1,6 +1,6 @@
 /**
- * Moving a shard between peers and changing the shard count. Knows replicas and their proxies, and
- * must not know how peers agree.
+ * Shard transfers: the state machine, one actor per transfer method, and the code that copies files
+ * and points. Must not depend on the catalog or on Raft.
  */
 @NullMarked
 package io.sampo.transfer;

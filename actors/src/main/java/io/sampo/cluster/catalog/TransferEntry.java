@@ -9,12 +9,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transfer as the metadata have it.
+ * The catalog entry of a running shard transfer.
  *
- * @param number index of the event that began it
- * @param toShard another shard that gets points; {@code null} = the target has a replica of the
- *     same
- * @param filter which points that are, in the form in which peers tell each other
+ * @param number catalog index of the event that started the transfer
+ * @param sync whether the source keeps its replica
+ * @param toShard the target shard of {@code replicate_points}; {@code null} if the target is a
+ *     replica of the same shard
+ * @param filter selects the points for {@code toShard}; encoded as in the peer protocol
  */
 public record TransferEntry(
     long number,
@@ -26,30 +27,30 @@ public record TransferEntry(
     @Nullable Integer toShard,
     @Nullable String filter) {
 
-  /** Of a whole replica. */
+  /** Creates the entry of a transfer that copies a whole replica. */
   public TransferEntry(
       long number, int shard, long from, long to, boolean sync, TransferMethod method) {
     this(number, shard, from, to, sync, method, null, null);
   }
 
-  /** The same for who carries it out. */
+  /** Converts this entry to the input of a transfer actor. */
   public Transfer of(CollectionEntry entry) {
     var into = toShard;
     return new Transfer(
         number,
+        entry.name(),
         entry.replica(new ShardId(shard)),
         new PeerId(from),
         new PeerId(to),
-        sync,
         method,
         into == null
             ? Optional.empty()
             : Optional.of(
-                new Transfer.Chosen(
+                new Transfer.Selection(
                     entry.replica(new ShardId(into)), Objects.requireNonNullElse(filter, ""))));
   }
 
-  /** The shard whose replica is filled. */
+  /** Returns the shard of the target replica. */
   public int target() {
     return toShard == null ? shard : toShard;
   }

@@ -1,68 +1,80 @@
 package io.sampo.cluster.coordinator;
 
 import io.sampo.cluster.catalog.CatalogState;
+import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.cluster.catalog.TransferEntry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.actor.ReplicaTransferActor;
 import io.sampo.transfer.actor.TransferActor;
 import io.sampo.transfer.model.Transfer;
 import io.sampo.transfer.port.TransferPort;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The coordinator's children: one for each transfer in the metadata, no other. One that has stopped
- * is begun anew at the next look. Used by the coordinator's thread.
+ * Keeps one child actor of the coordinator per transfer in the catalog, and respawns a child that
+ * has stopped. Confined to the coordinator's thread.
  */
 final class Transfers<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(Transfers.class);
+
   private final ActorContext<T> context;
   private final TransferPort port;
-  private final Map<Long, ActorRef<TransferActor.Command>> children = new HashMap<>();
+  private final Map<Long, Child> children = new HashMap<>();
   private long spawned;
+
+  private record Child(Transfer transfer, ShardId target, ActorRef<TransferActor.Command> actor) {}
 
   Transfers(ActorContext<T> context, TransferPort port) {
     this.context = context;
     this.port = port;
   }
 
-  /** Begins and ends children so that they are what the metadata say. */
+  /** Spawns and stops children so that they match the transfers in {@code state}. */
   void follow(CatalogState state) {
-    Set<Long> wanted = new HashSet<>();
-    for (var entry : state.collections().values()) {
-      for (var transfer : entry.transfers()) {
-        wanted.add(transfer.number());
-        var whole = transfer.of(entry);
-        var target =
-            entry.stateAt(whole.to(), new ShardId(transfer.target())).orElse(ReplicaState.DEAD);
-        if (!isRunning(transfer.number())) {
-          children.put(transfer.number(), begin(whole, target));
+    var ended = new HashMap<>(children);
+    for (var collection : state.collections().values()) {
+      for (var entry : collection.transfers()) {
+        var child = ended.remove(entry.number());
+        if (child == null || context.getChild(child.actor().path().name()).isEmpty()) {
+          children.put(entry.number(), spawn(collection, entry));
         }
       }
     }
-    children
-        .entrySet()
-        .removeIf(
-            child -> {
-              boolean over = !wanted.contains(child.getKey());
-              if (over) {
-                context.stop(child.getValue());
-              }
-              return over;
-            });
+    children.keySet().removeAll(ended.keySet());
+    for (var child : ended.values()) {
+      context.stop(child.actor());
+      state
+          .collection(child.transfer().replica().collection())
+          .ifPresent(collection -> logEnd(child, collection));
+    }
   }
 
-  private boolean isRunning(long number) {
-    var child = children.get(number);
-    return child != null
-        && context.getChildren().stream().anyMatch(ref -> ref.path().equals(child.path()));
+  private Child spawn(CollectionEntry collection, TransferEntry entry) {
+    var transfer = entry.of(collection);
+    var target = new ShardId(entry.target());
+    var targetState = collection.stateAt(transfer.to(), target).orElse(ReplicaState.DEAD);
+    LOG.info("Starting {}", transfer.describe());
+    var behavior = ReplicaTransferActor.of(transfer, targetState, port).behavior();
+    return new Child(
+        transfer,
+        target,
+        context.spawn(behavior, "transfer-" + transfer.number() + "-" + ++spawned));
   }
 
-  private ActorRef<TransferActor.Command> begin(Transfer transfer, ReplicaState target) {
-    return context.spawn(
-        TransferActor.create(transfer, target, port),
-        "transfer-" + transfer.number() + "-" + ++spawned);
+  /** The child cannot log its end, because clients and replica failures abort transfers too. */
+  private static void logEnd(Child child, CollectionEntry collection) {
+    var to = child.transfer().to();
+    if (collection.stateAt(to, child.target()).filter(ReplicaState.ACTIVE::equals).isPresent()) {
+      LOG.info("Finished {}", child.transfer().describe());
+    } else if (collection.transfers().stream()
+        .noneMatch(next -> next.target() == child.target().value() && next.to() == to.value())) {
+      LOG.warn("Aborted {}", child.transfer().describe());
+    }
   }
 }

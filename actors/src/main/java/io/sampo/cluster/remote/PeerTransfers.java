@@ -3,12 +3,11 @@ package io.sampo.cluster.remote;
 import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.catalog.CatalogCommand;
 import io.sampo.cluster.coordinator.MetadataGateway;
-import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.Transfer;
 import io.sampo.transfer.model.TransferMethod;
 import io.sampo.transfer.port.TransferPort;
@@ -21,42 +20,22 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has the peers of a transfer do its work, and the metadata changed. */
+/** Implements the operations of a transfer as peer requests and catalog commands. */
 public final class PeerTransfers implements TransferPort {
   private static final Logger LOG = LoggerFactory.getLogger(PeerTransfers.class);
 
-  /** One step at a peer; what takes longer is done in several. */
-  private static final Duration LONGEST_STEP = Duration.ofSeconds(60);
+  /** Timeout of one peer request. Longer work is split into several requests. */
+  private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
-  private static final Duration LONGEST_AGREEMENT = Duration.ofSeconds(10);
-
-  /**
-   * Files that have come stay, so a link or a peer that comes back soon is waited for: half a
-   * minute with all attempts of the transfer.
-   */
-  private static final int MOST_FAILURES = 8;
-
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
   private final PeerQuestions peers;
   private final Catalog catalog;
   private final Supplier<MetadataGateway> gateway;
   private final PeerView others;
-  private final Scheduler scheduler;
 
-  /** Asks peers by way of their replicas. */
   public PeerTransfers(
-      PeerReplicas peers, Catalog catalog, Supplier<MetadataGateway> gateway, PeerView others) {
-    this(peers, catalog, gateway, others, SystemScheduler.INSTANCE);
-  }
-
-  PeerTransfers(
-      PeerQuestions peers,
-      Catalog catalog,
-      Supplier<MetadataGateway> gateway,
-      PeerView others,
-      Scheduler scheduler) {
-    this.scheduler = scheduler;
+      PeerQuestions peers, Catalog catalog, Supplier<MetadataGateway> gateway, PeerView others) {
     this.peers = peers;
     this.catalog = catalog;
     this.gateway = gateway;
@@ -64,7 +43,7 @@ public final class PeerTransfers implements TransferPort {
   }
 
   @Override
-  public List<PeerId> complete(Transfer transfer) {
+  public List<PeerId> activePeers(Transfer transfer) {
     return catalog.state().collection(transfer.replica().collection()).stream()
         .flatMap(
             entry ->
@@ -81,113 +60,82 @@ public final class PeerTransfers implements TransferPort {
   }
 
   @Override
-  public CompletionStage<Reach> pull(Transfer transfer, PeerId source) {
-    return ask(transfer.to(), transfer, new ShardQuestion.Pull(source.value()))
-        .thenApply(answer -> ((ShardAnswer.Reached) answer).all() ? Reach.ALL : Reach.NOT_ANY_MORE);
+  public CompletionStage<StepResult> replayWal(Transfer transfer, PeerId source) {
+    return step(
+        transfer.to(), transfer, new ShardQuestion.Pull(source.value()), StepResult.WAL_TRUNCATED);
   }
 
   @Override
-  public CompletionStage<Void> copy(Transfer transfer) {
-    return ask(
-            transfer.to(),
-            transfer,
-            new ShardQuestion.PointCopy(transfer.from().value(), transfer.number()))
-        .thenCompose(
-            answer ->
-                ((ShardAnswer.Reached) answer).all()
-                    ? CompletableFuture.completedFuture(null)
-                    : copy(transfer));
+  public CompletionStage<StepResult> copyPoints(Transfer transfer) {
+    var request = new ShardQuestion.PointCopy(transfer.from().value(), transfer.number());
+    return step(transfer.to(), transfer, request, StepResult.MORE);
   }
 
   @Override
-  public CompletionStage<Void> takeFiles(Transfer transfer) {
-    return takeFiles(transfer, 0);
-  }
-
-  /** Step after step. */
-  private CompletionStage<Void> takeFiles(Transfer transfer, int failures) {
-    return ask(
-            transfer.to(),
-            transfer,
-            new ShardQuestion.TakeFiles(transfer.from().value(), transfer.number()))
-        .handle(
-            (answer, failure) -> {
-              if (failure == null) {
-                return ((ShardAnswer.Reached) answer).all()
-                    ? CompletableFuture.<Void>completedFuture(null)
-                    : takeFiles(transfer, 0);
-              }
-              if (failures == MOST_FAILURES || !isGoing(transfer)) {
-                return CompletableFuture.<Void>failedFuture(failure);
-              }
-              LOG.info("{} waits: {}", transfer, failure.getMessage());
-              var paused = new CompletableFuture<Void>();
-              scheduler.later(PAUSE, () -> paused.complete(null));
-              return paused.thenCompose(_ -> takeFiles(transfer, failures + 1));
-            })
-        .thenCompose(next -> next);
-  }
-
-  private boolean isGoing(Transfer transfer) {
-    return catalog.state().collections().values().stream()
-        .flatMap(entry -> entry.transfers().stream())
-        .anyMatch(going -> going.number() == transfer.number());
+  public CompletionStage<StepResult> copyFiles(Transfer transfer) {
+    var request = new ShardQuestion.TakeFiles(transfer.from().value(), transfer.number());
+    return step(transfer.to(), transfer, request, StepResult.MORE);
   }
 
   @Override
-  public CompletionStage<Void> sendChosen(Transfer transfer) {
-    var chosen = transfer.chosen().orElseThrow();
-    return ask(
-            transfer.from(),
-            transfer,
-            new ShardQuestion.SendChosen(
-                transfer.number(),
-                chosen.into().shard().value(),
-                transfer.to().value(),
-                chosen.filter()))
-        .thenCompose(
-            answer ->
-                ((ShardAnswer.Reached) answer).all()
-                    ? CompletableFuture.completedFuture(null)
-                    : sendChosen(transfer));
+  public CompletionStage<StepResult> sendSelectedPoints(Transfer transfer) {
+    var selection = transfer.selection().orElseThrow();
+    var request =
+        new ShardQuestion.SendChosen(
+            transfer.number(),
+            selection.into().shard().value(),
+            transfer.to().value(),
+            selection.filter());
+    return step(transfer.from(), transfer, request, StepResult.MORE);
+  }
+
+  /**
+   * Runs one step at {@code peer}; returns {@code ifIncomplete} if the peer did not get all data.
+   */
+  private CompletionStage<StepResult> step(
+      PeerId peer, Transfer transfer, ShardQuestion.Ask request, StepResult ifIncomplete) {
+    return ask(peer, transfer, request)
+        .thenApply(
+            response -> ((ShardAnswer.Reached) response).all() ? StepResult.DONE : ifIncomplete);
   }
 
   @Override
-  public CompletionStage<Void> become(Transfer transfer, ReplicaState from, ReplicaState to) {
-    var target = transfer.chosen().map(Transfer.Chosen::into).orElse(transfer.replica());
-    return agree(
+  public CompletionStage<Void> setTargetState(
+      Transfer transfer, ReplicaState from, ReplicaState to) {
+    var target = transfer.selection().map(Transfer.Selection::into).orElse(transfer.replica());
+    return commit(
         new CatalogCommand.SetReplicaStates(
             target.collection(), List.of(target.shard()), transfer.to(), from, to));
   }
 
   @Override
-  public CompletionStage<Void> allKnow(Transfer transfer) {
-    return others.awaitCatalog(catalog.state().index(), LONGEST_AGREEMENT);
+  public CompletionStage<Void> awaitAllPeers(Transfer transfer) {
+    return others.awaitCatalog(catalog.state().index(), COMMIT_TIMEOUT);
   }
 
   @Override
-  public CompletionStage<Void> known(Transfer transfer) {
-    // The coordinator may begin a transfer before the catalog of its own peer has it.
+  public CompletionStage<Void> awaitActiveReplicas(Transfer transfer) {
+    // The coordinator may start a transfer before its own peer's catalog has applied it.
     return catalog
-        .await(transfer.number(), LONGEST_AGREEMENT)
-        .thenCompose(_ -> known(transfer, catalog.state().index()));
+        .await(transfer.number(), COMMIT_TIMEOUT)
+        .thenCompose(_ -> awaitActiveReplicas(transfer, catalog.state().index()));
   }
 
-  private CompletionStage<Void> known(Transfer transfer, long index) {
+  private CompletionStage<Void> awaitActiveReplicas(Transfer transfer, long index) {
     var all =
-        complete(transfer).stream()
+        activePeers(transfer).stream()
             .map(
                 peer ->
                     ask(peer, transfer, new ShardQuestion.Know(index))
                         .<Void>thenApply(_ -> null)
-                        .exceptionallyCompose(_ -> lost(transfer, peer))
+                        .exceptionallyCompose(_ -> markDead(transfer, peer))
                         .toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(all);
   }
 
-  /** A peer that cannot be asked may lead writes of which the target does not hear. */
-  private CompletionStage<Void> lost(Transfer transfer, PeerId peer) {
+  /** An unreachable peer could lead writes that never reach the target. */
+  private CompletionStage<Void> markDead(Transfer transfer, PeerId peer) {
     return gateway
         .get()
         .execute(
@@ -197,22 +145,22 @@ public final class PeerTransfers implements TransferPort {
                 peer,
                 ReplicaState.ACTIVE,
                 ReplicaState.DEAD),
-            LONGEST_AGREEMENT)
+            COMMIT_TIMEOUT)
         .thenApply(_ -> null);
   }
 
   @Override
-  public CompletionStage<Void> giveBack(Transfer transfer) {
+  public CompletionStage<Void> recoverTargetWrites(Transfer transfer) {
     return ask(transfer.to(), transfer, new ShardQuestion.Know(catalog.state().index()))
         .thenCompose(
             _ ->
                 CompletableFuture.allOf(
-                    complete(transfer).stream()
-                        .map(peer -> giveBack(transfer, peer).toCompletableFuture())
+                    activePeers(transfer).stream()
+                        .map(peer -> recoverTargetWrites(transfer, peer).toCompletableFuture())
                         .toArray(CompletableFuture[]::new)));
   }
 
-  private CompletionStage<Void> giveBack(Transfer transfer, PeerId peer) {
+  private CompletionStage<Void> recoverTargetWrites(Transfer transfer, PeerId peer) {
     return ask(peer, transfer, new ShardQuestion.Pull(transfer.to().value()))
         .thenCompose(
             answer -> {
@@ -222,12 +170,15 @@ public final class PeerTransfers implements TransferPort {
               if (others.joinsPoints(peer)) {
                 return joinPoints(transfer, peer);
               }
-              LOG.warn("what {} had that peer {} lacks is not in its log any more", transfer, peer);
+              LOG.warn(
+                  "Peer {} may lack writes that only the target of {} has: its WAL is truncated",
+                  peer,
+                  transfer.describe());
               return CompletableFuture.completedFuture(null);
             });
   }
 
-  /** Step after step. */
+  /** Merges all points of the target into the replica on {@code peer}. */
   private CompletionStage<Void> joinPoints(Transfer transfer, PeerId peer) {
     var question = new ShardQuestion.PointJoin(transfer.to().value(), transfer.number());
     return ask(peer, transfer, question)
@@ -240,24 +191,24 @@ public final class PeerTransfers implements TransferPort {
 
   private CompletionStage<ShardAnswer> ask(
       PeerId peer, Transfer transfer, ShardQuestion.Ask question) {
-    return peers.ask(peer, transfer.replica(), question, "Transfer", LONGEST_STEP);
+    return peers.ask(peer, transfer.replica(), question, "Transfer", STEP_TIMEOUT);
   }
 
   @Override
-  public CompletionStage<Void> open(Transfer transfer) {
-    return agree(
+  public CompletionStage<Void> enableWrites(Transfer transfer) {
+    return commit(
         new CatalogCommand.OpenTransfer(transfer.replica().collection(), transfer.number()));
   }
 
   @Override
-  public CompletionStage<Void> close(Transfer transfer) {
-    return agree(
+  public CompletionStage<Void> finish(Transfer transfer) {
+    return commit(
         new CatalogCommand.FinishTransfer(transfer.replica().collection(), transfer.number()));
   }
 
   @Override
   public CompletionStage<Void> replace(Transfer transfer, TransferMethod method) {
-    return agree(
+    return commit(
         new CatalogCommand.ReplaceTransfer(
             transfer.replica().collection(),
             transfer.number(),
@@ -267,12 +218,13 @@ public final class PeerTransfers implements TransferPort {
   }
 
   @Override
-  public CompletionStage<Void> abort(Transfer transfer, String why) {
-    return agree(
-        new CatalogCommand.AbortTransfer(transfer.replica().collection(), transfer.number(), why));
+  public CompletionStage<Void> abort(Transfer transfer, String reason) {
+    return commit(
+        new CatalogCommand.AbortTransfer(
+            transfer.replica().collection(), transfer.number(), reason));
   }
 
-  private CompletionStage<Void> agree(CatalogCommand command) {
-    return gateway.get().execute(command, LONGEST_AGREEMENT).thenApply(_ -> null);
+  private CompletionStage<Void> commit(CatalogCommand command) {
+    return gateway.get().execute(command, COMMIT_TIMEOUT).thenApply(_ -> null);
   }
 }

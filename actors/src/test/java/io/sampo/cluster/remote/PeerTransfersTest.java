@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.catalog.Outcomes;
-import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.Transfer;
 import io.sampo.transfer.model.TransferMethod;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -32,15 +32,20 @@ class PeerTransfersTest {
             () -> {
               throw new AssertionError("nothing is to be agreed on");
             },
-            PeerView.alone(source),
-            SystemScheduler.INSTANCE);
+            PeerView.alone(source));
     var replica = new ReplicaId(new UUID(0, 1), new ShardId(0));
 
     var known =
         transfers
-            .known(
+            .awaitActiveReplicas(
                 new Transfer(
-                    BEGUN_AT, replica, source, new PeerId(2), true, TransferMethod.WAL_DELTA))
+                    BEGUN_AT,
+                    "c",
+                    replica,
+                    source,
+                    new PeerId(2),
+                    TransferMethod.WAL_DELTA,
+                    Optional.empty()))
             .toCompletableFuture();
 
     assertThat(known).isNotDone();

@@ -67,8 +67,8 @@ public final class SimulatedLine implements PeerQuestions, PeerCopies {
 
   /** What the real drivers of transfers use over this line. */
   public TransferPort transfers(
-      Catalog catalog, Supplier<MetadataGateway> gateway, PeerView others, Scheduler scheduler) {
-    return new PeerTransfers(this, catalog, gateway, others, scheduler);
+      Catalog catalog, Supplier<MetadataGateway> gateway, PeerView others) {
+    return new PeerTransfers(this, catalog, gateway, others);
   }
 
   /** What the real work of reshardings uses over this line. */

@@ -16,7 +16,7 @@ import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
-import io.sampo.transfer.model.TransferState;
+import io.sampo.transfer.model.TransferStage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,7 +49,7 @@ final class SimulatedConsensus {
   private CatalogState latest = CatalogState.EMPTY;
   private @Nullable Host host;
   private Consumer<CatalogEvent> listener = _ -> {};
-  private Consumer<TransferState.Live> stages = _ -> {};
+  private Consumer<TransferStage> stages = _ -> {};
   private int transfers;
   private int looksWithout;
 
@@ -81,7 +81,7 @@ final class SimulatedConsensus {
   }
 
   /** It is told when the work of a stage begins, in transfers that begin from now on. */
-  void onStage(Consumer<TransferState.Live> begun) {
+  void onStage(Consumer<TransferStage> begun) {
     stages = begun;
   }
 

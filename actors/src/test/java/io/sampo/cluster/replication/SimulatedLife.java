@@ -216,8 +216,11 @@ final class SimulatedLife {
   }
 
   private TransferPort transfers() {
-    var whole = line.transfers(catalog, () -> gateway, view, process);
-    var step = lacks(Guard.KNOWN) ? "known" : lacks(Guard.GIVE_BACK) ? "giveBack" : "";
+    var whole = line.transfers(catalog, () -> gateway, view);
+    var step =
+        lacks(Guard.KNOWN)
+            ? "awaitActiveReplicas"
+            : lacks(Guard.GIVE_BACK) ? "recoverTargetWrites" : "";
     return step.isEmpty()
         ? whole
         : Guard.change(

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.catalog.CatalogCommand;
 import io.sampo.transfer.model.TransferMethod;
-import io.sampo.transfer.model.TransferState;
+import io.sampo.transfer.model.TransferStage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,12 +31,7 @@ class TransferStagesSimTest {
     var cases = new ArrayList<Arguments>();
     for (var method :
         List.of(TransferMethod.SNAPSHOT, TransferMethod.STREAM_RECORDS, TransferMethod.WAL_DELTA)) {
-      for (var stage :
-          List.of(
-              new TransferState.Filling(1),
-              new TransferState.Opening(1),
-              new TransferState.Settling(1),
-              new TransferState.Closing(1))) {
+      for (var stage : stages(method)) {
         for (var party : Party.values()) {
           for (var fault : Faults.Kind.values()) {
             cases.add(Arguments.of(fault, party, stage, method));
@@ -46,10 +42,21 @@ class TransferStagesSimTest {
     return cases;
   }
 
+  private static List<TransferStage> stages(TransferMethod method) {
+    var skipped =
+        switch (method) {
+          case WAL_DELTA -> Set.of(TransferStage.PREPARING, TransferStage.COPYING);
+          case SNAPSHOT -> Set.<TransferStage>of();
+          case STREAM_RECORDS, RESHARDING_STREAM_RECORDS ->
+              Set.of(TransferStage.REPLAYING_WAL, TransferStage.SWITCHING_WRITES);
+        };
+    return Stream.of(TransferStage.values()).filter(stage -> !skipped.contains(stage)).toList();
+  }
+
   @ParameterizedTest(name = "{0} of the {1} in {2} of {3}")
   @MethodSource("cases")
   void noWriteIsLostOrDoubled(
-      Faults.Kind fault, Party party, TransferState.Live stage, TransferMethod method) {
+      Faults.Kind fault, Party party, TransferStage stage, TransferMethod method) {
     for (int seed = 1; seed <= SEEDS; seed++) {
       var random = new SplittableRandom(seed);
       var cluster = new SimulatedCluster(random.split(), 5, 1_000, 2_000, Set.of(), null);

@@ -1,125 +1,192 @@
 package io.sampo.transfer.actor;
 
-import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.shard.Failures;
+import io.sampo.transfer.core.RetryPolicy;
 import io.sampo.transfer.core.TransferMachine;
-import io.sampo.transfer.driver.TransferDriver;
-import io.sampo.transfer.model.Transfer;
-import io.sampo.transfer.model.TransferCommand;
-import io.sampo.transfer.model.TransferEffect;
+import io.sampo.transfer.model.StepResult;
+import io.sampo.transfer.model.TransferDecision;
+import io.sampo.transfer.model.TransferMethod;
+import io.sampo.transfer.model.TransferStage;
 import io.sampo.transfer.model.TransferState;
-import io.sampo.transfer.port.TransferPort;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Carries one transfer through its stages. Lives as long as the metadata have the transfer; one
- * that begins where the coordinator has moved to goes on where the last one was.
+ * Base class of the actors that run one transfer each. A subclass defines the step of each stage;
+ * this class runs one step at a time and carries out the decisions of {@link TransferMachine}. An
+ * instance runs only once.
  */
-public final class TransferActor extends AbstractBehavior<TransferActor.Command> {
-  /** What the actor is told. */
+public abstract sealed class TransferActor
+    permits ReplicaTransferActor, ReshardingStreamRecordsActor {
+  /** A message that the actor sends to itself. */
   public sealed interface Command {}
 
-  private record Ended(TransferCommand command) implements Command {}
+  private record RunStep(TransferState state) implements Command {}
 
-  private record Begin(TransferState.Live state) implements Command {}
+  record StepEnded(TransferState state, StepResult result, Optional<Throwable> error)
+      implements Command {
+    /** Returns why the step did not succeed, for log messages. */
+    String reason() {
+      return error.map(TransferActor::message).orElse("the source's WAL is truncated");
+    }
+  }
 
-  private record Told(String what, @Nullable Throwable failure) implements Command {}
+  private record Stop() implements Command {}
 
-  /** Not null: a message that comes after this has stopped is written about. */
-  private static final String AGREED = "agreed";
+  /** The actor's mailbox: Pekko's in a node, a virtual-time queue in a simulation. */
+  public interface Mailbox {
+    /** Enqueues a message. Thread-safe. */
+    void tell(Command command);
 
-  private final TimerScheduler<Command> timers;
-  private final Transfer transfer;
-  private final TransferPort port;
-  private final TransferDriver driver;
-  private TransferState state;
+    /** Enqueues a message after {@code delay}. */
+    void tellLater(Duration delay, Command command);
+  }
 
-  /** The behavior of that transfer, whose target is in that state now. */
-  public static Behavior<Command> create(
-      Transfer transfer, ReplicaState target, TransferPort port) {
+  private record PekkoMailbox(ActorRef<Command> self, TimerScheduler<Command> timers)
+      implements Mailbox {
+    @Override
+    public void tell(Command command) {
+      self.tell(command);
+    }
+
+    @Override
+    public void tellLater(Duration delay, Command command) {
+      timers.startSingleTimer(command, delay);
+    }
+  }
+
+  final Logger log = LoggerFactory.getLogger(getClass());
+  private final TransferMethod method;
+  private final String description;
+  private final Map<TransferStage, Supplier<CompletionStage<StepResult>>> steps =
+      new EnumMap<>(TransferStage.class);
+  private Consumer<TransferStage> stepListener = _ -> {};
+
+  TransferActor(TransferMethod method, String description) {
+    this.method = method;
+    this.description = description;
+  }
+
+  /** Adds a stage to the transfer. {@code step} must be idempotent. */
+  final void stage(TransferStage stage, Supplier<CompletionStage<StepResult>> step) {
+    steps.put(stage, step);
+  }
+
+  static CompletionStage<StepResult> done(CompletionStage<Void> work) {
+    return work.thenApply(_ -> StepResult.DONE);
+  }
+
+  /** Returns the stage at which the transfer starts or resumes. */
+  TransferStage firstStage() {
+    return stages().getFirst();
+  }
+
+  /**
+   * Carries out the decision that ends the transfer.
+   *
+   * @param last the step that led to the decision
+   * @return completes when the actor may stop
+   */
+  abstract CompletionStage<Void> end(TransferDecision decision, StepEnded last);
+
+  /** Returns the stages of this transfer, in order. */
+  public final List<TransferStage> stages() {
+    return List.copyOf(steps.keySet());
+  }
+
+  /** Sets a listener that is called before each step. Simulations use it to inject faults. */
+  public final void beforeStep(Consumer<TransferStage> listener) {
+    stepListener = listener;
+  }
+
+  /** Returns the behavior to spawn. */
+  public final Behavior<Command> behavior() {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new TransferActor(context, timers, transfer, target, port)));
+                timers -> {
+                  var mailbox = new PekkoMailbox(context.getSelf(), timers);
+                  start(mailbox);
+                  return Behaviors.receiveMessage(
+                      command ->
+                          receive(command, mailbox) ? Behaviors.same() : Behaviors.stopped());
+                }));
   }
 
-  private TransferActor(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      Transfer transfer,
-      ReplicaState target,
-      TransferPort port) {
-    super(context);
-    this.timers = timers;
-    this.transfer = transfer;
-    this.port = port;
-    this.driver = TransferDriver.of(transfer);
-    var first = TransferMachine.begin(transfer, target);
-    this.state = first;
-    context.getLog().info("{} begins with {}", transfer, first);
-    work(first);
+  /** Runs the first step. */
+  public final void start(Mailbox mailbox) {
+    run(TransferState.at(firstStage()), mailbox);
   }
 
-  @Override
-  public Receive<Command> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(Ended.class, this::onEnded)
-        .onMessage(Begin.class, this::onBegin)
-        .onMessage(Told.class, this::onTold)
-        .build();
-  }
-
-  private void work(TransferState.Live stage) {
-    getContext().pipeToSelf(driver.attempt(transfer, stage, port), (ended, _) -> new Ended(ended));
-  }
-
-  private Behavior<Command> onEnded(Ended ended) {
-    var decision = TransferMachine.decide(state, ended.command());
-    if (!decision.next().equals(state)) {
-      getContext().getLog().info("{} -> {} on {}", state, decision.next(), ended.command());
+  /** Handles one message, and returns false if the actor must stop. */
+  public final boolean receive(Command command, Mailbox mailbox) {
+    switch (command) {
+      case RunStep(var state) -> run(state, mailbox);
+      case StepEnded ended -> onStepEnded(ended, mailbox);
+      case Stop() -> {
+        return false;
+      }
     }
-    state = decision.next();
-    switch (decision.effect()) {
-      case TransferEffect.Work(var next) -> work(next);
-      case TransferEffect.WorkLater(var next, var seconds) ->
-          timers.startSingleTimer(new Begin(next), Duration.ofSeconds(seconds));
-      case TransferEffect.Replace(var method) ->
-          getContext()
-              .pipeToSelf(
-                  port.replace(transfer, method).thenApply(_ -> AGREED),
-                  (_, failure) -> new Told("replace", failure));
-      case TransferEffect.Abort(var why) ->
-          getContext()
-              .pipeToSelf(
-                  port.abort(transfer, why).thenApply(_ -> AGREED),
-                  (_, failure) -> new Told("abort", failure));
-      case TransferEffect.None() -> {}
-    }
-    return this;
+    return true;
   }
 
-  private Behavior<Command> onBegin(Begin begin) {
-    if (begin.state().equals(state)) {
-      work(begin.state());
-    }
-    return this;
+  private void run(TransferState state, Mailbox mailbox) {
+    stepListener.accept(state.stage());
+    CompletableFuture.completedFuture(Objects.requireNonNull(steps.get(state.stage())))
+        .thenCompose(Supplier::get)
+        .whenComplete(
+            (result, error) ->
+                mailbox.tell(
+                    error == null
+                        ? new StepEnded(state, result, Optional.empty())
+                        : new StepEnded(
+                            state, StepResult.FAILED, Optional.of(Failures.cause(error)))));
   }
 
-  /** What could not be agreed on is proposed again by whoever looks after transfers. */
-  private Behavior<Command> onTold(Told told) {
-    if (told.failure() != null) {
-      getContext()
-          .getLog()
-          .warn(
-              "{} of {} is not agreed on: {}", told.what(), transfer, told.failure().getMessage());
-      return Behaviors.stopped();
+  private void onStepEnded(StepEnded ended, Mailbox mailbox) {
+    var stage = ended.state().stage();
+    var decision = new TransferMachine(method, stages()).decide(ended.state(), ended.result());
+    switch (decision) {
+      case TransferDecision.Run(var next) -> {
+        if (next.stage() != stage) {
+          log.info("Continuing {}: {}", description, next.stage().label());
+        }
+        run(next, mailbox);
+      }
+      case TransferDecision.Retry(var next) -> {
+        log.warn(
+            "Retrying {}, which failed while {}: {}", description, stage.label(), ended.reason());
+        mailbox.tellLater(RetryPolicy.DELAY, new RunStep(next));
+      }
+      case TransferDecision.FallBack _, TransferDecision.Abort _, TransferDecision.Finish _ ->
+          end(decision, ended).whenComplete((_, error) -> stop(error, mailbox));
     }
-    return this;
+  }
+
+  /** If the transfer is still in the catalog after an error, the coordinator spawns a new actor. */
+  private void stop(@Nullable Throwable error, Mailbox mailbox) {
+    if (error != null) {
+      log.warn("Cannot commit the end of {}: {}", description, message(Failures.cause(error)));
+    }
+    mailbox.tell(new Stop());
+  }
+
+  private static String message(Throwable error) {
+    return Objects.requireNonNullElse(error.getMessage(), error.getClass().getSimpleName());
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The child actor that carries one transfer through its stages. Must not know how peers are
- * reached.
+ * One actor class per transfer method, all on the same state machine. Must not depend on the peer
+ * protocol.
  */
 @NullMarked
 package io.sampo.transfer.actor;

@@ -1,99 +1,66 @@
 package io.sampo.transfer.core;
 
-import io.sampo.shard.model.ReplicaState;
-import io.sampo.transfer.model.Transfer;
-import io.sampo.transfer.model.TransferCommand;
-import io.sampo.transfer.model.TransferCommand.Done;
-import io.sampo.transfer.model.TransferCommand.Failed;
-import io.sampo.transfer.model.TransferCommand.OutOfReach;
+import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.TransferDecision;
-import io.sampo.transfer.model.TransferEffect;
 import io.sampo.transfer.model.TransferMethod;
+import io.sampo.transfer.model.TransferStage;
 import io.sampo.transfer.model.TransferState;
-import io.sampo.transfer.model.TransferState.Closing;
-import io.sampo.transfer.model.TransferState.Filling;
-import io.sampo.transfer.model.TransferState.Live;
-import io.sampo.transfer.model.TransferState.Opening;
-import io.sampo.transfer.model.TransferState.Over;
-import io.sampo.transfer.model.TransferState.Settling;
+import java.util.List;
 
-/** The rules of a transfer; the table stands at {@link TransferState}. */
-public final class TransferMachine {
-  /** Attempts of all stages together, before it is given up. */
-  public static final int MOST_ATTEMPTS = 3;
-
-  private TransferMachine() {}
-
-  /**
-   * Where a transfer goes on whose actor begins: what all agreed on tells how far an earlier one
-   * had come.
-   */
-  public static Live begin(Transfer transfer, ReplicaState target) {
-    if (transfer.chosen().isPresent()) {
-      return switch (target) {
-        case RECOVERY -> new Settling(1);
-        case ACTIVE_READ -> new Closing(1);
-        case ACTIVE,
-            DEAD,
-            PARTIAL,
-            INITIALIZING,
-            LISTENER,
-            PARTIAL_SNAPSHOT,
-            RESHARDING,
-            RESHARDING_SCALE_DOWN,
-            MANUAL_RECOVERY ->
-            new Filling(1);
-      };
-    }
-    boolean opened =
-        transfer.method() != TransferMethod.STREAM_RECORDS && target == ReplicaState.PARTIAL;
-    // Opening once more has the peer of this actor learn the agreement that the others are to know.
-    return opened ? new Opening(1) : new Filling(1);
+/// The state machine of all transfer methods. The limits are in {@link RetryPolicy}.
+///
+/// | step result | condition | decision |
+/// |---|---|---|
+/// | `DONE` | another stage follows | run that stage |
+/// | `DONE` | last stage | finish |
+/// | `MORE` | | run the same stage, and reset the failure count |
+/// | `FAILED` | attempts remain | retry the same stage |
+/// | `FAILED` | no attempt remains | abort |
+/// | `WAL_TRUNCATED` | `snapshot` replays the WAL, and copies remain | retry from `COPYING` |
+/// | `WAL_TRUNCATED` | `wal_delta` | fall back to `snapshot` |
+/// | `WAL_TRUNCATED` | otherwise | fall back to `stream_records` |
+///
+/// @param stages the stages that the transfer uses, in order
+public record TransferMachine(TransferMethod method, List<TransferStage> stages) {
+  public TransferMachine {
+    stages = List.copyOf(stages);
   }
 
-  /** What the end of a stage's work leads to. */
-  public static TransferDecision decide(TransferState state, TransferCommand command) {
-    return switch (state) {
-      case Over _ -> new TransferDecision(state, new TransferEffect.None());
-      case Live live when live.attempt() != command.attempt() ->
-          new TransferDecision(state, new TransferEffect.None());
-      case Live live ->
-          switch (command) {
-            case Done(var attempt) -> after(live, attempt);
-            case OutOfReach(_, var instead) ->
-                new TransferDecision(
-                    new Over("the log of the source does not reach back so far"),
-                    new TransferEffect.Replace(instead));
-            case Failed(var attempt, var why) -> again(live, attempt, why);
-          };
+  /** Returns the action that follows a step that ran in {@code state}. */
+  public TransferDecision decide(TransferState state, StepResult result) {
+    return switch (result) {
+      case DONE ->
+          state.stage() == stages.getLast()
+              ? new TransferDecision.Finish()
+              : run(stages.get(stages.indexOf(state.stage()) + 1), state);
+      case MORE -> run(state.stage(), state);
+      case FAILED -> onFailure(state);
+      case WAL_TRUNCATED -> onWalTruncated(state);
     };
   }
 
-  private static TransferDecision after(Live live, int attempt) {
-    return switch (live) {
-      case Filling _ -> work(new Opening(attempt));
-      case Opening _ -> work(new Settling(attempt));
-      case Settling _ -> work(new Closing(attempt));
-      case Closing _ -> new TransferDecision(new Over("finished"), new TransferEffect.None());
-    };
+  private static TransferDecision run(TransferStage stage, TransferState state) {
+    return new TransferDecision.Run(new TransferState(stage, 0, state.truncations()));
   }
 
-  private static TransferDecision work(Live next) {
-    return new TransferDecision(next, new TransferEffect.Work(next));
+  private TransferDecision onFailure(TransferState state) {
+    int failures = state.failures() + 1;
+    return failures < RetryPolicy.maxAttempts(method, state.stage())
+        ? new TransferDecision.Retry(
+            new TransferState(state.stage(), failures, state.truncations()))
+        : new TransferDecision.Abort();
   }
 
-  private static TransferDecision again(Live live, int attempt, String why) {
-    if (attempt >= MOST_ATTEMPTS) {
-      return new TransferDecision(new Over(why), new TransferEffect.Abort(why));
+  private TransferDecision onWalTruncated(TransferState state) {
+    int truncations = state.truncations() + 1;
+    if (method == TransferMethod.SNAPSHOT
+        && state.stage() == TransferStage.REPLAYING_WAL
+        && truncations < RetryPolicy.maxFileCopies()) {
+      return new TransferDecision.Retry(new TransferState(TransferStage.COPYING, 0, truncations));
     }
-    int next = attempt + 1;
-    var same =
-        switch (live) {
-          case Filling _ -> new Filling(next);
-          case Opening _ -> new Opening(next);
-          case Settling _ -> new Settling(next);
-          case Closing _ -> new Closing(next);
-        };
-    return new TransferDecision(same, new TransferEffect.WorkLater(same, attempt));
+    return new TransferDecision.FallBack(
+        method == TransferMethod.WAL_DELTA
+            ? TransferMethod.SNAPSHOT
+            : TransferMethod.STREAM_RECORDS);
   }
 }

@@ -1,4 +1,7 @@
-/** The rules of a transfer as pure functions. Must not know actors, peers or time. */
+/**
+ * The state machine and the retry policy of transfers, as pure functions. Must not depend on actors
+ * or clocks.
+ */
 @NullMarked
 package io.sampo.transfer.core;
 

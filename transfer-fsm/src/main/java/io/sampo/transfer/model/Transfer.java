@@ -5,31 +5,38 @@ import io.sampo.storage.model.PeerId;
 import java.util.Optional;
 
 /**
- * The way of a shard's points from one peer to another, as all peers agreed on it.
+ * A shard transfer between two peers, as committed in the catalog.
  *
- * @param number of the metadata that began it; tells it from one between the same peers before
- * @param sync whether the source keeps its replica
- * @param chosen empty where all points go to a replica of the same shard
+ * @param number catalog index of the event that started the transfer; serves as its id
+ * @param collection name of the collection, for log messages
+ * @param replica the source shard
+ * @param selection empty if the whole shard is copied to another replica of the same shard
  */
 public record Transfer(
     long number,
+    String collection,
     ReplicaId replica,
     PeerId from,
     PeerId to,
-    boolean sync,
     TransferMethod method,
-    Optional<Chosen> chosen) {
+    Optional<Selection> selection) {
   /**
-   * Some points, which another shard gets too.
+   * The points that {@code replicate_points} copies to a different shard.
    *
-   * @param into that shard
-   * @param filter which points, in the form in which peers tell each other
+   * @param into the target shard
+   * @param filter selects the points; encoded as in the peer protocol
    */
-  public record Chosen(ReplicaId into, String filter) {}
+  public record Selection(ReplicaId into, String filter) {}
 
-  /** Of a whole replica. */
-  public Transfer(
-      long number, ReplicaId replica, PeerId from, PeerId to, boolean sync, TransferMethod method) {
-    this(number, replica, from, to, sync, method, Optional.empty());
+  /** Returns the method, collection, shard and peers, for log messages. */
+  public String describe() {
+    return "%s transfer of shard %s of collection %s from peer %s to %speer %s"
+        .formatted(
+            method.label(),
+            replica.shard(),
+            collection,
+            from,
+            selection.map(points -> "shard " + points.into().shard() + " on ").orElse(""),
+            to);
   }
 }

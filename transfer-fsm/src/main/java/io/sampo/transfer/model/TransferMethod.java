@@ -2,7 +2,7 @@ package io.sampo.transfer.model;
 
 import io.sampo.shard.model.ReplicaState;
 
-/** How the points of a shard get to another replica. */
+/** The shard transfer methods of Qdrant's API. */
 public enum TransferMethod {
   STREAM_RECORDS("stream_records"),
   SNAPSHOT("snapshot"),
@@ -15,12 +15,12 @@ public enum TransferMethod {
     this.label = label;
   }
 
-  /** The name in JSON. */
+  /** Returns the method's name in the REST API. */
   public String label() {
     return label;
   }
 
-  /** The state in which the target is while the points come. */
+  /** Returns the state of the target replica while data is copied to it. */
   public ReplicaState targetState() {
     return switch (this) {
       case STREAM_RECORDS -> ReplicaState.PARTIAL;

@@ -1,28 +1,14 @@
 package io.sampo.transfer.model;
 
-/// Where a transfer is. Every stage may be done again, as often as it fails.
-///
-/// | state | what goes on | then |
-/// |---|---|---|
-/// | Filling | the target gets what the source has | Opening, or Over for another method |
-/// | Opening | all agree that the target takes part in writes | Settling |
-/// | Settling | it gets what was written before everybody knew that | Closing |
-/// | Closing | all agree that it is complete | Over |
-public sealed interface TransferState {
-  /** One that goes on. */
-  sealed interface Live extends TransferState {
-    /** Counts from 1, over all stages. */
-    int attempt();
+/**
+ * The state of a running transfer.
+ *
+ * @param failures consecutive failed steps
+ * @param truncations times that the source's WAL was truncated before the target had replayed it
+ */
+public record TransferState(TransferStage stage, int failures, int truncations) {
+  /** Returns the state of a transfer that starts or resumes at {@code stage}. */
+  public static TransferState at(TransferStage stage) {
+    return new TransferState(stage, 0, 0);
   }
-
-  record Filling(int attempt) implements Live {}
-
-  record Opening(int attempt) implements Live {}
-
-  record Settling(int attempt) implements Live {}
-
-  record Closing(int attempt) implements Live {}
-
-  /** There is nothing more to do. */
-  record Over(String why) implements TransferState {}
 }

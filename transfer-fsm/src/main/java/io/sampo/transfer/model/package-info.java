@@ -1,7 +1,4 @@
-/**
- * What a transfer of a shard is, was told and decided, as plain data. Must not know actors, peers
- * or time.
- */
+/** Transfers, their stages and step results as plain data. Must not depend on actors or clocks. */
 @NullMarked
 package io.sampo.transfer.model;
 

@@ -2,68 +2,62 @@ package io.sampo.transfer.port;
 
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.Transfer;
 import io.sampo.transfer.model.TransferMethod;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a transfer has others do. Does not block; every stage ends within a minute or so, and what
- * it stands for may be asked for again.
+ * The peer requests and catalog changes that a transfer needs. Every method is non-blocking and
+ * idempotent, and none retries.
  */
 public interface TransferPort {
-  /** How much of what is lacking can be got from a log. */
-  enum Reach {
-    /** All of it, and the target has it now. */
-    ALL,
-    /** The log no longer has it. */
-    NOT_ANY_MORE
-  }
+  /** Returns the peers, other than the target, that hold an active replica of the shard. */
+  List<PeerId> activePeers(Transfer transfer);
 
-  /** Peers whose replica is complete. */
-  List<PeerId> complete(Transfer transfer);
+  /** Makes the target replay the operations that it lacks from the WAL of {@code source}. */
+  CompletionStage<StepResult> replayWal(Transfer transfer, PeerId source);
 
-  /** The target gets from that peer's log what it lacks. */
-  CompletionStage<Reach> pull(Transfer transfer, PeerId source);
+  /** Makes the target copy points from the source for a few seconds. */
+  CompletionStage<StepResult> copyPoints(Transfer transfer);
 
-  /** The target takes over all points of the source. */
-  CompletionStage<Void> copy(Transfer transfer);
-
-  /** The target has the files of the source, as they were at some moment since the call. */
-  CompletionStage<Void> takeFiles(Transfer transfer);
-
-  /** The target has all points that were chosen, as they were at some moment since the call. */
-  CompletionStage<Void> sendChosen(Transfer transfer);
+  /** Makes the target copy files from the source for a few seconds. */
+  CompletionStage<StepResult> copyFiles(Transfer transfer);
 
   /**
-   * All agree on another state of the target; one that is not in the first state stays as it is.
+   * Makes the source send the selected points for a few seconds. {@code DONE} means that the target
+   * has every write that preceded the call.
    */
-  CompletionStage<Void> become(Transfer transfer, ReplicaState from, ReplicaState to);
+  CompletionStage<StepResult> sendSelectedPoints(Transfer transfer);
 
-  /** Completes when all living peers know the metadata of this moment. */
-  CompletionStage<Void> allKnow(Transfer transfer);
+  /** Commits the state {@code to} for the target replica if its current state is {@code from}. */
+  CompletionStage<Void> setTargetState(Transfer transfer, ReplicaState from, ReplicaState to);
+
+  /** Waits until all live peers have applied the current catalog. */
+  CompletionStage<Void> awaitAllPeers(Transfer transfer);
 
   /**
-   * Completes when every peer with a complete replica knows the metadata of this moment; who cannot
-   * be asked loses that standing.
+   * Waits until the peers with an active replica have applied the current catalog. Marks the
+   * replicas of unreachable peers Dead.
    */
-  CompletionStage<Void> known(Transfer transfer);
+  CompletionStage<Void> awaitActiveReplicas(Transfer transfer);
 
   /**
-   * Every complete replica gets from the target's log what it lacks: writes that the target took
-   * while it was cut off. The target knows before that it is not complete, and takes no more.
+   * Copies the writes that only the target has, for example after a network partition, to all
+   * active replicas. The target first learns that it is not active, so it leads no further writes.
    */
-  CompletionStage<Void> giveBack(Transfer transfer);
+  CompletionStage<Void> recoverTargetWrites(Transfer transfer);
 
-  /** All agree that the target takes part in writes. */
-  CompletionStage<Void> open(Transfer transfer);
+  /** Commits the target as Partial, so that it receives new writes. */
+  CompletionStage<Void> enableWrites(Transfer transfer);
 
-  /** All agree that the target is complete. */
-  CompletionStage<Void> close(Transfer transfer);
+  /** Commits the target as Active and removes the transfer from the catalog. */
+  CompletionStage<Void> finish(Transfer transfer);
 
-  /** All agree that it is done in another way, or in one that all peers know. */
+  /** Replaces the transfer in the catalog with one that uses {@code method}. */
   CompletionStage<Void> replace(Transfer transfer, TransferMethod method);
 
-  /** All agree that it is given up. */
-  CompletionStage<Void> abort(Transfer transfer, String why);
+  /** Aborts the transfer in the catalog. */
+  CompletionStage<Void> abort(Transfer transfer, String reason);
 }

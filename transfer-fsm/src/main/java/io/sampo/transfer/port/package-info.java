@@ -1,4 +1,7 @@
-/** What a transfer needs from the peers and from the metadata. Must not know who provides it. */
+/**
+ * The operations that a transfer needs from peers and from the catalog. Must not depend on their
+ * implementation.
+ */
 @NullMarked
 package io.sampo.transfer.port;
 

@@ -1,88 +1,94 @@
 package io.sampo.transfer.core;
 
+import static io.sampo.transfer.model.StepResult.DONE;
+import static io.sampo.transfer.model.StepResult.FAILED;
+import static io.sampo.transfer.model.StepResult.MORE;
+import static io.sampo.transfer.model.StepResult.WAL_TRUNCATED;
+import static io.sampo.transfer.model.TransferMethod.SNAPSHOT;
+import static io.sampo.transfer.model.TransferMethod.STREAM_RECORDS;
+import static io.sampo.transfer.model.TransferStage.CATCHING_UP;
+import static io.sampo.transfer.model.TransferStage.COPYING;
+import static io.sampo.transfer.model.TransferStage.FINISHING;
+import static io.sampo.transfer.model.TransferStage.REPLAYING_WAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.ShardId;
-import io.sampo.transfer.model.Transfer;
-import io.sampo.transfer.model.TransferCommand.Done;
-import io.sampo.transfer.model.TransferCommand.Failed;
-import io.sampo.transfer.model.TransferCommand.OutOfReach;
+import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.TransferDecision;
-import io.sampo.transfer.model.TransferEffect;
+import io.sampo.transfer.model.TransferDecision.Abort;
+import io.sampo.transfer.model.TransferDecision.FallBack;
+import io.sampo.transfer.model.TransferDecision.Finish;
+import io.sampo.transfer.model.TransferDecision.Retry;
+import io.sampo.transfer.model.TransferDecision.Run;
 import io.sampo.transfer.model.TransferMethod;
+import io.sampo.transfer.model.TransferStage;
 import io.sampo.transfer.model.TransferState;
-import io.sampo.transfer.model.TransferState.Closing;
-import io.sampo.transfer.model.TransferState.Filling;
-import io.sampo.transfer.model.TransferState.Live;
-import io.sampo.transfer.model.TransferState.Opening;
-import io.sampo.transfer.model.TransferState.Over;
-import io.sampo.transfer.model.TransferState.Settling;
 import java.util.List;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TransferMachineTest {
-  @Test
-  void goesThroughAllStagesWhenEachIsDone() {
-    assertThat(TransferMachine.decide(new Filling(1), new Done(1))).isEqualTo(work(new Opening(1)));
-    assertThat(TransferMachine.decide(new Opening(1), new Done(1)))
-        .isEqualTo(work(new Settling(1)));
-    assertThat(TransferMachine.decide(new Settling(1), new Done(1)))
-        .isEqualTo(work(new Closing(1)));
-    assertThat(TransferMachine.decide(new Closing(1), new Done(1)).next()).isInstanceOf(Over.class);
+  private static TransferDecision decide(
+      TransferMethod method,
+      TransferStage stage,
+      int failures,
+      int truncations,
+      StepResult result) {
+    return new TransferMachine(method, List.of(TransferStage.values()))
+        .decide(new TransferState(stage, failures, truncations), result);
   }
 
   @Test
-  void triesAStageAgainAndGivesUpAfterThreeAttemptsInAll() {
-    for (Live stage : List.of(new Filling(1), new Opening(1), new Settling(1), new Closing(1))) {
-      TransferDecision decision = TransferMachine.decide(stage, new Failed(1, "a"));
-      assertThat(decision.next()).hasSameClassAs(stage);
-      assertThat(decision.effect())
-          .isEqualTo(new TransferEffect.WorkLater((Live) decision.next(), 1));
-      decision = TransferMachine.decide(decision.next(), new Failed(2, "b"));
-      decision = TransferMachine.decide(decision.next(), new Failed(3, "c"));
-      assertThat(decision.next()).isEqualTo(new Over("c"));
-      assertThat(decision.effect()).isEqualTo(new TransferEffect.Abort("c"));
-    }
+  void aCompleteStageLeadsToTheNextStageOfTheMethod() {
+    var machine = new TransferMachine(STREAM_RECORDS, List.of(COPYING, CATCHING_UP));
+    assertThat(machine.decide(new TransferState(COPYING, 2, 1), DONE))
+        .isEqualTo(new Run(new TransferState(CATCHING_UP, 0, 1)));
   }
 
   @Test
-  void goesOnByAnotherMethodWhereTheLogDoesNotReachBack() {
-    for (TransferState stage : List.of(new Filling(2), new Settling(2))) {
-      assertThat(TransferMachine.decide(stage, new OutOfReach(2, TransferMethod.SNAPSHOT)).effect())
-          .isEqualTo(new TransferEffect.Replace(TransferMethod.SNAPSHOT));
-    }
+  void theLastStageFinishesTheTransfer() {
+    assertThat(decide(SNAPSHOT, FINISHING, 0, 0, DONE)).isEqualTo(new Finish());
   }
 
   @Test
-  void ignoresWhatComesFromAnEarlierAttemptOrTooLate() {
-    for (TransferState state : List.of(new Settling(2), new Over("finished"))) {
-      assertThat(TransferMachine.decide(state, new Done(1)))
-          .isEqualTo(new TransferDecision(state, new TransferEffect.None()));
-    }
+  void progressResetsFailuresButNotTruncations() {
+    assertThat(decide(SNAPSHOT, COPYING, 9, 2, MORE))
+        .isEqualTo(new Run(new TransferState(COPYING, 0, 2)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "WAL_DELTA,REPLAYING_WAL,4",
+    "STREAM_RECORDS,COPYING,4",
+    "SNAPSHOT,PREPARING,4",
+    "SNAPSHOT,COPYING,30",
+    "SNAPSHOT,REPLAYING_WAL,30",
+    "SNAPSHOT,CATCHING_UP,4"
+  })
+  void aFailedStepIsRetriedUntilItsAttemptsAreUsed(
+      TransferMethod method, TransferStage stage, int attempts) {
+    assertThat(decide(method, stage, attempts - 2, 0, FAILED))
+        .isEqualTo(new Retry(new TransferState(stage, attempts - 1, 0)));
+    assertThat(decide(method, stage, attempts - 1, 0, FAILED)).isEqualTo(new Abort());
   }
 
   @Test
-  void goesOnWhereWhatAllAgreedOnShowsItToBe() {
-    assertThat(TransferMachine.begin(by(TransferMethod.WAL_DELTA), ReplicaState.RECOVERY))
-        .isEqualTo(new Filling(1));
-    assertThat(TransferMachine.begin(by(TransferMethod.WAL_DELTA), ReplicaState.PARTIAL))
-        .isEqualTo(new Opening(1));
-    assertThat(TransferMachine.begin(by(TransferMethod.SNAPSHOT), ReplicaState.PARTIAL))
-        .isEqualTo(new Opening(1));
-    assertThat(TransferMachine.begin(by(TransferMethod.STREAM_RECORDS), ReplicaState.PARTIAL))
-        .isEqualTo(new Filling(1));
+  void aSnapshotCopiesFilesAgainAfterAWalTruncation() {
+    assertThat(decide(SNAPSHOT, REPLAYING_WAL, 1, 2, WAL_TRUNCATED))
+        .isEqualTo(new Retry(new TransferState(COPYING, 0, 3)));
   }
 
-  private static TransferDecision work(Live next) {
-    return new TransferDecision(next, new TransferEffect.Work(next));
-  }
-
-  private static Transfer by(TransferMethod method) {
-    var replica = new ReplicaId(new UUID(1, 2), new ShardId(0));
-    return new Transfer(7, replica, new PeerId(1), new PeerId(2), true, method);
+  @ParameterizedTest
+  @CsvSource({
+    "WAL_DELTA,REPLAYING_WAL,0,SNAPSHOT",
+    "WAL_DELTA,CATCHING_UP,0,SNAPSHOT",
+    "SNAPSHOT,REPLAYING_WAL,3,STREAM_RECORDS",
+    "SNAPSHOT,CATCHING_UP,0,STREAM_RECORDS",
+    "STREAM_RECORDS,CATCHING_UP,0,STREAM_RECORDS"
+  })
+  void otherWalTruncationsFallBack(
+      TransferMethod method, TransferStage stage, int truncations, TransferMethod fallback) {
+    assertThat(decide(method, stage, 0, truncations, WAL_TRUNCATED))
+        .isEqualTo(new FallBack(fallback));
   }
 }

@@ -1,0 +1,100 @@
+package io.sampo.transfer.actor;
+
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.transfer.model.StepResult;
+import io.sampo.transfer.model.Transfer;
+import io.sampo.transfer.model.TransferDecision;
+import io.sampo.transfer.model.TransferStage;
+import io.sampo.transfer.port.TransferPort;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Base class of the actors whose transfer is recorded in the catalog and fills one target replica.
+ * The coordinator spawns one per transfer. After a coordinator failover, the new actor derives its
+ * first stage from the committed state of the target.
+ */
+public abstract sealed class ReplicaTransferActor extends TransferActor
+    permits StreamRecordsActor, SnapshotActor, WalDeltaActor, ReplicatePointsActor {
+  final Transfer transfer;
+  final ReplicaState targetState;
+  final TransferPort port;
+
+  ReplicaTransferActor(Transfer transfer, ReplicaState targetState, TransferPort port) {
+    super(transfer.method(), transfer.describe());
+    this.transfer = transfer;
+    this.targetState = targetState;
+    this.port = port;
+    stage(TransferStage.FINISHING, () -> done(port.finish(transfer)));
+  }
+
+  /**
+   * Returns the actor for the method of {@code transfer}, whose target is in {@code targetState}.
+   */
+  public static TransferActor of(Transfer transfer, ReplicaState targetState, TransferPort port) {
+    if (transfer.selection().isPresent()) {
+      return new ReplicatePointsActor(transfer, targetState, port);
+    }
+    return switch (transfer.method()) {
+      case WAL_DELTA -> new WalDeltaActor(transfer, targetState, port);
+      case SNAPSHOT -> new SnapshotActor(transfer, targetState, port);
+      // A resharding spawns its own transfers. Without one, both methods copy all points.
+      case STREAM_RECORDS, RESHARDING_STREAM_RECORDS ->
+          new StreamRecordsActor(transfer, targetState, port);
+    };
+  }
+
+  /** Tells the active replicas about the target, and gives them the writes that only it has. */
+  final CompletionStage<StepResult> prepare() {
+    return done(
+        port.awaitActiveReplicas(transfer).thenCompose(_ -> port.recoverTargetWrites(transfer)));
+  }
+
+  /**
+   * Replays the WAL of every active replica at the target. A write that began before its leader
+   * knew of the target is in that leader's WAL, so the target then has every acknowledged write.
+   */
+  final CompletionStage<StepResult> catchUp() {
+    return prepare()
+        .thenCompose(
+            _ -> {
+              CompletionStage<StepResult> all = CompletableFuture.completedFuture(StepResult.DONE);
+              for (var peer : port.activePeers(transfer)) {
+                all =
+                    all.thenCompose(
+                        result ->
+                            result == StepResult.DONE
+                                ? port.replayWal(transfer, peer)
+                                : CompletableFuture.completedFuture(result));
+              }
+              return all;
+            });
+  }
+
+  /**
+   * Returns the first stage of a method that commits its target as Partial. A resumed transfer
+   * repeats that commit, so that this peer's catalog has it before other peers are awaited.
+   */
+  final TransferStage resumeAfterCopy() {
+    return targetState == ReplicaState.PARTIAL
+        ? TransferStage.SWITCHING_WRITES
+        : stages().getFirst();
+  }
+
+  @Override
+  final CompletionStage<Void> end(TransferDecision decision, StepEnded last) {
+    if (decision instanceof TransferDecision.FallBack(var method)) {
+      log.info("Replacing {} with {}: {}", transfer.describe(), method.label(), last.reason());
+      return port.replace(transfer, method);
+    }
+    if (decision instanceof TransferDecision.Abort) {
+      log.warn(
+          "Aborting {}, which failed while {}: {}",
+          transfer.describe(),
+          last.state().stage().label(),
+          last.reason());
+      return port.abort(transfer, last.reason());
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+}

@@ -1,0 +1,43 @@
+package io.sampo.transfer.core;
+
+import io.sampo.transfer.model.TransferMethod;
+import io.sampo.transfer.model.TransferStage;
+import java.time.Duration;
+
+/**
+ * The retry policy of all transfers: a failed step is repeated after {@link #DELAY} until it has
+ * used its attempts. Only {@link TransferMachine} retries; actors and ports do not.
+ */
+public final class RetryPolicy {
+  /** Delay before a failed step is repeated. */
+  public static final Duration DELAY = Duration.ofSeconds(1);
+
+  /** Few, so that the recovery of a Dead replica soon moves on to another source. */
+  private static final int MAX_ATTEMPTS = 4;
+
+  /** Outlasts a peer restart, because an abort would waste the files that are already copied. */
+  private static final int MAX_ATTEMPTS_WITH_FILES = 30;
+
+  private RetryPolicy() {}
+
+  /** Returns how many times in a row a step of {@code stage} may run without success. */
+  static int maxAttempts(TransferMethod method, TransferStage stage) {
+    return switch (method) {
+      case STREAM_RECORDS, WAL_DELTA -> MAX_ATTEMPTS;
+      case SNAPSHOT ->
+          stage == TransferStage.COPYING || stage == TransferStage.REPLAYING_WAL
+              ? MAX_ATTEMPTS_WITH_FILES
+              : MAX_ATTEMPTS;
+      // Client writes may be blocked. The resharding unblocks them, then repeats its own stage.
+      case RESHARDING_STREAM_RECORDS -> 1;
+    };
+  }
+
+  /**
+   * Returns how many times files may be copied before the WAL retains the rest. Each copy is faster
+   * than the previous one, because the target keeps unchanged files.
+   */
+  static int maxFileCopies() {
+    return MAX_ATTEMPTS;
+  }
+}

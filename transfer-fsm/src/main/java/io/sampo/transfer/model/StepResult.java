@@ -1,0 +1,13 @@
+package io.sampo.transfer.model;
+
+/** The result of one step of a transfer. Long stages run as many steps of a few seconds each. */
+public enum StepResult {
+  /** The stage is complete. */
+  DONE,
+  /** The step succeeded, and the stage needs another one. */
+  MORE,
+  /** The source's WAL does not retain all operations that the target lacks. */
+  WAL_TRUNCATED,
+  /** The step failed with an error or timed out. */
+  FAILED
+}
