@@ -253,7 +253,7 @@ class PeerNetworkTest {
 
     other.close();
 
-    assertFails(steps.last(), "ended");
+    assertFails(steps.last(), "closed");
   }
 
   /** Any thread writes to the connection, while others do and while the socket is full. */
