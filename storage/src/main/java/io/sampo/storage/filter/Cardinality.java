@@ -1,6 +1,9 @@
 package io.sampo.storage.filter;
 
-/** How many rows may match, dead ones included: {@code min <= expected <= max}. */
+/**
+ * An estimate of the rows that match a filter, including deleted ones: {@code min <= expected <=
+ * max}.
+ */
 public record Cardinality(long min, long expected, long max) {
   public Cardinality {
     if (min < 0 || min > expected || expected > max) {
@@ -12,7 +15,7 @@ public record Cardinality(long min, long expected, long max) {
     return new Cardinality(count, count, count);
   }
 
-  /** Nothing is known of a test: half of the rows. */
+  /** Returns the estimate for a condition of unknown selectivity: half of the rows. */
   static Cardinality unknown(long rows) {
     return new Cardinality(0, rows / 2, rows);
   }

@@ -6,7 +6,7 @@ import io.sampo.storage.shard.Deadline;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The row that a thread looks at; its payload is fetched at most once, and only when asked for. */
+/** The row under test by a filter. Its payload is loaded lazily, at most once. Not thread-safe. */
 final class CurrentRow {
   /** Work between two checks of the timeout, in payload bytes: a few milliseconds at most. */
   private static final long WORK_PER_CHECK = 1 << 18;

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What single elements of an array satisfy as objects of their own: paths are relative, nothing is
- * known of the point, and an empty {@code should} matches nothing.
+ * Compiles a nested filter into predicates on single array elements. Paths are relative to the
+ * element, point-level conditions never match, and neither does an empty {@code should}.
  */
 final class ElementTests {
   /** Above this {@link ConditionSize}, the timeout is checked for every element. */
@@ -22,7 +22,7 @@ final class ElementTests {
     this.limits = limits;
   }
 
-  /** One element, which must be an object, satisfies the whole inner filter. */
+  /** Returns a predicate that holds if any object element satisfies the whole inner filter. */
   ObjectTest nested(Condition.Nested nested) {
     var path = new PathReader(nested.key().each());
     var test = filter(nested.filter());

@@ -7,7 +7,7 @@ import io.sampo.storage.payload.PathReader;
 import io.sampo.storage.payload.PathReader.Outcome;
 import io.sampo.storage.payload.PathReader.Visitor;
 
-/** What objects satisfy by the values at a path, without an index. */
+/** Compiles field conditions into predicates that read the payload instead of an index. */
 final class FieldTests {
   private FieldTests() {}
 
@@ -19,7 +19,10 @@ final class FieldTests {
     return any(new PathReader(condition.key()), FieldTests::isOrHasNull, false);
   }
 
-  /** Of several clauses a count alone decides, then emptiness, then null; else any of the rest. */
+  /**
+   * Compiles a field condition. The first set clause of {@code values_count}, {@code is_empty} and
+   * {@code is_null} decides alone; otherwise any other clause may match.
+   */
   static ObjectTest field(Condition.Field field) {
     var path = new PathReader(field.key());
     if (field.valuesCount() != null) {
@@ -63,7 +66,7 @@ final class FieldTests {
     };
   }
 
-  /** Arrays are multiple values, one level deep. */
+  /** Tests a value, or each element if it is an array. Nested arrays are not flattened. */
   private static boolean isOrHas(byte[] bytes, int at, ValueTest test) {
     if (!Cbor.isArray(bytes, at)) {
       return test.test(bytes, at);

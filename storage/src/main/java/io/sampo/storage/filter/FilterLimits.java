@@ -4,9 +4,8 @@ import io.sampo.storage.shard.Deadline;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Holds the compilation of a filter to the timeout and the memory reservation of its request. Each
- * condition may produce a bitmap over all rows, and a filter may have a million conditions. Not
- * thread-safe.
+ * Enforces a request's timeout and memory reservation while its filter is compiled. Each condition
+ * may produce a bitmap over all rows, and a filter may have a million conditions. Not thread-safe.
  */
 final class FilterLimits {
   /** Ordinary filters stay below this size, and so never touch the node's budget. */
@@ -14,7 +13,7 @@ final class FilterLimits {
 
   private static final long STEP_BYTES = 1 << 20;
 
-  /** A compiled condition without its bitmap. */
+  /** Heap size of a compiled condition, excluding its bitmap. */
   private static final long CONDITION_BYTES = 256;
 
   private final Deadline deadline;
@@ -35,7 +34,7 @@ final class FilterLimits {
     add(CONDITION_BYTES);
   }
 
-  /** Accounts for a bitmap that is kept until the filter is compiled. */
+  /** Accounts for a bitmap that is held until the filter is compiled. */
   void addBitmap(RoaringBitmap bitmap) {
     add(bitmap.getLongSizeInBytes());
   }

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * A filter made ready for one segment as one reader sees it: what indexes know is turned into
- * bitmaps of rows at once, the rest becomes a test per row, cheap conditions first. Immutable, for
- * any thread; says nothing about whether a row is alive.
+ * A filter compiled for one segment view. Indexed conditions become row bitmaps eagerly, and the
+ * rest become a per-row predicate with the cheapest conditions first. Immutable; does not check
+ * whether rows are deleted.
  */
 public final class FilterPlan {
-  /** Costs of looking at a row, relative to a look into a bitmap. */
+  /** Costs of testing one row, relative to a bitmap lookup. */
   private static final int VECTOR_COST = 2;
 
   private static final int ID_COST = 4;
@@ -61,25 +61,25 @@ public final class FilterPlan {
             .toList();
   }
 
-  /** Whether every row matches, so that nothing need be tested. */
+  /** Returns true if every row matches, so no test is needed. */
   public boolean matchesAll() {
     return part.exact() && part.cardinality().min() == bound;
   }
 
-  /** A superset of the matching rows, not to be changed; {@code null} = no index helps. */
+  /** Returns a read-only superset of the matching rows, or {@code null} if no index applies. */
   public @Nullable RoaringBitmap candidates() {
     return part.candidates();
   }
 
-  /** Whether {@link #candidates} are exactly the matching rows, so that no row need be tested. */
+  /** Returns true if {@link #candidates} are exactly the matching rows. */
   public boolean exact() {
     return part.exact();
   }
 
   /**
-   * The whole truth about rows, for one thread.
+   * Creates a single-thread predicate that evaluates the complete filter on a row.
    *
-   * @param payloads reads the payload of a row; called on that thread
+   * @param payloads loads a row's payload on the calling thread
    */
   public RowTest newTest(IntFunction<Payload> payloads) {
     var current = new CurrentRow(rows, payloads, deadline);
@@ -92,14 +92,14 @@ public final class FilterPlan {
     };
   }
 
-  /** How many rows match, as far as indexes know. */
+  /** Returns the estimated number of matching rows. */
   public Cardinality estimate() {
     return part.cardinality();
   }
 
   private record Compiler(SegmentRows rows, int bound, FilterLimits limits) {
 
-    /** Empty clauses are no constraints here, other than inside elements. */
+    /** Compiles a filter. Unlike in a nested filter, an empty {@code should} matches everything. */
     Part filter(Filter filter) {
       var clauses = new ArrayList<Part>();
       if (filter.must() != null) {
@@ -165,7 +165,10 @@ public final class FilterPlan {
       };
     }
 
-    /** A geo index does not evaluate a large polygon, but it finds the rows in its bounding box. */
+    /**
+     * Compiles a field condition. For a large polygon, the geo index prefilters by its bounding
+     * box.
+     */
     private Part field(Condition.Field field) {
       var tested = payload(field, FieldTests.field(field), PAYLOAD_COST);
       if (field.geoPolygon() == null || !NestedPlan.hasOneClause(field)) {
@@ -186,7 +189,10 @@ public final class FilterPlan {
               row -> RingHash.isIn(RingHash.of(row.id()), ranges), HASH_COST, sampled(ranges));
     }
 
-    /** Mostly nearly all rows or nearly none, and a search by a graph widens by the share. */
+    /**
+     * Estimates selectivity by sampling. It is usually near 0 or 1, and graph searches scale ef by
+     * it.
+     */
     private Cardinality sampled(Condition.HashIn ranges) {
       int count = Math.min(bound, HASH_SAMPLES);
       long inside = 0;

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * What indexes know of a filter on single elements of an array. Indexes within that array tell the
- * elements apart, so that no payload need be read if they know every condition. Others tell at
- * least which rows have such values in any element.
+ * Evaluates a nested filter with indexes. Nested indexes on the array distinguish elements, and
+ * decide the filter without reading payloads if they cover all conditions. Ordinary indexes only
+ * narrow down the candidate rows.
  */
 final class NestedPlan {
   private final SegmentRows rows;
@@ -30,13 +30,13 @@ final class NestedPlan {
   }
 
   /**
-   * Rows that may match, or do.
+   * The candidate rows that indexes yield.
    *
-   * @param exact whether all of them match
+   * @param exact true if all of them match
    */
   record Known(RoaringBitmap rows, boolean exact) {}
 
-  /** {@code null} = no index helps. */
+  /** Returns the candidate rows, or {@code null} if no index applies. */
   static @Nullable Known of(
       Condition.Nested nested, SegmentRows rows, int bound, FilterLimits limits) {
     var plan = new NestedPlan(rows, bound, nested.key().each(), limits);
@@ -50,7 +50,7 @@ final class NestedPlan {
     return plan.byRow(nested.filter());
   }
 
-  /** The rows in which each condition that must hold does so for some element. */
+  /** Returns the rows in which each indexed {@code must} condition holds for some element. */
   private @Nullable Known byRow(Filter filter) {
     RoaringBitmap all = null;
     for (var condition : filter.must() == null ? List.<Condition>of() : filter.must()) {
@@ -65,7 +65,7 @@ final class NestedPlan {
     return all == null ? null : new Known(all, false);
   }
 
-  /** Whether an index that answers leaves out no row that a look at the payload would find. */
+  /** Returns true if an index's result for this condition includes every row that a scan finds. */
   private static boolean isSeenByAnyIndex(Condition.Field field) {
     return hasOneClause(field)
         && switch (field.match()) {
@@ -83,12 +83,12 @@ final class NestedPlan {
               Match.ExceptKeyword _,
               Match.ExceptInt _ ->
               false;
-          // An index of integers does not know of fractions.
+          // An integer index omits fractional values.
           case null -> field.range() == null;
         };
   }
 
-  /** Whether the field has one test of its values, and no other clause. */
+  /** Returns true if the condition has exactly one clause, and that clause tests values. */
   static boolean hasOneClause(Condition.Field field) {
     int clauses = 0;
     clauses += field.match() == null ? 0 : 1;
@@ -117,7 +117,7 @@ final class NestedPlan {
         field.isNull());
   }
 
-  /** The same as {@link ElementTests}, in bitmaps of elements. */
+  /** Evaluates a filter like {@link ElementTests}, but on bitmaps of elements. */
   private record ByElement(NestedPlan plan, ElementRows elements, int count) {
 
     @Nullable Known filter(Filter filter) {
@@ -175,7 +175,7 @@ final class NestedPlan {
       return part == null || !part.exact ? null : exactly(RoaringBitmap.flip(part.rows, 0L, count));
     }
 
-    /** Those that are known narrow it down. */
+    /** Intersects the parts. An unknown part is skipped and makes the result inexact. */
     private @Nullable Known all(List<@Nullable Known> parts) {
       if (parts.isEmpty()) {
         return exactly(RoaringBitmap.bitmapOfRange(0, count));
@@ -206,7 +206,7 @@ final class NestedPlan {
     }
   }
 
-  /** Whether an index within the array says of an element what a look at it would say. */
+  /** Returns true if a nested index gives the same result for this condition as a scan. */
   private static boolean isExact(Condition.Field field) {
     if (field.isEmpty() != null || field.isNull() != null) {
       return field.valuesCount() == null && isSingle(field.key());
@@ -216,7 +216,7 @@ final class NestedPlan {
         && !(field.match() instanceof Match.ExceptInt);
   }
 
-  /** Whether there is at most one value at the path. */
+  /** Returns true if the path selects at most one value. */
   private static boolean isSingle(JsonPath path) {
     return path.steps().stream().noneMatch(Step.Each.class::isInstance);
   }

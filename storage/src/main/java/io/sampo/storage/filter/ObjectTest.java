@@ -1,6 +1,6 @@
 package io.sampo.storage.filter;
 
-/** A test of one encoded object: a payload, or an element of an array. Immutable. */
+/** A predicate on one CBOR object: a payload or an array element. Immutable. */
 @FunctionalInterface
 interface ObjectTest {
   boolean test(byte[] bytes, int at);

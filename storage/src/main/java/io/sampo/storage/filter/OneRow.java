@@ -11,8 +11,8 @@ import io.sampo.storage.schema.FieldSchema;
 import java.util.Map;
 
 /**
- * One row as a segment of its own. Where an index is not loaded, each row is indexed alone, so that
- * a condition matches exactly the rows that it would match with the index.
+ * Presents one row as a segment. If an index is unloaded, each row is indexed on its own, so that a
+ * condition matches exactly the rows that it would with the index.
  */
 record OneRow(CurrentRow row, FieldIndexes indexes) implements SegmentRows {
   static boolean matches(Condition condition, CurrentRow row, Map<JsonPath, FieldSchema> schemas) {

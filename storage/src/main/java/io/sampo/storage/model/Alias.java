@@ -1,4 +1,4 @@
 package io.sampo.storage.model;
 
-/** Another name of a collection. */
+/** An alternative name for a collection. */
 public record Alias(String name, String collection) {}

@@ -1,13 +1,13 @@
 package io.sampo.storage.model;
 
-/** One step of a change of aliases. */
+/** One action in an alias update request. */
 public sealed interface AliasAction {
-  /** Points the alias at a collection, away from any other. */
+  /** Points the alias at a collection, replacing any previous target. */
   record Create(String collection, String alias) implements AliasAction {}
 
   /** Removes an alias; one that does not exist is ignored. */
   record Delete(String alias) implements AliasAction {}
 
-  /** Gives an alias another name. */
+  /** Renames an alias. */
   record Rename(String oldAlias, String newAlias) implements AliasAction {}
 }

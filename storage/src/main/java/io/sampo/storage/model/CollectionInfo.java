@@ -9,9 +9,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a collection.
+ * The status, size and configuration of a collection, as returned to clients.
  *
- * @param deferredPoints that clients do not see as they are before they are indexed
+ * @param deferredPoints points whose latest version is hidden until it is indexed
  */
 public record CollectionInfo(
     Status status,
@@ -24,7 +24,7 @@ public record CollectionInfo(
     long updateQueueLength,
     long deferredPoints) {
 
-  /** The same with another number of points. */
+  /** Returns a copy with another point count. */
   public CollectionInfo withPoints(long counted) {
     return new CollectionInfo(
         status,
@@ -38,20 +38,20 @@ public record CollectionInfo(
         deferredPoints);
   }
 
-  /** Whether points may be deferred, so that clients are told how many are. */
+  /** Returns true if {@code prevent_unoptimized} is on, so that deferred points are reported. */
   public boolean defers() {
     return Objects.equals(config.optimizers().preventUnoptimized(), true);
   }
 
-  /** Messages about settings that have no effect. */
+  /** Returns warnings about settings that have no effect. */
   public List<String> warnings() {
     return ConfigWarnings.of(config);
   }
 
-  /** A payload index and how many points have a value in it. */
+  /** A payload index's schema and the number of points that have a value in it. */
   public record IndexInfo(FieldSchema schema, long points) {}
 
-  /** From best to worst. */
+  /** The health of a collection, ordered from best to worst. */
   public enum Status {
     GREEN,
     YELLOW,

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One test of a filter. */
+/** One condition of a filter. */
 public sealed interface Condition {
 
-  /** A test of the values at {@code key}; at least one clause is given. */
+  /** A condition on the payload values at {@code key}. At least one clause is set. */
   record Field(
       JsonPath key,
       @Nullable Match match,
@@ -30,96 +30,96 @@ public sealed interface Condition {
     }
   }
 
-  /** Missing, null, {@code []} or only such values. */
+  /** Matches if the field is missing or has only null or {@code []} values. */
   record IsEmpty(JsonPath key) implements Condition {}
 
-  /** Some value is JSON null, or an array with a null in it. */
+  /** Matches if the field has a JSON null, directly or in an array. */
   record IsNull(JsonPath key) implements Condition {}
 
-  /** The point's id is one of these. */
+  /** Matches points with one of these ids. */
   record HasId(Set<PointId> ids) implements Condition {}
 
-  /** The point has this vector. */
+  /** Matches points that have the named vector. */
   record HasVector(String name) implements Condition {}
 
-  /** The point's hash falls into this slice of {@code total}. */
+  /** Matches points whose id hashes to slice {@code index} of {@code total}. */
   record Slice(long total, long index) implements Condition {}
 
   /**
-   * The point's hash, by which shards divide points, is in one of some ranges. Only peers ask so,
-   * of shards that hold points of others for a while.
+   * Matches points whose hash ring position is in given ranges. Internal: peers use it on shards
+   * that temporarily hold another shard's points.
    *
-   * @param fromLowest whether the lowest hash is in one of them
-   * @param bounds where one ends or begins, ascending; a range is without its lower bound
+   * @param fromLowest true if the lowest hash is inside a range
+   * @param bounds the ascending range boundaries; a range excludes its lower bound
    */
   record HashIn(boolean fromLowest, long[] bounds) implements Condition {}
 
-  /** One element of the array at {@code key} satisfies the whole filter. */
+  /** Matches if a single element of the array at {@code key} satisfies the whole filter. */
   record Nested(JsonPath key, Filter filter) implements Condition {}
 
-  /** A filter as a condition. */
+  /** A filter used as a condition of another filter. */
   record Sub(Filter filter) implements Condition {}
 
-  /** Tests on one value. */
+  /** The {@code match} clause of a field condition. */
   sealed interface Match {
-    /** Equal string. */
+    /** Matches an equal string. */
     record Keyword(String value) implements Match {}
 
-    /** Equal integer. */
+    /** Matches an equal integer. */
     record Int(long value) implements Match {}
 
-    /** Equal boolean. */
+    /** Matches an equal boolean. */
     record Bool(boolean value) implements Match {}
 
-    /** All tokens. */
+    /** Matches a text that contains all query tokens. */
     record Text(String text) implements Match {}
 
-    /** Any token. */
+    /** Matches a text that contains any query token. */
     record TextAny(String text) implements Match {}
 
-    /** Tokens in order. */
+    /** Matches a text that contains the query tokens consecutively. */
     record Phrase(String text) implements Match {}
 
-    /** Starts with. */
+    /** Matches a string that starts with the prefix. */
     record Prefix(String prefix) implements Match {}
 
-    /** Has it somewhere. */
+    /** Matches a string that contains the substring. */
     record Substring(String part) implements Match {}
 
-    /** One of these strings. */
+    /** Matches any of these strings. */
     record AnyKeyword(Set<String> values) implements Match {}
 
-    /** One of these integers. */
+    /** Matches any of these integers. */
     record AnyInt(Set<Long> values) implements Match {}
 
-    /** None of these strings. */
+    /** Matches a value that is none of these strings. */
     record ExceptKeyword(Set<String> values) implements Match {}
 
-    /** None of these integers. */
+    /** Matches a value that is none of these integers. */
     record ExceptInt(Set<Long> values) implements Match {}
   }
 
-  /** Bounds on a number, all ANDed. */
+  /** A numeric range. All given bounds must hold. */
   record Range(
       @Nullable Double lt, @Nullable Double gt, @Nullable Double gte, @Nullable Double lte) {}
 
-  /** Bounds on a moment in microseconds since 1970 UTC, all ANDed. */
+  /** A datetime range in epoch microseconds. All given bounds must hold. */
   record DatetimeRange(
       @Nullable Long lt, @Nullable Long gt, @Nullable Long gte, @Nullable Long lte) {}
 
-  /** Bounds on how many values there are. */
+  /** A range on the number of values in a field. */
   record ValuesCount(
       @Nullable Long lt, @Nullable Long gt, @Nullable Long gte, @Nullable Long lte) {}
 
-  /** A box; it crosses the antimeridian when the left longitude is the larger one. */
+  /** A geo bounding box. It crosses the antimeridian if the left longitude exceeds the right. */
   record GeoBoundingBox(GeoPoint topLeft, GeoPoint bottomRight) {}
 
-  /** A circle of metres. */
+  /** A geo circle with a radius in metres. */
   record GeoRadius(GeoPoint center, double radiusMetres) {}
 
-  /** A ring with holes; each ring is closed and has at least four points. */
+  /** A geo polygon with optional holes. Each ring is closed and has at least four points. */
   record GeoPolygon(List<GeoPoint> exterior, List<List<GeoPoint>> interiors) {
-    /** The number of points in all rings. */
+    /** Returns the number of points in all rings. */
     public long vertices() {
       return exterior.size() + interiors.stream().mapToLong(List::size).sum();
     }

@@ -3,10 +3,10 @@ package io.sampo.storage.model;
 import java.util.List;
 
 /**
- * Scores between points, the nearest of each.
+ * A sparse matrix of scores between sampled points and their nearest neighbors.
  *
- * @param ids ascending
- * @param cells by row, best first
+ * @param ids the sampled points, ascending
+ * @param cells the scores by row, best first
  */
 public record DistanceMatrix(List<PointId> ids, List<Cell> cells) {
   public DistanceMatrix {
@@ -14,6 +14,6 @@ public record DistanceMatrix(List<PointId> ids, List<Cell> cells) {
     cells = List.copyOf(cells);
   }
 
-  /** The score between two of the points, by their places among the ids. */
+  /** The score between two points, which are identified by their index in {@code ids}. */
   public record Cell(int row, int column, float score) {}
 }

@@ -3,30 +3,30 @@ package io.sampo.storage.model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A term of a formula query. */
+/** An expression in a formula (score-boosting) query. */
 public sealed interface Expression {
-  /** A number. */
+  /** A numeric literal. */
   record Constant(float value) implements Expression {}
 
-  /** A payload path, or {@code $score}, {@code $score[i]}. */
+  /** A variable: a payload path, {@code $score} or {@code $score[i]}. */
   record Variable(String name) implements Expression {}
 
-  /** 1 where the condition holds, else 0. */
+  /** A condition that evaluates to 1 if it holds and to 0 otherwise. */
   record Test(Condition condition) implements Expression {}
 
-  /** Metres between a place and the payload's. */
+  /** The distance in metres between {@code origin} and a geo point in the payload. */
   record GeoDistance(GeoPoint origin, JsonPath to) implements Expression {}
 
-  /** A moment, seconds since 1970. */
+  /** A datetime literal, evaluated as epoch seconds. */
   record Datetime(String text) implements Expression {}
 
-  /** A moment of the payload, seconds since 1970. */
+  /** A datetime field of the payload, evaluated as epoch seconds. */
   record DatetimeKey(JsonPath key) implements Expression {}
 
-  /** A function of one argument. */
+  /** A call of a unary function. */
   record Apply(Function function, Expression argument) implements Expression {}
 
-  /** A decay with the distance of {@code x} from {@code target}. */
+  /** A decay function of the distance between {@code x} and {@code target}. */
   record Decay(
       Kind kind,
       Expression x,
@@ -35,10 +35,10 @@ public sealed interface Expression {
       @Nullable Float midpoint)
       implements Expression {}
 
-  /** A product. */
+  /** The product of the factors. */
   record Mult(List<Expression> factors) implements Expression {}
 
-  /** A sum. */
+  /** The sum of the terms. */
   record Sum(List<Expression> terms) implements Expression {}
 
   /** The largest operand. */
@@ -47,14 +47,14 @@ public sealed interface Expression {
   /** The smallest operand. */
   record Min(List<Expression> operands) implements Expression {}
 
-  /** A quotient. */
+  /** A division, with an optional result for division by zero. */
   record Div(Expression left, Expression right, @Nullable Float byZeroDefault)
       implements Expression {}
 
-  /** A power. */
+  /** The base raised to the exponent. */
   record Pow(Expression base, Expression exponent) implements Expression {}
 
-  /** Functions of one argument. */
+  /** The unary functions. */
   enum Function {
     NEG,
     ABS,
@@ -65,7 +65,7 @@ public sealed interface Expression {
     ACOSH
   }
 
-  /** Shapes of decay. */
+  /** The decay curves: linear, exponential and Gaussian. */
   enum Kind {
     LIN,
     EXP,

@@ -2,6 +2,6 @@ package io.sampo.storage.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** Counts the values of an indexed field. */
+/** A request to count points per value of an indexed field. */
 public record FacetRequest(
     JsonPath key, int limit, @Nullable Filter filter, @Nullable ShardKeySelector shardKey) {}

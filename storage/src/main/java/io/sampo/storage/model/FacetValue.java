@@ -1,6 +1,6 @@
 package io.sampo.storage.model;
 
-/** A value that points are counted by; values of one field are of one kind. */
+/** A payload value in a facet result. All values of one field have the same type. */
 public sealed interface FacetValue extends Comparable<FacetValue> {
   /** A keyword, or a UUID as text. */
   record Text(String value) implements FacetValue {}
@@ -11,7 +11,7 @@ public sealed interface FacetValue extends Comparable<FacetValue> {
   /** A boolean. */
   record Bool(boolean value) implements FacetValue {}
 
-  /** Kinds in the order in which they stand here. */
+  /** Orders texts before integers before booleans, then by value. */
   @Override
   default int compareTo(FacetValue other) {
     return switch (this) {

@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clauses that are all ANDed. {@code null} = the clause is absent, which inside a nested filter
- * differs from an empty {@code should}.
+ * A point filter whose clauses must all hold. A {@code null} clause is absent, which inside a
+ * nested filter differs from an empty {@code should}.
  */
 public record Filter(
     @Nullable List<Condition> should,
@@ -16,7 +16,7 @@ public record Filter(
   /** Matches every point. */
   public static final Filter ALL = new Filter(null, null, null, null);
 
-  /** At least {@code minCount} of the conditions. */
+  /** A clause that requires at least {@code minCount} of its conditions to hold. */
   public record MinShould(List<Condition> conditions, long minCount) {
     public MinShould {
       conditions = List.copyOf(conditions);
@@ -37,7 +37,7 @@ public record Filter(
     return new Filter(null, null, List.of(conditions), null);
   }
 
-  /** This and that. */
+  /** Returns the conjunction of this filter and another. */
   public Filter and(Filter other) {
     return must(new Condition.Sub(this), new Condition.Sub(other));
   }

@@ -1,4 +1,4 @@
 package io.sampo.storage.model;
 
-/** Degrees: longitude −180..180, latitude −90..90. */
+/** A geo coordinate in degrees: longitude −180..180, latitude −90..90. */
 public record GeoPoint(double lon, double lat) {}

@@ -3,13 +3,13 @@ package io.sampo.storage.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hits by a payload value.
+ * A query whose hits are grouped by a payload field.
  *
- * @param query its limit is how many groups are wanted; it has no offset
+ * @param query the underlying query; its limit is the number of groups, and it has no offset
  */
 public record GroupRequest(
     QueryRequest query, JsonPath groupBy, int groupSize, @Nullable WithLookup lookup) {
 
-  /** A collection whose points have the ids of groups. */
+  /** The collection in which each group's id is looked up as a point id. */
   public record WithLookup(String collection, PayloadSelector payload, VectorSelector vectors) {}
 }

@@ -5,25 +5,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A path into a payload: {@code key ("." key | "[" uint? "]")*}. {@code a.b} never crosses arrays;
- * {@code []} does. A key stands for itself where it is made of ASCII letters and digits, {@code _},
- * {@code -} and whatever lies beyond ASCII and is no blank. Any other stands in double quotes, in
- * which two of them mean one that belongs to the key.
+ * A path into a payload: {@code key ("." key | "[" uint? "]")*}. {@code a.b} never descends into
+ * arrays; {@code []} does. A key needs no quotes if it consists of ASCII letters, digits, {@code
+ * _}, {@code -} and non-blank non-ASCII characters. Other keys are double-quoted, with a literal
+ * quote doubled.
  */
 public record JsonPath(String text, List<Step> steps) {
 
   /** Bounds the recursion of everything that follows a path, and the memory of its steps. */
   public static final int MAX_STEPS = 2048;
 
-  /** One step down. */
+  /** One step of a path. */
   public sealed interface Step {
-    /** Into an object's member. */
+    /** Selects an object member by name. */
     record Key(String name) implements Step {}
 
-    /** Into one element of an array. */
+    /** Selects one array element. */
     record Index(int index) implements Step {}
 
-    /** Into every element of an array. */
+    /** Selects every array element. */
     record Each() implements Step {}
   }
 
@@ -31,24 +31,27 @@ public record JsonPath(String text, List<Step> steps) {
     steps = List.copyOf(steps);
   }
 
-  /** The first key of the path. */
+  /** Returns the first key of the path. */
   public String root() {
     return ((Step.Key) steps.getFirst()).name();
   }
 
-  /** Whether the path is one plain key. */
+  /** Returns true if the path is a single top-level key. */
   public boolean isSingleKey() {
     return steps.size() == 1;
   }
 
-  /** This path as seen from inside the elements of {@code outer}. */
+  /** Returns this path appended to {@code outer}. */
   public JsonPath under(JsonPath outer) {
     var joined = new ArrayList<>(outer.steps);
     joined.addAll(steps);
     return new JsonPath(outer.text + "." + text, joined);
   }
 
-  /** What {@link #under} was given, or empty if the path does not lead into {@code outer}. */
+  /**
+   * Returns this path relative to {@code outer}, or empty if it is not inside. Inverts {@link
+   * #under}.
+   */
   public Optional<JsonPath> inside(JsonPath outer) {
     int depth = outer.steps.size();
     return steps.size() > depth
@@ -58,7 +61,7 @@ public record JsonPath(String text, List<Step> steps) {
         : Optional.empty();
   }
 
-  /** This path with {@code []} at its end, unless it has it already. */
+  /** Returns this path with {@code []} appended, unless it already ends so. */
   public JsonPath each() {
     if (steps.getLast() instanceof Step.Each) {
       return this;
@@ -68,12 +71,12 @@ public record JsonPath(String text, List<Step> steps) {
     return new JsonPath(text + "[]", extended);
   }
 
-  /** The path in a request; empty where the text breaks the grammar or has too many steps. */
+  /** Parses a path from a request. Returns empty if it is malformed or has too many steps. */
   public static Optional<JsonPath> parse(String text) {
     return new Parser(text).parse(MAX_STEPS);
   }
 
-  /** A path of which the caller knows that it is well-formed, such as a stored one. */
+  /** Parses a trusted path, such as a stored one, without the step limit. */
   public static JsonPath of(String text) {
     return new Parser(text)
         .parse(Integer.MAX_VALUE)
@@ -156,7 +159,10 @@ public record JsonPath(String text, List<Step> steps) {
       }
     }
 
-    /** Words of all scripts have marks that are no letters, and names of units have signs. */
+    /**
+     * Returns true if a character needs no quotes. Non-ASCII marks and symbols count, as words and
+     * units use them.
+     */
     private static boolean isPlain(int codePoint) {
       return codePoint < 0x80
           ? Character.isLetterOrDigit(codePoint) || codePoint == '_' || codePoint == '-'

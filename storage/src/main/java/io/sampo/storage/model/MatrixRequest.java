@@ -3,9 +3,9 @@ package io.sampo.storage.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Distances among a random sample of points.
+ * A request for the distance matrix of a random sample of points.
  *
- * @param limit how many of its nearest others each point gets
+ * @param limit nearest neighbors per sampled point
  */
 public record MatrixRequest(
     int sample,

@@ -2,9 +2,9 @@ package io.sampo.storage.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** Order by a payload value with a range index. */
+/** An ordering by a payload field, which must have a range index. */
 public record OrderBy(JsonPath key, Direction direction, @Nullable OrderValue startFrom) {
-  /** Ascending or descending. */
+  /** The sort direction. */
   public enum Direction {
     ASC,
     DESC

@@ -1,8 +1,8 @@
 package io.sampo.storage.model;
 
-/** The value by which a point was ordered; datetimes are integers of microseconds. */
+/** The payload value by which a point was ordered. */
 public sealed interface OrderValue {
-  /** An integer or a moment. */
+  /** An integer, or a datetime in epoch microseconds. */
   record Int(long value) implements OrderValue {}
 
   /** A float. */

@@ -1,9 +1,9 @@
 package io.sampo.storage.model;
 
 /**
- * A point's JSON object, encoded once at the entrance as one CBOR map and never decoded on its way
- * to disk. Integers are CBOR integers, floats are CBOR doubles: the two are told apart. The array
- * is shared: nobody writes to it. {@code storage.payload} reads and changes it.
+ * A point's JSON payload, encoded as a CBOR map when the request is parsed and stored without
+ * re-encoding. Integers and floats stay distinct. The array is shared and must not be modified;
+ * {@code storage.payload} reads and edits payloads.
  */
 public record Payload(byte[] cbor) {
   /** The empty object: one byte, a CBOR map without entries. */

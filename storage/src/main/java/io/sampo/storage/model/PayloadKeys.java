@@ -3,10 +3,10 @@ package io.sampo.storage.model;
 import java.util.List;
 
 /**
- * New values for some top-level keys of a point's payload.
+ * An edit of whole top-level keys in one point's payload.
  *
- * @param set whole values, nulls included
- * @param removed none of them in {@code set}
+ * @param set the keys to set, with their complete values, which may be null
+ * @param removed the keys to remove, disjoint from {@code set}
  */
 public record PayloadKeys(PointId id, Payload set, List<String> removed) {
   public PayloadKeys {

@@ -2,18 +2,18 @@ package io.sampo.storage.model;
 
 import java.util.List;
 
-/** Which part of a payload is answered. */
+/** Selects the part of each payload to return ({@code with_payload}). */
 public sealed interface PayloadSelector {
-  /** All of it. */
+  /** Returns the whole payload. */
   record All() implements PayloadSelector {}
 
-  /** None; the member is left out. */
+  /** Omits the payload from the response. */
   record None() implements PayloadSelector {}
 
-  /** Only these paths. */
+  /** Returns only these paths. */
   record Include(List<JsonPath> paths) implements PayloadSelector {}
 
-  /** All but these paths. */
+  /** Returns everything except these paths. */
   record Exclude(List<JsonPath> paths) implements PayloadSelector {}
 
   PayloadSelector ALL = new All();

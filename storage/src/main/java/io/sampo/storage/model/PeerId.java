@@ -1,6 +1,6 @@
 package io.sampo.storage.model;
 
-/** Identity of a server process, 1..2^53, kept for the life of its storage. */
+/** The id of a peer, from 1 to 2^53. It stays the same for the life of the peer's storage. */
 public record PeerId(long value) {
   @Override
   public String toString() {

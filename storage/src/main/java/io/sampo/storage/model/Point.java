@@ -2,5 +2,7 @@ package io.sampo.storage.model;
 
 import java.util.Map;
 
-/** A whole point as it is written; vectors by name, {@code ""} being the unnamed one. */
+/**
+ * A complete point in an upsert. Vectors are keyed by name, with {@code ""} for the unnamed one.
+ */
 public record Point(PointId id, Map<String, VectorValue> vectors, Payload payload) {}

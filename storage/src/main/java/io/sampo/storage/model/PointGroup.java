@@ -5,16 +5,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hits that share a payload value, best first.
+ * A group of hits that share a payload value, best first.
  *
- * @param lookup the point of another collection that belongs to the group
+ * @param lookup the group's point in the lookup collection, if any
  */
 public record PointGroup(Id id, List<ScoredPoint> hits, @Nullable PointRecord lookup) {
   public PointGroup {
     hits = List.copyOf(hits);
   }
 
-  /** The value. */
+  /** The payload value that identifies a group. */
   public sealed interface Id {
     /** A string. */
     record Text(String value) implements Id {}
@@ -22,10 +22,10 @@ public record PointGroup(Id id, List<ScoredPoint> hits, @Nullable PointRecord lo
     /** An integer. */
     record Int(long value) implements Id {}
 
-    /** An integer beyond those with a sign. */
+    /** An unsigned integer above the signed 64-bit range. */
     record Unsigned(long value) implements Id {}
 
-    /** The point that has this value as its id. */
+    /** Returns this value as a point id, or empty if it is not a valid one. */
     default Optional<PointId> point() {
       return switch (this) {
         case Text(var value) -> PointId.parseUuid(value);

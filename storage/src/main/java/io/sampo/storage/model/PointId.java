@@ -4,12 +4,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Identity of a point: an unsigned 64-bit number or a UUID. Numbers sort before UUIDs, numbers as
- * unsigned, UUIDs by their 128 bits big-endian.
+ * The id of a point: an unsigned 64-bit integer or a UUID. Integers sort first, as unsigned; UUIDs
+ * sort by their 128 bits, big-endian.
  */
 public sealed interface PointId extends Comparable<PointId> {
 
-  /** A number; {@code value} holds its 64 bits unsigned. */
+  /** An integer id; {@code value} is interpreted as unsigned. */
   record Num(long value) implements PointId {
     @Override
     public String toString() {
@@ -17,7 +17,7 @@ public sealed interface PointId extends Comparable<PointId> {
     }
   }
 
-  /** A UUID by its two halves. */
+  /** A UUID id, as its high and low 64 bits. */
   record Uuid(long high, long low) implements PointId {
     public UUID uuid() {
       return new UUID(high, low);
@@ -37,7 +37,9 @@ public sealed interface PointId extends Comparable<PointId> {
     return new Uuid(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
   }
 
-  /** A UUID in any usual form: hyphens or none, braces, {@code urn:uuid:}; upper case or lower. */
+  /**
+   * Parses a UUID in either case, with or without hyphens, braces or a {@code urn:uuid:} prefix.
+   */
   static Optional<PointId> parseUuid(String text) {
     String digits = text;
     if (digits.startsWith("urn:uuid:")) {

@@ -2,11 +2,11 @@ package io.sampo.storage.model;
 
 import java.util.List;
 
-/** Which points a write is about. */
+/** Selects the points that a write applies to. */
 public sealed interface PointSelector {
-  /** These, in this order. */
+  /** Selects points by id, in this order. */
   record Ids(List<PointId> ids) implements PointSelector {}
 
-  /** All that match when the request is taken. */
+  /** Selects the points that match the filter when the request is processed. */
   record Matching(Filter filter) implements PointSelector {}
 }

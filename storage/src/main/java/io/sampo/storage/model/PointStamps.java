@@ -6,27 +6,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When each register of a point was written last: its existence, each top-level payload key and
- * each named vector, the latter two being its <i>cells</i>. Who is written writes more than what
- * shows:
+ * The last-writer-wins timestamps of a point. Its registers are its existence and its <i>cells</i>:
+ * each top-level payload key and each named vector. Some writes cover several registers:
  *
  * <ul>
- *   <li>The existence writes all cells: those that an upsert does not give become absent, and so do
- *       all with a delete.
- *   <li>Overwriting the payload writes all of its keys.
+ *   <li>An upsert or delete writes all cells; those that it does not set become absent.
+ *   <li>Overwriting the payload writes all payload keys.
  * </ul>
  *
- * <p>So one stamp does for most points; those of cells that were written later than by this rule
- * are kept by name. A cell has a stamp also where it is absent. Joining stamps is commutative,
- * associative and idempotent (state-based CRDT, Shapiro et al. 2011 §2.2), since every register
- * keeps the later write.
+ * <p>Most points therefore need one stamp, and only cells written later have their own, even if
+ * absent. Joining stamps is commutative, associative and idempotent (a state-based CRDT, Shapiro et
+ * al. 2011 §2.2).
  *
- * @param existence when the point was put or deleted last
- * @param alive which of the two; if not, only what was written later than the existence is kept,
- *     hidden until an upsert that comes late
- * @param payload when the whole payload was written, if after {@code existence}
- * @param keys when these payload keys were written, if after the whole payload
- * @param vectors when these vectors were written, if after {@code existence}
+ * @param existence stamp of the last upsert or delete
+ * @param alive false after a delete; later cell writes are then retained but hidden, in case a
+ *     delayed upsert arrives
+ * @param payload stamp of the last payload overwrite, if after {@code existence}
+ * @param keys stamps of the payload keys written after the whole payload
+ * @param vectors stamps of the vectors written after {@code existence}
  */
 public record PointStamps(
     Stamp existence,
@@ -34,7 +31,7 @@ public record PointStamps(
     @Nullable Stamp payload,
     Map<String, Stamp> keys,
     Map<String, Stamp> vectors) {
-  /** Of a point of which nothing was ever heard. */
+  /** The stamps of a point that has never been written. */
   public static final PointStamps UNKNOWN =
       new PointStamps(Stamp.BEGINNING, false, null, Map.of(), Map.of());
 
@@ -43,27 +40,27 @@ public record PointStamps(
     vectors = Map.copyOf(vectors);
   }
 
-  /** The whole point is written. */
+  /** Returns the stamps of an upsert. */
   public static PointStamps put(Stamp at) {
     return new PointStamps(at, true, null, Map.of(), Map.of());
   }
 
-  /** The point is deleted. */
+  /** Returns the stamps of a delete. */
   public static PointStamps deleted(Stamp at) {
     return new PointStamps(at, false, null, Map.of(), Map.of());
   }
 
-  /** The whole payload is written, of whatever point there is. */
+  /** Returns the stamps of a payload overwrite, which does not affect existence. */
   public static PointStamps payload(Stamp at) {
     return new PointStamps(Stamp.BEGINNING, false, at, Map.of(), Map.of());
   }
 
-  /** These payload keys are written, of whatever point there is. */
+  /** Returns the stamps of a write to these payload keys, which does not affect existence. */
   public static PointStamps keys(Collection<String> names, Stamp at) {
     return new PointStamps(Stamp.BEGINNING, false, null, all(names, at), Map.of());
   }
 
-  /** These vectors are written, of whatever point there is. */
+  /** Returns the stamps of a write to these vectors, which does not affect existence. */
   public static PointStamps vectors(Collection<String> names, Stamp at) {
     return new PointStamps(Stamp.BEGINNING, false, null, Map.of(), all(names, at));
   }
@@ -74,17 +71,17 @@ public record PointStamps(
     return stamps;
   }
 
-  /** Whether one stamp says it all. */
+  /** Returns true if the existence stamp covers all cells. */
   public boolean isPlain() {
     return payload == null && keys.isEmpty() && vectors.isEmpty();
   }
 
-  /** When a payload key was written last. */
+  /** Returns the stamp of the last write to a payload key. */
   public Stamp ofKey(String name) {
     return keys.getOrDefault(name, ofPayload());
   }
 
-  /** When a vector was written last. */
+  /** Returns the stamp of the last write to a vector. */
   public Stamp ofVector(String name) {
     return vectors.getOrDefault(name, existence);
   }
@@ -93,7 +90,7 @@ public record PointStamps(
     return payload == null ? existence : payload;
   }
 
-  /** The last write of all. */
+  /** Returns the latest stamp of any register. */
   public Stamp latest() {
     var latest = ofPayload();
     for (var stamp : keys.values()) {
@@ -105,7 +102,7 @@ public record PointStamps(
     return latest;
   }
 
-  /** The stamps after other writes have come; {@code this} in content if they change nothing. */
+  /** Merges two sets of stamps, taking the later one per register. */
   public PointStamps joined(PointStamps others) {
     var exists = others.existence.isAfter(existence) ? others : this;
     var whole = Stamp.later(ofPayload(), others.ofPayload());
@@ -117,10 +114,7 @@ public record PointStamps(
         joined(vectors, others.vectors, exists.existence));
   }
 
-  /**
-   * The stamps without those of cells that are older than a time: nothing comes any more that they
-   * would have to be compared with.
-   */
+  /** Drops the cell stamps older than {@code hlt}, below which no conflicting write can arrive. */
   public PointStamps since(long hlt) {
     if (isPlain()) {
       return this;

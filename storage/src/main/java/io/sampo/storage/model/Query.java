@@ -4,65 +4,65 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a query scores by. */
+/** The scoring method of a query. */
 public sealed interface Query {
-  /** Nearest to a vector, diversified where {@code mmr} is given. */
+  /** Nearest-neighbor search, diversified by MMR if {@code mmr} is set. */
   record Nearest(VectorInput input, @Nullable Mmr mmr) implements Query {}
 
-  /** Near the positives, away from the negatives. */
+  /** Recommendation: close to the positive examples and far from the negative ones. */
   record Recommend(List<VectorInput> positive, List<VectorInput> negative, Strategy strategy)
       implements Query {}
 
-  /** Near the target, on the right side of every pair. */
+  /** Discovery: close to the target and on the positive side of every context pair. */
   record Discover(VectorInput target, List<ContextPair> context) implements Query {}
 
-  /** On the right side of every pair. */
+  /** Context search: on the positive side of every pair. */
   record Context(List<ContextPair> pairs) implements Query {}
 
-  /** By a payload value. */
+  /** Ordering by a payload field. */
   record Ordered(OrderBy orderBy) implements Query {}
 
-  /** Merge of the prefetches. */
+  /** Fusion of the prefetch results. */
   record Fuse(Fusion fusion) implements Query {}
 
-  /** Merge of the prefetches by reciprocal rank; {@code null} = default. */
+  /** Reciprocal rank fusion with parameters; {@code null} means the default. */
   record Rrf(@Nullable Long k, @Nullable List<Float> weights) implements Query {}
 
   /** A score computed from prefetch scores and payload. */
   record Formula(Expression expression, Map<String, @Nullable Object> defaults) implements Query {}
 
   /**
-   * By the words of a text (BM25); the field is named where others name a vector.
+   * BM25 text search. The request's {@code using} names the payload field.
    *
-   * @param k how soon more of a word counts less; {@code null} = default
-   * @param b how much long texts are held against them; {@code null} = default
+   * @param k term frequency saturation (k1), or {@code null} for the default
+   * @param b document length normalization, or {@code null} for the default
    */
   record Text(String text, @Nullable Float k, @Nullable Float b) implements Query {}
 
-  /** At random. */
+  /** Random sampling. */
   record Sample() implements Query {}
 
-  /** Near the target, corrected by scored examples. */
+  /** Relevance feedback: close to the target, adjusted by scored examples. */
   record RelevanceFeedback(
       VectorInput target, List<Feedback> feedback, double a, double b, double c) implements Query {}
 
-  /** Diversity 0..1, and how many candidates are looked at. */
+  /** Maximal marginal relevance parameters: diversity from 0 to 1, and the number of candidates. */
   record Mmr(@Nullable Float diversity, @Nullable Long candidatesLimit) {}
 
-  /** One pair of a context. */
+  /** A positive and a negative example that split the vector space. */
   record ContextPair(VectorInput positive, VectorInput negative) {}
 
-  /** One scored example. */
+  /** An example with its relevance score. */
   record Feedback(VectorInput example, float score) {}
 
-  /** How examples of a recommendation are combined. */
+  /** How the examples of a recommendation are combined. */
   enum Strategy {
     AVERAGE_VECTOR,
     BEST_SCORE,
     SUM_SCORES
   }
 
-  /** How prefetches are merged. */
+  /** The fusion method: reciprocal rank or distribution-based score fusion. */
   enum Fusion {
     RRF,
     DBSF

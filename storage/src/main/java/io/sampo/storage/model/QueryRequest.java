@@ -3,7 +3,7 @@ package io.sampo.storage.model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The universal query. Without query and prefetch it is a scroll by id. */
+/** A request to the universal query API. Without a query or prefetch it scrolls by id. */
 public record QueryRequest(
     List<Prefetch> prefetch,
     @Nullable Query query,
@@ -18,7 +18,7 @@ public record QueryRequest(
     @Nullable LookupLocation lookupFrom,
     @Nullable ShardKeySelector shardKey) {
 
-  /** The same for so many hits. */
+  /** Returns a copy with another limit. */
   public QueryRequest limitedTo(int other) {
     return new QueryRequest(
         prefetch,
@@ -35,7 +35,7 @@ public record QueryRequest(
         shardKey);
   }
 
-  /** An inner stage that delivers candidates to the one above. */
+  /** A sub-query whose results are the candidates of the enclosing query. */
   public record Prefetch(
       List<Prefetch> prefetch,
       @Nullable Query query,
@@ -46,7 +46,7 @@ public record QueryRequest(
       int limit,
       @Nullable LookupLocation lookupFrom) {}
 
-  /** Another collection from which ids used as inputs take their vectors. */
+  /** The collection in which point ids used as query inputs are resolved to vectors. */
   public record LookupLocation(
       String collection, @Nullable String vector, @Nullable ShardKeySelector shardKey) {}
 }

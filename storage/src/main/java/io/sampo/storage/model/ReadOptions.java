@@ -5,12 +5,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which replicas a read asks, and how long it may take ({@code null} = the server's limit).
+ * The consistency level, timeout and context of a read. A {@code null} timeout means the server's
+ * default.
  *
- * @param affinity reads with the same text ask the same replica of a shard while they can
- * @param readable collections that the client may read, {@code null} = all
- * @param usage is told what it takes; {@code null} = nobody asks
- * @param memory the reservation of the request, for scratch space and the response
+ * @param affinity reads with the same value use the same replica of a shard while it is available
+ * @param readable the collections that the client may read, or {@code null} for all
+ * @param usage the account to charge for I/O, or {@code null}
+ * @param memory the request's reservation, for scratch space and the response
  */
 public record ReadOptions(
     @Nullable Consistency consistency,
@@ -19,17 +20,17 @@ public record ReadOptions(
     @Nullable Set<String> readable,
     @Nullable UsageAccount usage,
     Reservation memory) {
-  /** Header of both protocols that has the affinity. */
+  /** The REST and gRPC header that carries the affinity value. */
   public static final String AFFINITY_HEADER = "x-qdrant-route-affinity";
 
   public static final ReadOptions DEFAULT = new ReadOptions(null, null);
 
-  /** For whoever may read everything, without affinity. */
+  /** Creates options with access to all collections and no affinity. */
   public ReadOptions(@Nullable Consistency consistency, @Nullable Duration timeout) {
     this(consistency, timeout, null, null);
   }
 
-  /** Without an account. */
+  /** Creates options without usage accounting or a memory limit. */
   public ReadOptions(
       @Nullable Consistency consistency,
       @Nullable Duration timeout,
@@ -38,19 +39,19 @@ public record ReadOptions(
     this(consistency, timeout, affinity, readable, null, Reservation.UNLIMITED);
   }
 
-  /** The same, of which that account is told, if there is one. */
+  /** Returns a copy that charges I/O to {@code account}, or this if it is {@code null}. */
   public ReadOptions chargedTo(@Nullable UsageAccount account) {
     return account == null
         ? this
         : new ReadOptions(consistency, timeout, affinity, readable, account.open(), memory);
   }
 
-  /** The same options for a read that reserves its memory from {@code reservation}. */
+  /** Returns a copy that reserves memory from {@code reservation}. */
   public ReadOptions reserving(Reservation reservation) {
     return new ReadOptions(consistency, timeout, affinity, readable, usage, reservation);
   }
 
-  /** Refuses what names another collection that the client may not read. */
+  /** Rejects a lookup in a collection that the client may not read. */
   public void checkLookup(String collection) {
     if (readable != null && !readable.contains(collection)) {
       throw new RefusedException(
@@ -58,15 +59,15 @@ public record ReadOptions(
     }
   }
 
-  /** How many replicas must agree. */
+  /** The read consistency: how many replicas are queried and compared. */
   public sealed interface Consistency {
-    /** That many. */
+    /** A fixed number of replicas. */
     record Factor(long replicas) implements Consistency {}
 
-    /** A named level. */
+    /** A named consistency level. */
     record Level(Name name) implements Consistency {}
 
-    /** Levels by name. */
+    /** The named consistency levels. */
     enum Name {
       MAJORITY,
       QUORUM,

@@ -3,9 +3,9 @@ package io.sampo.storage.model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads other than queries. */
+/** A client read other than a query: retrieve, scroll or count. */
 public sealed interface ReadRequest {
-  /** Points by id, in the order asked, each once, missing ones left out. */
+  /** Fetches points by id in request order, omitting duplicates and missing points. */
   record Retrieve(
       List<PointId> ids,
       PayloadSelector payload,
@@ -14,10 +14,10 @@ public sealed interface ReadRequest {
       implements ReadRequest {}
 
   /**
-   * A page of points by id, or by a payload value.
+   * Fetches a page of points ordered by id or by a payload field.
    *
-   * @param offset first id of the page, inclusive; never together with {@code orderBy}
-   * @param givenLimit how many points at most, {@code null} if the client did not say
+   * @param offset first id of the page, inclusive; excludes {@code orderBy}
+   * @param givenLimit the client's page size, or {@code null} for the default
    */
   record Scroll(
       @Nullable PointId offset,
@@ -30,18 +30,18 @@ public sealed interface ReadRequest {
       implements ReadRequest {
     private static final int DEFAULT_LIMIT = 10;
 
-    /** The same from another point on, for so many. */
+    /** Returns a copy with another offset and page size. */
     public Scroll from(@Nullable PointId next, int limit) {
       return new Scroll(next, limit, filter, payload, vectors, orderBy, shardKey);
     }
 
-    /** How many points at most. */
+    /** Returns the effective page size. */
     public int limit() {
       return givenLimit == null ? DEFAULT_LIMIT : givenLimit;
     }
   }
 
-  /** How many points match. */
+  /** Counts the matching points. */
   record Count(@Nullable Filter filter, boolean exact, @Nullable ShardKeySelector shardKey)
       implements ReadRequest {}
 }

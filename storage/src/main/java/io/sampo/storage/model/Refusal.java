@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Why a request was refused, with nothing changed unless it says so. {@link #text()} is what
- * clients read; nothing decides by it.
+ * The error of a rejected request. Nothing has changed unless the error says so. {@link #text()} is
+ * for clients only; code must branch on the type.
  */
 public sealed interface Refusal {
-  /** The text for the client, prefix included. */
+  /** Returns the message for the client, including its prefix. */
   String text();
 
-  /** Whether the same request may succeed a little later. */
+  /** Returns true if a retry of the same request may succeed. */
   default boolean isTransient() {
     return switch (this) {
       case Timeout _, RateLimited _, Overloaded _, ShardUnavailable _, Internal _ -> true;
@@ -32,7 +32,7 @@ public sealed interface Refusal {
     };
   }
 
-  /** The delay after which the client should retry, rounded up; empty if none is known. */
+  /** Returns the delay before a retry, rounded up to seconds, or empty if none is known. */
   default OptionalLong retryAfterSeconds() {
     if (this instanceof RateLimited(_, var delay)) {
       return OptionalLong.of(delay.plusSeconds(1).minusNanos(1).toSeconds());
@@ -40,7 +40,7 @@ public sealed interface Refusal {
     return this instanceof Overloaded ? OptionalLong.of(1) : OptionalLong.empty();
   }
 
-  /** The request makes no sense for these data. */
+  /** The request is invalid for this collection or its data. */
   record BadInput(String what) implements Refusal {
     @Override
     public String text() {
@@ -48,7 +48,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** The request makes no sense at all. */
+  /** The request is invalid regardless of the data. */
   record BadRequest(String what) implements Refusal {
     @Override
     public String text() {
@@ -56,7 +56,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** An embedding could not be made. */
+  /** Computing an embedding failed. */
   record Inference(String what) implements Refusal {
     @Override
     public String text() {
@@ -64,7 +64,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** A file is not what its checksum says. */
+  /** A file does not match its checksum. */
   record ChecksumMismatch(String expected, String actual) implements Refusal {
     @Override
     public String text() {
@@ -72,7 +72,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** What was asked for is not there. */
+  /** The requested resource does not exist. */
   record NotFound(String what) implements Refusal {
     @Override
     public String text() {
@@ -88,7 +88,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** The name is taken. */
+  /** A resource with this name already exists. */
   record AlreadyExists(String what) implements Refusal {
     @Override
     public String text() {
@@ -96,7 +96,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** The caller may not do that. */
+  /** The caller lacks the permission. */
   record Forbidden(String what) implements Refusal {
     @Override
     public String text() {
@@ -112,7 +112,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** A cluster operation on a server without a cluster. */
+  /** A cluster operation was sent to a standalone server. */
   record Standalone() implements Refusal {
     @Override
     public String text() {
@@ -129,7 +129,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** Too many requests. */
+  /** A rate limit is exceeded. */
   record RateLimited(String what, Duration retryAfter) implements Refusal {
     @Override
     public String text() {
@@ -153,7 +153,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** Something inside failed. */
+  /** An internal server error occurred. */
   record Internal(String what) implements Refusal {
     @Override
     public String text() {
@@ -161,7 +161,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** The state does not allow it. */
+  /** The current state does not allow the operation. */
   record Precondition(String what) implements Refusal {
     @Override
     public String text() {
@@ -169,7 +169,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** No replica of the shard can answer now. */
+  /** No replica of the shard is available. */
   record ShardUnavailable(String what) implements Refusal {
     @Override
     public String text() {
@@ -177,7 +177,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** Disk or quota is full. */
+  /** The disk is full or a quota is exceeded. */
   record InsufficientStorage(String what) implements Refusal {
     @Override
     public String text() {
@@ -185,7 +185,7 @@ public sealed interface Refusal {
     }
   }
 
-  /** A part of the interface that this version does not serve yet. */
+  /** The request uses an API feature that this version does not implement. */
   record NotImplemented(String what) implements Refusal {
     @Override
     public String text() {

@@ -33,14 +33,14 @@ public interface Reservation extends AutoCloseable {
   /** Releases bytes, at most as many as are reserved. */
   void shrink(long bytes);
 
-  /** The bytes that are reserved now. */
+  /** Returns the number of reserved bytes. */
   long bytes();
 
-  /** Releases all bytes for good. Idempotent. */
+  /** Releases all bytes and closes the reservation. Idempotent. */
   @Override
   void close();
 
-  /** See {@link #UNLIMITED}. */
+  /** The no-op implementation behind {@link #UNLIMITED}. */
   record Unlimited() implements Reservation {
     @Override
     public void grow(long bytes) {}

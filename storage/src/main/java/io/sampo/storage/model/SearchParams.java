@@ -2,7 +2,7 @@ package io.sampo.storage.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** How a search is carried out; {@code null} = automatic. */
+/** The tuning parameters of a vector search; {@code null} means the default. */
 public record SearchParams(
     @Nullable Long hnswEf,
     boolean exact,
@@ -13,10 +13,10 @@ public record SearchParams(
 
   public static final SearchParams DEFAULT = new SearchParams(null, false, false, null, null, null);
 
-  /** Use of quantised vectors. */
+  /** Controls how a search uses quantized vectors. */
   public record Quantization(
       boolean ignore, @Nullable Boolean rescore, @Nullable Double oversampling) {}
 
-  /** Two-hop filtered traversal. */
+  /** ACORN settings: a filtered graph search that also visits neighbors of filtered-out rows. */
   public record Acorn(boolean enable, @Nullable Double maxSelectivity) {}
 }

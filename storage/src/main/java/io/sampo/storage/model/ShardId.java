@@ -1,6 +1,6 @@
 package io.sampo.storage.model;
 
-/** Number of a shard within its collection; from 0 with automatic sharding. */
+/** The number of a shard within its collection, starting at 0 with automatic sharding. */
 public record ShardId(int value) {
   @Override
   public String toString() {

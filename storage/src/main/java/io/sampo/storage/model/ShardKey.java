@@ -1,8 +1,8 @@
 package io.sampo.storage.model;
 
-/** Name of a group of shards that the user chose. A word is never equal to a number. */
+/** A user-defined key that names a group of shards. A string key never equals a numeric one. */
 public sealed interface ShardKey {
-  /** As messages show it: a word in quotes, a number as it is. */
+  /** Formats the key for messages: a string in quotes, a number without. */
   default String shown() {
     return switch (this) {
       case Name(var word) -> "\"" + word + "\"";
@@ -10,9 +10,9 @@ public sealed interface ShardKey {
     };
   }
 
-  /** A word. */
+  /** A string key. */
   record Name(String value) implements ShardKey {}
 
-  /** An unsigned number. */
+  /** An unsigned integer key. */
   record Num(long value) implements ShardKey {}
 }

@@ -1,43 +1,43 @@
 package io.sampo.storage.model;
 
 /**
- * Origin and time of an operation: the clock tag of the router that took it and a hybrid-logical
- * timestamp that orders operations of different routers.
+ * The origin and time of an operation: the clock tag of the router that accepted it, and a hybrid
+ * logical timestamp that orders operations across routers.
  *
- * @param peer who stamped it
- * @param clock number of the clock at that peer
- * @param tick position on that clock, 1 or more; 0 for an operation of one replica alone
- * @param hlt physical milliseconds since 1970 in the upper 48 bits, a counter in the lower 16; ties
- *     between peers go to the larger peer id
+ * @param peer the peer that assigned the stamp
+ * @param clock number of the clock on that peer
+ * @param tick sequence number on that clock, from 1; 0 for a replica-local operation
+ * @param hlt epoch milliseconds in the high 48 bits and a counter in the low 16; the larger peer id
+ *     wins ties
  */
 public record Stamp(PeerId peer, int clock, long tick, long hlt) {
-  /** Before every operation. */
+  /** A stamp earlier than every operation. */
   public static final Stamp BEGINNING = new Stamp(new PeerId(0), 0, 0, Long.MIN_VALUE);
 
-  /** Wins each tie against a real peer. */
+  /** The pseudo-peer of move markers, which wins every tie against a real peer. */
   private static final PeerId NOBODY = new PeerId(Long.MAX_VALUE);
 
-  /** Whether this is the later one by time, then by peer: what it stamps wins. */
+  /** Returns true if this stamp wins over {@code other}: by time, then by peer id. */
   public boolean isAfter(Stamp other) {
     return hlt != other.hlt ? hlt > other.hlt : peer.value() > other.peer.value();
   }
 
-  /** The later of two, the first of equal ones. */
+  /** Returns the later stamp, or the first if neither is later. */
   public static Stamp later(Stamp one, Stamp other) {
     return other.isAfter(one) ? other : one;
   }
 
-  /** Whether the operation is for one replica alone, so that others never lack it. */
+  /** Returns true if the operation applies to one replica only and is not replicated. */
   public boolean isLocal() {
     return tick == 0;
   }
 
-  /** Right after this one and before any later time: it marks a point as gone to another shard. */
+  /** Returns a stamp just after this one, which marks a point as moved to another shard. */
   public Stamp mark() {
     return new Stamp(NOBODY, 0, 0, hlt);
   }
 
-  /** Whether it is a {@link #mark}, and no write of a client. */
+  /** Returns true if this is a {@link #mark} rather than a client's write. */
   public boolean marksMove() {
     return peer.equals(NOBODY);
   }

@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change to one shard as it is logged: every filter is already resolved to ids, so that a replay
- * touches the same points. An empty id list changes nothing but is logged.
+ * A change to one shard as stored in the WAL. Filters are already resolved to ids, so a replay
+ * affects the same points. An empty id list is logged but changes nothing.
  */
 public sealed interface UpdateOperation {
-  /** Replaces whole points; of two with the same id the later wins. */
+  /** Inserts or replaces whole points. If an id repeats, the last one wins. */
   record Upsert(List<Point> points) implements UpdateOperation {}
 
   /** Removes points; ids that do not exist are ignored. */
@@ -23,8 +23,8 @@ public sealed interface UpdateOperation {
   record DeleteVectors(List<PointId> ids, List<String> names) implements UpdateOperation {}
 
   /**
-   * Merges into the payload, or into the object at {@code key}. What the latter gives depends on
-   * what is there when it is applied, so replicas log {@link PutPayloadKeys} instead.
+   * Merges keys into the payload, or into the object at {@code key}. The latter depends on the
+   * current payload, so replicas log {@link PutPayloadKeys} instead.
    */
   record SetPayload(List<PointId> ids, Payload payload, @Nullable JsonPath key)
       implements UpdateOperation {}
@@ -33,12 +33,12 @@ public sealed interface UpdateOperation {
   record OverwritePayload(List<PointId> ids, Payload payload) implements UpdateOperation {}
 
   /**
-   * Removes the values at these paths; where one leads into a value, replicas log {@link
-   * PutPayloadKeys} instead.
+   * Removes the values at these paths. For nested paths, replicas log {@link PutPayloadKeys}
+   * instead.
    */
   record DeletePayload(List<PointId> ids, List<JsonPath> keys) implements UpdateOperation {}
 
-  /** Replaces or removes whole top-level keys, for each point others; each id comes once. */
+  /** Sets or removes whole top-level keys, individually per point. Each id occurs once. */
   record PutPayloadKeys(List<PayloadKeys> points) implements UpdateOperation {}
 
   /** Empties the payload. */
@@ -57,11 +57,13 @@ public sealed interface UpdateOperation {
   record DeleteVectorName(String name) implements UpdateOperation {}
 
   /**
-   * Joins what another replica knows of these points: as if the operations that led to it had come
-   * now, those of them that are already here included. The stamp of this operation decides nothing.
+   * Merges point states from another replica, as if replaying the operations behind them.
+   * Idempotent; this operation's own stamp is not used.
    */
   record MergePoints(List<PointState> points) implements UpdateOperation {}
 
-  /** Forgets all points and deletions, whatever their stamps; vectors and payload indexes stay. */
+  /**
+   * Drops all points and tombstones regardless of stamps. Vector names and payload indexes remain.
+   */
   record Reset() implements UpdateOperation {}
 }

@@ -4,13 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of points as a client asks for it: filters are not yet resolved to ids, points not yet
- * spread over shards. {@code shardKey} is {@code null} where the client gave none.
+ * A client's point update, before filters are resolved to ids and points are routed to shards.
+ * {@code shardKey} is {@code null} if the client gave none.
  */
 public sealed interface UpdateRequest {
   @Nullable ShardKeySelector shardKey();
 
-  /** Points to write, whole; existing ones only where {@code filter} (if any) matches them. */
+  /**
+   * Writes whole points. Existing points are replaced only if they match {@code filter}, if set.
+   */
   record Upsert(
       List<Point> points,
       UpdateMode mode,
@@ -18,16 +20,16 @@ public sealed interface UpdateRequest {
       @Nullable ShardKeySelector shardKey)
       implements UpdateRequest {}
 
-  /** Points to remove. */
+  /** Deletes points. */
   record Delete(PointSelector points, @Nullable ShardKeySelector shardKey)
       implements UpdateRequest {}
 
-  /** Vectors to replace; points that do not match {@code filter} (if any) are skipped. */
+  /** Replaces vectors, skipping points that do not match {@code filter}, if set. */
   record UpdateVectors(
       List<PointVectors> points, @Nullable Filter filter, @Nullable ShardKeySelector shardKey)
       implements UpdateRequest {}
 
-  /** Vectors to remove, by filter first, then by ids; both may be given. */
+  /** Removes named vectors from the points selected by filter, then by ids. Both may be set. */
   record DeleteVectors(
       @Nullable List<PointId> ids,
       @Nullable Filter filter,
@@ -35,7 +37,7 @@ public sealed interface UpdateRequest {
       @Nullable ShardKeySelector shardKey)
       implements UpdateRequest {}
 
-  /** Payload to merge in, at the root or at {@code key}. */
+  /** Merges keys into the payload, at the root or at {@code key}. */
   record SetPayload(
       Payload payload,
       PointSelector points,
@@ -43,21 +45,21 @@ public sealed interface UpdateRequest {
       @Nullable ShardKeySelector shardKey)
       implements UpdateRequest {}
 
-  /** Payload that replaces the old one. */
+  /** Replaces the whole payload. */
   record OverwritePayload(
       Payload payload, PointSelector points, @Nullable ShardKeySelector shardKey)
       implements UpdateRequest {}
 
-  /** Payload paths to remove. */
+  /** Removes payload paths. */
   record DeletePayload(
       List<JsonPath> keys, PointSelector points, @Nullable ShardKeySelector shardKey)
       implements UpdateRequest {}
 
-  /** Payloads to empty. */
+  /** Removes the whole payload. */
   record ClearPayload(PointSelector points, @Nullable ShardKeySelector shardKey)
       implements UpdateRequest {}
 
-  /** What an upsert does with existing and with new ids. */
+  /** Restricts an upsert to new points, existing points or neither. */
   enum UpdateMode {
     UPSERT,
     INSERT_ONLY,

@@ -2,9 +2,9 @@ package io.sampo.storage.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** Answer to a write; the operation id is the position in the shard's log. */
+/** The response to a write. The operation id is the position in the shard's WAL. */
 public record UpdateResult(@Nullable Long operationId, Status status) {
-  /** How far the write had come when it was answered. */
+  /** The progress of the write at the time of the response. */
   public enum Status {
     ACKNOWLEDGED,
     COMPLETED,

@@ -3,9 +3,9 @@ package io.sampo.storage.model;
 import java.util.Locale;
 import java.util.Map;
 
-/** The bytes that one request has read, written and compared, on all peers. Any thread. */
+/** Counts the bytes that one request reads, writes and scores across all peers. Thread-safe. */
 public interface UsageAccount {
-  /** What is counted. The names travel between peers. */
+  /** The usage counters. Their names are part of the peer protocol. */
   enum Counter {
     CPU,
     PAYLOAD_IO_READ,
@@ -15,13 +15,13 @@ public interface UsageAccount {
     VECTOR_IO_READ,
     VECTOR_IO_WRITE;
 
-    /** The name in answers of both protocols. */
+    /** Returns the counter's name in REST and gRPC responses. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  /** Says that the request is of a kind whose answer tells its usage, also if that is none. */
+  /** Initializes all counters to 0, so that the response reports usage even if there is none. */
   default UsageAccount open() {
     for (var counter : Counter.values()) {
       add(counter, 0);
@@ -29,9 +29,9 @@ public interface UsageAccount {
     return this;
   }
 
-  /** Counts so many more. */
+  /** Adds bytes to a counter. */
   void add(Counter counter, long bytes);
 
-  /** All counters; empty unless it was opened. */
+  /** Returns the counters, or an empty map if the account was never used. */
   Map<Counter, Long> sums();
 }

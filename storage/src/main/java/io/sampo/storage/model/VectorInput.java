@@ -1,10 +1,10 @@
 package io.sampo.storage.model;
 
-/** A vector given to a query: itself, or the id of a point that has it. */
+/** A query input: a vector, or the id of a point whose vector is used. */
 public sealed interface VectorInput {
-  /** The vector itself. */
+  /** An explicit vector. */
   record Raw(VectorValue value) implements VectorInput {}
 
-  /** The vector of that point. */
+  /** A reference to a stored point's vector. */
   record OfPoint(PointId id) implements VectorInput {}
 }

@@ -2,15 +2,15 @@ package io.sampo.storage.model;
 
 import java.util.List;
 
-/** Which vectors are answered. */
+/** Selects the vectors to return with each point ({@code with_vector}). */
 public sealed interface VectorSelector {
-  /** All the point has. */
+  /** Returns all of the point's vectors. */
   record All() implements VectorSelector {}
 
-  /** None; the member is left out. */
+  /** Omits vectors from the response. */
   record None() implements VectorSelector {}
 
-  /** Those of these names the point has. */
+  /** Returns the named vectors that the point has. */
   record Named(List<String> names) implements VectorSelector {}
 
   VectorSelector ALL = new All();

@@ -2,9 +2,9 @@ package io.sampo.storage.model;
 
 import java.util.Arrays;
 
-/** A vector as clients give and get it. Arrays are shared, not copied: nobody writes to them. */
+/** A vector as exchanged with clients. The arrays are shared and must not be modified. */
 public sealed interface VectorValue {
-  /** One row. */
+  /** A dense vector. */
   record Dense(float[] values) implements VectorValue {
     @Override
     public boolean equals(Object other) {
@@ -17,9 +17,9 @@ public sealed interface VectorValue {
     }
   }
 
-  /** Weights at {@code indices}, which are unsigned, unique and ascending once stored. */
+  /** A sparse vector. The {@code indices} are unsigned and unique, and sorted once stored. */
   record Sparse(int[] indices, float[] values) implements VectorValue {
-    /** The same weights by ascending index. */
+    /** Returns this vector sorted by index. */
     public Sparse sorted() {
       if (isSorted()) {
         return this;
@@ -59,7 +59,7 @@ public sealed interface VectorValue {
     }
   }
 
-  /** Rows of {@code dimension} floats each, one after the other. */
+  /** A multivector: concatenated vectors of {@code dimension} floats each. */
   record Multi(float[] flat, int dimension) implements VectorValue {
     public int rows() {
       return flat.length / dimension;

@@ -4,30 +4,30 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a write is acknowledged.
+ * The acknowledgement and ordering options of a write.
  *
- * @param await {@code false}: once it is in the log; {@code true}: once it is visible
- * @param timeout how long an awaited write may take before the answer is {@code wait_timeout}
- * @param usage is told what it takes; {@code null} = nobody asks
+ * @param await false to respond once the write is in the WAL, true to wait until it is visible
+ * @param timeout how long to wait before responding with {@code wait_timeout}
+ * @param usage the account to charge for I/O, or {@code null}
  */
 public record WriteOptions(
     boolean await, Ordering ordering, @Nullable Duration timeout, @Nullable UsageAccount usage) {
-  /** Waits, weakly ordered, without a limit of its own. */
+  /** Options that wait for visibility, with weak ordering and the default timeout. */
   public static final WriteOptions WAIT = new WriteOptions(true, Ordering.WEAK, null);
 
-  /** Without an account. */
+  /** Creates options without usage accounting. */
   public WriteOptions(boolean await, Ordering ordering, @Nullable Duration timeout) {
     this(await, ordering, timeout, null);
   }
 
-  /** The same, of which that account is told, if there is one and the client waits. */
+  /** Returns a copy that charges I/O to {@code account}, if it is set and the client waits. */
   public WriteOptions chargedTo(@Nullable UsageAccount account) {
     return account == null || !await
         ? this
         : new WriteOptions(true, ordering, timeout, account.open());
   }
 
-  /** Who stamps a write. */
+  /** The write ordering guarantee, which determines the peer that stamps a write. */
   public enum Ordering {
     WEAK,
     MEDIUM,

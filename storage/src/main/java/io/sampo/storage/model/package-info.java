@@ -1,6 +1,6 @@
 /**
- * Points, filters, requests and answers: the one request model that REST and gRPC map to. Plain
- * data; must not know files, actors or wire formats.
+ * Points, filters, requests and responses: the single model that REST and gRPC map to. Plain data;
+ * must not depend on files, actors or wire formats.
  */
 @NullMarked
 package io.sampo.storage.model;

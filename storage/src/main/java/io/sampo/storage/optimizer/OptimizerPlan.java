@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What to rewrite next, whether or not anything may be. Pure. */
+/**
+ * The merge policy: a pure function that picks the next segments to vacuum, index or merge. It
+ * ignores whether optimization is enabled.
+ */
 public final class OptimizerPlan {
-  /**
-   * Merges of fewer segments would write the large ones again and again for each small one that
-   * comes.
-   */
+  /** Minimum segments per merge. With fewer, each new small segment would rewrite a large one. */
   private static final int SMALLEST_MERGE = 3;
 
   /**
@@ -24,7 +24,7 @@ public final class OptimizerPlan {
 
   private OptimizerPlan() {}
 
-  /** The most useful rewrite, if one is due. */
+  /** Returns the most useful merge, if one is due. */
   public static Optional<Rewrite> next(List<SegmentFacts> segments, Thresholds thresholds) {
     return vacuum(segments, thresholds)
         .or(() -> index(segments, thresholds))
@@ -32,7 +32,9 @@ public final class OptimizerPlan {
         .or(() -> merge(segments, thresholds));
   }
 
-  /** All that is due, in this order: an estimate, since each rewrite changes what is left to do. */
+  /**
+   * Returns all due merges in order. It is an estimate, as each merge changes the remaining work.
+   */
   public static List<Rewrite> all(List<SegmentFacts> segments, Thresholds thresholds) {
     var left = new ArrayList<>(segments);
     var all = new ArrayList<Rewrite>();
@@ -62,9 +64,9 @@ public final class OptimizerPlan {
   }
 
   /**
-   * All that lacks a graph gets one together, and with it those indexed segments that are not much
-   * larger: so a search has few graphs to follow, and a row is written again only when its segment
-   * has grown by half.
+   * Merges all unindexed segments into one graph, along with indexed segments that are not much
+   * larger. Searches then have few graphs, and a row is rewritten only when its segment has grown
+   * by half.
    */
   private static Optional<Rewrite> index(List<SegmentFacts> segments, Thresholds thresholds) {
     if (thresholds.indexingBytes() == 0
@@ -90,7 +92,10 @@ public final class OptimizerPlan {
     return Optional.of(new Rewrite(Rewrite.Reason.INDEX, chosen));
   }
 
-  /** Whatever its size: a graph that is there is used, so it should be the one that is wanted. */
+  /**
+   * Rebuilds the largest segment whose graph has outdated settings, even below the indexing
+   * threshold.
+   */
   private static Optional<Rewrite> rebuild(List<SegmentFacts> segments) {
     return segments.stream()
         .filter(SegmentFacts::outdated)
@@ -98,7 +103,7 @@ public final class OptimizerPlan {
         .map(segment -> new Rewrite(Rewrite.Reason.SETTINGS, List.of(segment.number())));
   }
 
-  /** The smallest first. */
+  /** Returns the selected segments, smallest first. */
   private static List<SegmentFacts> bySize(
       List<SegmentFacts> segments, Predicate<SegmentFacts> which) {
     return segments.stream()

@@ -3,22 +3,22 @@ package io.sampo.storage.optimizer;
 import java.util.List;
 
 /**
- * Segments to be replaced by one with their living rows.
+ * A planned merge: segments to replace with one that holds their live rows.
  *
- * @param why for reports
+ * @param why the reason, for reports
  */
 public record Rewrite(Reason why, List<Integer> segments) {
   public Rewrite {
     segments = List.copyOf(segments);
   }
 
-  /** What a rewrite is good for. */
+  /** The reason for a merge. */
   public enum Reason {
-    /** Too many rows or bytes are dead. */
+    /** Too many rows or bytes are deleted. */
     VACUUM,
-    /** Vectors lack a graph. */
+    /** Vectors need a graph index. */
     INDEX,
-    /** Graphs were built with other settings than are wanted now. */
+    /** A graph was built with outdated settings. */
     SETTINGS,
     /** There are too many segments. */
     MERGE

@@ -1,15 +1,14 @@
 package io.sampo.storage.optimizer;
 
 /**
- * What a plan needs to know of a segment.
+ * The statistics of a segment that the merge policy uses.
  *
- * @param appendable whether it still takes rows
- * @param rows dead ones included
- * @param bytes of rows, payloads and vectors
- * @param deadBytes the part of those that a merge would reclaim
- * @param unindexedBytes of the vectors of one name, the largest such, that should have a graph and
- *     have none
- * @param outdated whether a graph was built otherwise than is wanted now
+ * @param appendable true unless the segment is sealed
+ * @param rows all rows, including deleted ones
+ * @param bytes size of rows, payloads and vectors
+ * @param deadBytes the bytes that a merge would reclaim
+ * @param unindexedBytes size of the largest vector field that needs an index but has none
+ * @param outdated true if a graph was built with outdated settings
  */
 public record SegmentFacts(
     int number,
@@ -21,17 +20,17 @@ public record SegmentFacts(
     long unindexedBytes,
     boolean outdated) {
 
-  /** Share of rows that no reader will want any more. */
+  /** Returns the fraction of rows that are deleted. */
   double deadShare() {
     return rows == 0 ? 0 : (double) deadRows / rows;
   }
 
-  /** The same by bytes, which differs where rows are of unequal size. */
+  /** Returns the fraction of bytes that are deleted. */
   double deadByteShare() {
     return bytes == 0 ? 0 : (double) deadBytes / bytes;
   }
 
-  /** What would be left of the files. */
+  /** Returns the size that would remain after a vacuum. */
   long liveBytes() {
     return bytes - deadBytes;
   }

@@ -5,14 +5,14 @@ import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a rewrite is due.
+ * The thresholds of the merge policy.
  *
- * @param enabled whether anything is done at all
- * @param deadShare of a segment's rows or bytes above which it is rewritten
- * @param vacuumRows rows a segment needs for that, unless its dead rows take megabytes
- * @param targetSegments more than these are merged
- * @param maxSegmentBytes what a merge may come to
- * @param indexingBytes of vectors without a graph from which on one is built; 0 = never
+ * @param enabled false if optimization is turned off
+ * @param deadShare fraction of deleted rows or bytes above which a segment is vacuumed
+ * @param vacuumRows minimum rows for a vacuum, unless the deleted rows take megabytes
+ * @param targetSegments segment count above which segments are merged
+ * @param maxSegmentBytes maximum size of a merged segment
+ * @param indexingBytes unindexed vector bytes at which a graph is built; 0 disables indexing
  */
 public record Thresholds(
     boolean enabled,
@@ -23,13 +23,15 @@ public record Thresholds(
     long indexingBytes) {
   private static final int KILO = 1024;
 
-  /** Segment size per thread where the user sets none, in KB. */
+  /** Default maximum segment size per processor, in KB. */
   private static final long SIZE_PER_THREAD = 256_000;
 
   private static final int MAX_THREADS = 16;
 
   /**
-   * @param processors of this machine: more of them search more segments, and rewrite larger ones
+   * Derives the thresholds from the optimizer settings.
+   *
+   * @param processors the CPU count, which scales the default segment count and size
    */
   public static Thresholds of(OptimizersConfig config, int processors) {
     var filled = config.over(OptimizersConfig.DEFAULTS);

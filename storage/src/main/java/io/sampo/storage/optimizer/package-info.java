@@ -1,6 +1,6 @@
 /**
- * Decides what to rewrite in the background, from figures of segments alone. Must not know files,
- * threads or how a rewrite is done.
+ * The merge policy, which plans background merges from segment statistics alone. Must not depend on
+ * files, threads or how a merge runs.
  */
 @NullMarked
 package io.sampo.storage.optimizer;

@@ -4,9 +4,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection's whole configuration, with defaults filled in.
+ * A collection's complete configuration, with defaults filled in.
  *
- * @param metadata any JSON object of the user, values as in {@code Map} of {@code JsonValues}
+ * @param metadata a user-defined JSON object
  */
 public record CollectionConfig(
     CollectionParams params,
@@ -16,13 +16,13 @@ public record CollectionConfig(
     @Nullable QuantizationConfig quantization,
     @Nullable StrictModeConfig strictMode,
     @Nullable Map<String, @Nullable Object> metadata) {
-  /** The same with another number of shards. */
+  /** Returns a copy with another number of shards. */
   public CollectionConfig withShardNumber(int shards) {
     return new CollectionConfig(
         params.withShardNumber(shards), hnsw, optimizers, wal, quantization, strictMode, metadata);
   }
 
-  /** The same with these settings of the optimizer, where they say something. */
+  /** Returns a copy with the non-null optimizer settings of {@code over} applied. */
   public CollectionConfig withOptimizers(OptimizersConfig over) {
     return new CollectionConfig(
         params, hnsw, over.over(optimizers), wal, quantization, strictMode, metadata);

@@ -14,14 +14,14 @@ public record CollectionDiff(
     @Nullable StrictModeConfig strictMode,
     @Nullable Map<String, @Nullable Object> metadata) {
 
-  /** What may change of one dense vector. */
+  /** The changeable settings of one dense vector. */
   public record VectorDiff(
       @Nullable HnswConfig hnswConfig,
       @Nullable QuantizationDiff quantization,
       @Nullable Boolean onDisk,
       @Nullable Memory memory) {}
 
-  /** What may change of the collection's parameters. */
+  /** The changeable collection parameters. */
   public record ParamsDiff(
       @Nullable Integer replicationFactor,
       @Nullable Integer writeConsistencyFactor,
@@ -31,12 +31,12 @@ public record CollectionDiff(
       @Nullable Memory payloadMemory,
       @Nullable Memory idTracker) {}
 
-  /** A new quantisation, or none. */
+  /** A change of the quantization settings. */
   public sealed interface QuantizationDiff {
-    /** Drop it. */
+    /** Turns quantization off. */
     record Disabled() implements QuantizationDiff {}
 
-    /** Replace it. */
+    /** Replaces the quantization settings. */
     record Replace(QuantizationConfig config) implements QuantizationDiff {}
   }
 }

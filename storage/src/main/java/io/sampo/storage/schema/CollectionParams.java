@@ -6,11 +6,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a collection's configuration that shapes its data and its spread over peers.
+ * The collection settings that define its vectors, sharding and replication.
  *
- * @param idTracker where the ids of points lie; kept and echoed
- * @param createdMicros when the collection was made, in microseconds since 1970 UTC; {@code null}
- *     for those of earlier builds
+ * @param idTracker memory placement of point ids; only stored and returned to clients
+ * @param createdMicros creation time in epoch microseconds; {@code null} for collections from older
+ *     releases
  */
 public record CollectionParams(
     VectorsConfig vectors,
@@ -46,7 +46,7 @@ public record CollectionParams(
         createdMicros);
   }
 
-  /** Without what came with version 1.20. */
+  /** Creates parameters without the fields that Qdrant 1.20 added. */
   public CollectionParams(
       VectorsConfig vectors,
       Map<String, SparseVectorParams> sparseVectors,

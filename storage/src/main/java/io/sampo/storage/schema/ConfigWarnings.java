@@ -8,7 +8,7 @@ import java.util.Optional;
 public final class ConfigWarnings {
   private ConfigWarnings() {}
 
-  /** The messages, in the order of the collection's vectors. */
+  /** Returns the warnings, in the order of the collection's vectors. */
   public static List<String> of(CollectionConfig config) {
     var warnings = new ArrayList<String>();
     config
@@ -27,7 +27,7 @@ public final class ConfigWarnings {
     return warnings;
   }
 
-  /** Why {@code inline_storage} is ignored; empty if it is off or takes effect. */
+  /** Returns why {@code inline_storage} is ignored, or empty if it is off or takes effect. */
   private static Optional<String> whyNotInline(CollectionConfig config, VectorParams vector) {
     var hnsw =
         vector.hnswConfig() == null ? config.hnsw() : vector.hnswConfig().over(config.hnsw());

@@ -1,13 +1,13 @@
 package io.sampo.storage.schema;
 
-/** How two vectors are compared, and which way their score sorts. */
+/** The metric by which vectors are compared. */
 public enum Distance {
   COSINE,
   EUCLID,
   DOT,
   MANHATTAN;
 
-  /** Whether a larger displayed score is the better one. */
+  /** Returns true if a higher client-facing score is better. */
   public boolean largerIsBetter() {
     return switch (this) {
       case COSINE, DOT -> true;

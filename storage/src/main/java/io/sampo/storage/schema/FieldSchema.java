@@ -5,19 +5,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A payload index: its type and what the user asked of it.
+ * The type and parameters of a payload index.
  *
- * @param withParams whether the user gave a parameter object, which is then echoed
- * @param params only those members that the type knows are ever set
+ * @param withParams true if the client gave a parameter object, which responses then include
+ * @param params the parameters; only those that apply to the type are set
  */
 public record FieldSchema(FieldType type, boolean withParams, Params params) {
 
-  /** How text is cut, by default where nothing is said. */
+  /** Returns the text analysis parameters, all unset if none were given. */
   public TextParams text() {
     return params.text() == null ? TextParams.UNSET : params.text();
   }
 
-  /** What values are indexed. */
+  /** The type of the indexed values. */
   public enum FieldType {
     KEYWORD,
     INTEGER,
@@ -29,25 +29,24 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
     UUID
   }
 
-  /** An index of this type without parameters. */
+  /** Returns a schema of this type without parameters. */
   public static FieldSchema of(FieldType type) {
     return new FieldSchema(type, false, Params.UNSET);
   }
 
   /**
-   * An index of this type within an array.
+   * Returns a schema of this type that is nested in an array.
    *
-   * @param nested the array's path, empty = in none
+   * @param nested the array's path, or empty for an ordinary index
    */
   public static FieldSchema of(FieldType type, String nested) {
     return nested.isEmpty() ? of(type) : new FieldSchema(type, true, Params.UNSET.within(nested));
   }
 
   /**
-   * All parameters of all types; {@code null} = not given.
+   * The union of all index types' parameters; {@code null} means unset.
    *
-   * @param nested path of an array, with {@code []} at its end, whose elements are indexed each for
-   *     itself
+   * @param nested path of an array, ending in {@code []}, whose elements are indexed separately
    */
   public record Params(
       @Nullable Boolean onDisk,
@@ -63,7 +62,7 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
     public static final Params UNSET =
         new Params(null, null, null, null, null, null, null, null, null, null);
 
-    /** The same for the elements of an array; {@code null} = for whole points. */
+    /** Returns a copy nested in {@code array}, or not nested if it is {@code null}. */
     public Params within(@Nullable String array) {
       return new Params(
           onDisk, memory, enableHnsw, isTenant, prefix, lookup, range, isPrincipal, text, array);
@@ -71,9 +70,9 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
   }
 
   /**
-   * How a text index cuts its values into tokens.
+   * The analyzer settings of a text index.
    *
-   * @param scoring whether it also counts them, for ranking
+   * @param scoring true to store term frequencies for BM25
    */
   public record TextParams(
       @Nullable Tokenizer tokenizer,
@@ -88,13 +87,15 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
     public static final TextParams UNSET =
         new TextParams(null, null, null, null, null, null, null, null, null);
 
-    /** Whether points can be ranked by a text. Named so that it does not travel as a member. */
+    /** Returns true if BM25 scoring is on. It has no getter name, so that it is not serialized. */
     public boolean ranks() {
       return Objects.equals(scoring, true);
     }
   }
 
-  /** Words that are not indexed; {@code shortForm} = the user gave one bare language. */
+  /**
+   * Words excluded from the index. {@code shortForm} is true if the client gave just a language.
+   */
   public record Stopwords(boolean shortForm, List<String> languages, List<String> custom) {
     public Stopwords {
       languages = List.copyOf(languages);
@@ -102,10 +103,10 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
     }
   }
 
-  /** {@code snowball} with a language, or {@code none}. */
+  /** A stemmer setting: {@code snowball} with a language, or {@code none}. */
   public record Stemmer(String type, @Nullable String language) {}
 
-  /** How text is cut. */
+  /** The tokenizer of a text index. */
   public enum Tokenizer {
     PREFIX,
     WHITESPACE,

@@ -5,12 +5,12 @@ import static io.sampo.storage.schema.Merge.later;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Graph index settings; a {@code null} member says nothing and leaves what it is merged over.
+ * Graph index settings. A {@code null} field is unset and inherits from the base configuration.
  *
- * @param m links per node on upper layers; level 0 has twice as many; 0 = no main graph
- * @param efConstruct beam width while building, also the default beam of a search
+ * @param m links per inserted node, which can accumulate twice as many; 0 disables the main graph
+ * @param efConstruct beam width during the build, and the default for searches
  * @param fullScanThreshold KB of vectors below which a scan is preferred
- * @param maxIndexingThreads 0 = automatic
+ * @param maxIndexingThreads 0 means automatic
  */
 public record HnswConfig(
     @Nullable Long m,
@@ -28,7 +28,7 @@ public record HnswConfig(
   public static final HnswConfig DEFAULTS =
       new HnswConfig(16L, 100L, 10_000L, 0L, false, null, null, null);
 
-  /** This configuration where it says something, {@code base} elsewhere. */
+  /** Returns this configuration with unset fields taken from {@code base}. */
   public HnswConfig over(HnswConfig base) {
     return new HnswConfig(
         later(m, base.m),

@@ -3,9 +3,9 @@ package io.sampo.storage.schema;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Languages that a text index knows, by their names and their codes; the values are the names. */
+/** The languages that text indexes support, as maps from name or code to name. */
 public final class Languages {
-  /** Those with a list of stopwords. */
+  /** Languages with a stopword list. */
   public static final Map<String, String> STOPWORDS =
       byNameAndCode(
           "arabic ar, azerbaijani az, basque eu, bengali bn, catalan ca, chinese zh, danish da,"
@@ -14,7 +14,7 @@ public final class Languages {
               + " nepali ne, norwegian no, portuguese pt, romanian ro, russian ru, slovene sl,"
               + " spanish es, swedish sv, tajik tg, turkish tr");
 
-  /** Those with a Snowball stemmer. */
+  /** Languages with a Snowball stemmer. */
   public static final Map<String, String> SNOWBALL =
       byNameAndCode(
           "arabic ar, armenian hy, danish da, dutch nl, english en, finnish fi, french fr,"

@@ -1,6 +1,8 @@
 package io.sampo.storage.schema;
 
-/** Where a component lives: on disk, on disk with a warm page cache, or on the heap. */
+/**
+ * The memory placement of a component: on disk, preloaded into the page cache, or pinned in RAM.
+ */
 public enum Memory {
   COLD,
   CACHED,

@@ -2,7 +2,7 @@ package io.sampo.storage.schema;
 
 import org.jspecify.annotations.Nullable;
 
-/** The one rule by which optional settings merge. */
+/** Merges optional settings: a non-null change overrides the base value. */
 final class Merge {
   private Merge() {}
 

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the user gave to create a collection; {@code null} = the server's default. */
+/** A request to create a collection. A {@code null} field means the server's default. */
 public record NewCollection(
     VectorsConfig vectors,
     Map<String, SparseVectorParams> sparseVectors,
@@ -27,7 +27,7 @@ public record NewCollection(
     sparseVectors = Collections.unmodifiableMap(new LinkedHashMap<>(sparseVectors));
   }
 
-  /** Without a word on where ids lie. */
+  /** Creates a request without an {@code idTracker} setting. */
   public NewCollection(
       VectorsConfig vectors,
       Map<String, SparseVectorParams> sparseVectors,

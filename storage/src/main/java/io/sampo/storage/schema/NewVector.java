@@ -5,16 +5,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A named vector added to an existing collection. */
+/** The definition of a named vector, as given when it is added to a collection. */
 public sealed interface NewVector {
-  /** A dense vector or, with {@code multivector}, a matrix of rows. */
+  /** A dense vector, or a multivector if {@code multivector} is set. */
   record Dense(int size, Distance distance, boolean multivector, @Nullable Datatype datatype)
       implements NewVector {}
 
   /** A sparse vector. */
   record Sparse(@Nullable Modifier modifier, @Nullable Datatype datatype) implements NewVector {}
 
-  /** The vectors of a collection by name, as if each was added; in the collection's order. */
+  /** Returns the definitions of a collection's vectors by name, in the collection's order. */
   static Map<String, NewVector> of(CollectionParams params) {
     var all = new LinkedHashMap<String, NewVector>();
     params

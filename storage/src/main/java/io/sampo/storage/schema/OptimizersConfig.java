@@ -5,15 +5,15 @@ import static io.sampo.storage.schema.Merge.later;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the background optimizer does and when; a {@code null} member says nothing.
+ * Settings of the background optimizer. A {@code null} field is unset.
  *
- * @param deletedThreshold share of deleted rows above which a segment is vacuumed, 0..1
- * @param vacuumMinVectorNumber rows a segment needs before vacuum looks at it
- * @param defaultSegmentNumber merge target; 0 = by processors
+ * @param deletedThreshold fraction of deleted rows above which a segment is vacuumed, 0..1
+ * @param vacuumMinVectorNumber minimum rows for a segment to be vacuumed
+ * @param defaultSegmentNumber target segment count; 0 derives it from the CPU count
  * @param maxSegmentSize KB beyond which segments are not merged
- * @param memmapThreshold deprecated, KB, kept for the echo
- * @param indexingThreshold KB of vectors above which a graph is built; 0 = never
- * @param maxOptimizationThreads {@code null} = unset
+ * @param memmapThreshold deprecated, in KB; only stored and returned
+ * @param indexingThreshold KB of vectors above which a graph is built; 0 disables indexing
+ * @param maxOptimizationThreads the thread limit
  */
 public record OptimizersConfig(
     @Nullable Double deletedThreshold,
@@ -28,17 +28,17 @@ public record OptimizersConfig(
 
   /** A number of threads, or {@code "auto"}. */
   public sealed interface OptimizationThreads {
-    /** As many as the CPU budget allows. */
+    /** Uses as many threads as the CPU budget allows. */
     record Auto() implements OptimizationThreads {}
 
-    /** At most this many; 0 turns optimisation off. */
+    /** Uses at most this many threads; 0 turns optimization off. */
     record Fixed(long threads) implements OptimizationThreads {}
   }
 
   public static final OptimizersConfig UNSET =
       new OptimizersConfig(null, null, null, null, null, null, null, null, null);
 
-  /** Says only that nothing is rewritten. */
+  /** An override that only turns optimization off. */
   public static final OptimizersConfig OFF =
       new OptimizersConfig(
           null, null, null, null, null, null, null, new OptimizationThreads.Fixed(0), null);
@@ -46,7 +46,7 @@ public record OptimizersConfig(
   public static final OptimizersConfig DEFAULTS =
       new OptimizersConfig(0.2, 1000L, 0L, null, null, 10_000L, 5L, null, null);
 
-  /** This configuration where it says something, {@code base} elsewhere. */
+  /** Returns this configuration with unset fields taken from {@code base}. */
   public OptimizersConfig over(OptimizersConfig base) {
     return new OptimizersConfig(
         later(deletedThreshold, base.deletedThreshold),

@@ -2,18 +2,18 @@ package io.sampo.storage.schema;
 
 import org.jspecify.annotations.Nullable;
 
-/** How vectors are compressed beside their originals; echoed as given. */
+/** Settings for storing quantized vectors alongside the originals. Returned to clients as given. */
 public sealed interface QuantizationConfig {
 
-  /** One signed byte per dimension. */
+  /** Scalar quantization: one byte per dimension. */
   record Scalar(@Nullable Float quantile, @Nullable Boolean alwaysRam, @Nullable Memory memory)
       implements QuantizationConfig {}
 
-  /** One byte per chunk of dimensions. */
+  /** Product quantization, at the given compression ratio. */
   record Product(Compression compression, @Nullable Boolean alwaysRam, @Nullable Memory memory)
       implements QuantizationConfig {}
 
-  /** One to two bits per dimension. */
+  /** Binary quantization: one to two bits per dimension. */
   record Binary(
       @Nullable Boolean alwaysRam,
       @Nullable Memory memory,
@@ -21,7 +21,7 @@ public sealed interface QuantizationConfig {
       @Nullable QueryEncoding queryEncoding)
       implements QuantizationConfig {}
 
-  /** Rotated, then a few bits per dimension. */
+  /** Turbo quantization: a rotation, then a few bits per dimension. */
   record Turbo(@Nullable Bits bits, @Nullable Boolean alwaysRam, @Nullable Memory memory)
       implements QuantizationConfig {}
 

@@ -1,6 +1,6 @@
 package io.sampo.storage.schema;
 
-/** Whether points are spread by one hash ring or by shard keys that the user gives. */
+/** How points are assigned to shards: by hash ring, or by user-defined shard keys. */
 public enum ShardingMethod {
   AUTO,
   CUSTOM

@@ -5,7 +5,7 @@ import static io.sampo.storage.schema.Merge.later;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Limits on what requests to a collection may ask; echoed as given. */
+/** Strict mode: limits on the requests to a collection. Returned to clients as given. */
 public record StrictModeConfig(
     @Nullable Boolean enabled,
     @Nullable Long maxQueryLimit,
@@ -29,13 +29,13 @@ public record StrictModeConfig(
     @Nullable Long maxPayloadIndexCount,
     @Nullable Long maxResidentMemoryPercent) {
 
-  /** Says nothing. */
+  /** A configuration with all fields unset. */
   public static final StrictModeConfig UNSET =
       new StrictModeConfig(
           null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
           null, null, null, null, null, null);
 
-  /** This configuration where it says something, {@code base} elsewhere. */
+  /** Returns this configuration with unset fields taken from {@code base}. */
   public StrictModeConfig over(StrictModeConfig base) {
     return new StrictModeConfig(
         later(enabled, base.enabled),

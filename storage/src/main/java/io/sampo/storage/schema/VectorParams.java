@@ -3,13 +3,13 @@ package io.sampo.storage.schema;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One dense vector of a collection.
+ * The settings of one dense vector of a collection.
  *
- * @param size dimensions, 1..65536
- * @param onDisk deprecated, echoed as given
- * @param memory echoed only when given
- * @param datatype {@code null} = float32, not echoed
- * @param multivector whether a point may hold a matrix of rows of {@code size} (MaxSim)
+ * @param size the dimension, 1..65536
+ * @param onDisk deprecated; returned as given
+ * @param memory returned only if set
+ * @param datatype {@code null} means float32 and is omitted from responses
+ * @param multivector true if a point holds several vectors, compared by MaxSim
  */
 public record VectorParams(
     int size,
@@ -23,7 +23,7 @@ public record VectorParams(
 
   public static final int MAX_SIZE = 65_536;
 
-  /** A plain float32 vector with nothing else set. */
+  /** Returns the settings of a float32 vector with all options unset. */
   public static VectorParams of(int size, Distance distance) {
     return new VectorParams(size, distance, null, null, null, null, null, false);
   }

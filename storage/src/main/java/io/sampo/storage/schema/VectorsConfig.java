@@ -7,8 +7,8 @@ import java.util.Map;
 /**
  * The dense vectors of a collection by name.
  *
- * @param single whether the user gave one unnamed vector, which is then echoed without a map
- * @param byName in the order given; the unnamed vector has the name {@code ""}
+ * @param single true if the client gave one unnamed vector, which responses show without a map
+ * @param byName in the given order; the unnamed vector has the name {@code ""}
  */
 public record VectorsConfig(boolean single, Map<String, VectorParams> byName) {
   /** Name of the unnamed vector. */
@@ -20,7 +20,7 @@ public record VectorsConfig(boolean single, Map<String, VectorParams> byName) {
     byName = Collections.unmodifiableMap(new LinkedHashMap<>(byName));
   }
 
-  /** The form with one unnamed vector. */
+  /** Returns a configuration with a single unnamed vector. */
   public static VectorsConfig unnamed(VectorParams params) {
     return new VectorsConfig(true, Map.of(UNNAMED, params));
   }

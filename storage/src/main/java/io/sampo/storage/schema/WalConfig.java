@@ -4,14 +4,14 @@ import static io.sampo.storage.schema.Merge.later;
 
 import org.jspecify.annotations.Nullable;
 
-/** Sizes of the replica log; a {@code null} member says nothing. */
+/** WAL size settings. A {@code null} field is unset. */
 public record WalConfig(
     @Nullable Long walCapacityMb, @Nullable Long walSegmentsAhead, @Nullable Long walRetainClosed) {
 
   public static final WalConfig UNSET = new WalConfig(null, null, null);
   public static final WalConfig DEFAULTS = new WalConfig(32L, 0L, 1L);
 
-  /** This configuration where it says something, {@code base} elsewhere. */
+  /** Returns this configuration with unset fields taken from {@code base}. */
   public WalConfig over(WalConfig base) {
     return new WalConfig(
         later(walCapacityMb, base.walCapacityMb),

@@ -1,6 +1,6 @@
 /**
- * Collection parameters, their defaults and how a change merges into them. Knows nothing of points
- * or requests.
+ * Collection settings, their defaults and how updates merge into them. Must not depend on points or
+ * requests.
  */
 @NullMarked
 package io.sampo.storage.schema;

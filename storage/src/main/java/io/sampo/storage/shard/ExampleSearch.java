@@ -5,10 +5,10 @@ import io.sampo.storage.model.SearchParams;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A search by several vectors at once in one shard.
+ * A shard-level search by several example vectors.
  *
- * @param using name of the vector
- * @param scoreThreshold only strictly better scores, in the sense of the vector's distance
+ * @param using the vector name
+ * @param scoreThreshold hits must score strictly better, in the direction of the vector's metric
  */
 public record ExampleSearch(
     String using,
@@ -17,7 +17,7 @@ public record ExampleSearch(
     SearchParams params,
     @Nullable Float scoreThreshold,
     int limit) {
-  /** The same search among the points that match that filter too. */
+  /** Returns this search restricted by an additional filter. */
   public ExampleSearch among(Filter others) {
     return new ExampleSearch(using, examples, filter.and(others), params, scoreThreshold, limit);
   }

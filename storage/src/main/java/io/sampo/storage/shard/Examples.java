@@ -4,29 +4,29 @@ import io.sampo.storage.model.VectorValue;
 import java.util.List;
 
 /**
- * Vectors by which points are scored together, as clients gave them; the larger the score the
- * better, whatever the distance.
+ * The example vectors of a recommend, discover, context or feedback query, and how they combine
+ * into a score. Higher scores are better for every metric.
  */
 public sealed interface Examples {
-  /** The similarity to the best positive or, where that is larger, the negative one's, below 0. */
+  /** Scores by the closest example: positive if that is a positive example, otherwise negative. */
   record BestScore(List<VectorValue> positive, List<VectorValue> negative) implements Examples {}
 
-  /** Similarities to positives less those to negatives. */
+  /** Scores by the sum of similarities to positives minus those to negatives. */
   record SumScores(List<VectorValue> positive, List<VectorValue> negative) implements Examples {}
 
-  /** How many pairs are won, then the similarity to the target. */
+  /** Ranks by the number of satisfied context pairs, then by similarity to the target. */
   record Discover(VectorValue target, List<Pair> pairs) implements Examples {}
 
-  /** How far on the wrong side of pairs; 0 is best. */
+  /** Scores by how far a point is on the wrong side of the pairs; 0 is best. */
   record Context(List<Pair> pairs) implements Examples {}
 
-  /** The similarity to the target, corrected by differences between rated examples. */
+  /** Scores by similarity to the target, adjusted by the differences between rated examples. */
   record Feedback(VectorValue target, List<Rated> rated, double a, double b, double c)
       implements Examples {}
 
-  /** A point should be nearer to the positive. */
+  /** A context pair: a point should be closer to the positive than to the negative. */
   record Pair(VectorValue positive, VectorValue negative) {}
 
-  /** An example with what somebody thinks of it. */
+  /** An example vector with its relevance score from the client. */
   record Rated(VectorValue example, float score) {}
 }

@@ -2,11 +2,11 @@ package io.sampo.storage.shard;
 
 import java.util.concurrent.CompletionException;
 
-/** Why stages fail. */
+/** Unwraps the exceptions of failed futures. */
 public final class Failures {
   private Failures() {}
 
-  /** What went wrong, without the exception in which later stages wrap it. */
+  /** Returns the cause of a {@code CompletionException}, or any other failure unchanged. */
   public static Throwable cause(Throwable failure) {
     return failure instanceof CompletionException && failure.getCause() != null
         ? failure.getCause()

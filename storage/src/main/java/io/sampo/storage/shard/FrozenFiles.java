@@ -6,18 +6,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The files of a shard as it was at one moment, under names of their own: what they hold up to
- * their lengths never changes. Whoever asked for them removes the folder.
+ * A point-in-time copy of a shard as hard links. The content up to the given lengths is immutable.
+ * The requester must delete the directory.
  *
- * @param lengths in bytes, by path below {@code folder} with {@code /} between names; what lies
- *     behind belongs to later moments
+ * @param lengths valid bytes per file, by path relative to {@code folder} with {@code /}
+ *     separators; bytes beyond them belong to later writes
  */
 public record FrozenFiles(Path folder, SortedMap<String, Long> lengths) {
   public FrozenFiles {
     lengths = Collections.unmodifiableSortedMap(new TreeMap<>(lengths));
   }
 
-  /** The one that tells what the others are. */
+  /** Returns the path of the manifest, which lists the other files. */
   public Path manifest() {
     return folder.resolve("manifest.json");
   }

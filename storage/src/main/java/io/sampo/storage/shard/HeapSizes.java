@@ -8,30 +8,30 @@ import io.sampo.storage.model.VectorValue;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates of the heap that the results of reads take, for reservations. */
+/** Estimates the heap size of read results, for memory reservations. */
 public final class HeapSizes {
-  /** A hit or record with its id and its place in a list, without payload and vectors. */
+  /** Size of a hit or record with its id and list slot, excluding payload and vectors. */
   public static final long HIT_BYTES = 88;
 
-  /** A hit during ranking: the hit itself and its entries in the sets and lists that merge it. */
+  /** Size of a hit during ranking, including its entries in the collections that merge results. */
   public static final long RANKED_HIT_BYTES = 160;
 
-  /** The objects around an array: its header, a wrapper and a map entry. */
+  /** Overhead around an array: its header, a wrapper and a map entry. */
   private static final long WRAPPER_BYTES = 80;
 
   private HeapSizes() {}
 
-  /** The hit with its payload and vectors. */
+  /** Returns the size of a hit with its payload and vectors. */
   public static long of(ScoredPoint hit) {
     return HIT_BYTES + of(hit.payload(), hit.vectors());
   }
 
-  /** The record with its payload and vectors. */
+  /** Returns the size of a record with its payload and vectors. */
   public static long of(PointRecord point) {
     return HIT_BYTES + of(point.payload(), point.vectors());
   }
 
-  /** The content of one point; {@code null} takes nothing. */
+  /** Returns the size of a point's payload and vectors; {@code null} counts as 0. */
   public static long of(@Nullable Payload payload, @Nullable Map<String, VectorValue> vectors) {
     long bytes = payload == null ? 0 : WRAPPER_BYTES + payload.cbor().length;
     if (vectors != null) {
@@ -53,7 +53,7 @@ public final class HeapSizes {
     return WRAPPER_BYTES + numbers * Float.BYTES;
   }
 
-  /** A facet value with its count, in a map and in a sorted list. */
+  /** Returns the size of a facet value with its count, held in a map and a sorted list. */
   public static long of(FacetValue value) {
     return RANKED_HIT_BYTES + (value instanceof FacetValue.Text(var text) ? 2L * text.length() : 0);
   }

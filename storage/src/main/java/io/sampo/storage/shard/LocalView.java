@@ -1,20 +1,20 @@
 package io.sampo.storage.shard;
 
-/** A shard of this node as it was at one moment; reads never keep a writer waiting. */
+/** A point-in-time view of a shard on this node. Reads never block writers. */
 public interface LocalView extends ShardView {
 
   /**
-   * Answers on this thread, which must be one for reads, or that of an update which depends on the
-   * answer. Refuses by throwing.
+   * Runs a read synchronously and throws on error. Call it on a read thread, or from an update that
+   * depends on the result.
    */
   <A> A readHere(ShardRead.Direct<A> request, Deadline deadline);
 
-  /** The same with what clients do not see yet: what an update has to start from. */
+  /** Returns a view that includes deferred points, which updates must see. */
   default LocalView stored() {
     return this;
   }
 
-  /** Up to which operation clients see the data of this view. Cheap; any thread. */
+  /** Returns the operation up to which this view is visible to clients. Cheap and thread-safe. */
   default Visibility visibility() {
     return Visibility.ALL;
   }

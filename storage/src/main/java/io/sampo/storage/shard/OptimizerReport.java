@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a shard's optimizer is doing, will do and has done since the shard was opened.
+ * The running, queued and finished merges of a shard since it was opened.
  *
- * @param queued an estimate: each rewrite changes what is left to do
- * @param completed the latest ones, the newest first, with those that were cancelled or failed
- * @param idle segments of which nothing is to be rewritten
+ * @param queued an estimate, as each merge changes the remaining work
+ * @param completed the most recent merges, newest first, including cancelled and failed ones
+ * @param idle segments that need no merge
  */
 public record OptimizerReport(
     List<Optimization> running,
@@ -28,13 +28,13 @@ public record OptimizerReport(
   }
 
   /**
-   * A segment.
+   * A segment's number and size.
    *
-   * @param points that are there; none in a segment that keeps what is known of deleted points
+   * @param points live points; 0 for a tombstone segment
    */
   public record SegmentSize(int number, long points) {}
 
-  /** A rewrite that is due. */
+  /** A merge that is due but has not started. */
   public record Queued(Rewrite.Reason why, List<SegmentSize> segments) {
     public Queued {
       segments = List.copyOf(segments);
@@ -42,10 +42,10 @@ public record OptimizerReport(
   }
 
   /**
-   * A rewrite that has begun.
+   * A running or finished merge.
    *
-   * @param segment number of the new segment
-   * @param segments those that it replaces
+   * @param segment number of the output segment
+   * @param segments the source segments
    */
   public record Optimization(
       int segment,
@@ -61,33 +61,33 @@ public record OptimizerReport(
     }
   }
 
-  /** What has become of a rewrite. */
+  /** The status of a merge. */
   public sealed interface Outcome {
-    /** It goes on. */
+    /** The merge is in progress. */
     record Running() implements Outcome {}
 
-    /** The new segment is in its place. */
+    /** The output segment has replaced the sources. */
     record Done() implements Outcome {}
 
-    /** It was given up, and nothing is different. */
+    /** The merge was cancelled and changed nothing. */
     record Cancelled(String why) implements Outcome {}
 
-    /** It could not be done. */
+    /** The merge failed with an error. */
     record Failed(String error) implements Outcome {}
   }
 
   /**
-   * A part of a rewrite.
+   * One stage of a merge.
    *
-   * @param done points, where {@code total} is not 0
+   * @param done points processed so far; meaningful only if {@code total} is not 0
    */
   public record Stage(Work work, Instant started, @Nullable Instant ended, long done, long total) {}
 
-  /** What is done in a stage. */
+  /** The kind of work in a stage. */
   public enum Work {
-    /** Living rows are copied. */
+    /** Copying live rows. */
     COPY,
-    /** Graphs are built, and all is made durable. */
+    /** Building vector indexes and syncing files. */
     INDEX
   }
 }

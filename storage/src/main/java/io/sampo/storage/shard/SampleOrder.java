@@ -3,13 +3,13 @@ package io.sampo.storage.shard;
 import io.sampo.storage.model.PointId;
 
 /**
- * Points in an order that follows from a seed and from nothing else, so that all shards and peers
- * put them in the same one; the first of it are a random sample.
+ * A pseudo-random order of points that depends only on a seed, so all shards and peers share it.
+ * Any prefix is a random sample.
  */
 public final class SampleOrder {
   private SampleOrder() {}
 
-  /** A point's place, lower first; two points hardly ever have the same. */
+  /** Returns a point's sort key, lowest first. Collisions are very rare. */
   public static long place(long seed, PointId id) {
     return switch (id) {
       case PointId.Num(var value) -> mixed(seed ^ mixed(value));
@@ -17,7 +17,7 @@ public final class SampleOrder {
     };
   }
 
-  /** Every bit depends on all bits (SplitMix64, variant 13 of Stafford's mixers). */
+  /** Mixes 64 bits with full avalanche (SplitMix64, variant 13 of Stafford's mixers). */
   private static long mixed(long value) {
     long mixed = (value + 0x9E3779B97F4A7C15L);
     mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;

@@ -14,13 +14,13 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a shard holds, and what it has done since it was opened, for telemetry and metrics. Points
- * are those of one view of the shard; sizes of files and what was done may be a moment newer.
+ * Statistics of a shard for telemetry and metrics. Point counts come from one view; file sizes and
+ * totals may be slightly newer.
  *
- * @param runningOptimizations rewrites that are under way, 0 or 1; those of what is kept of deleted
- *     points are counted here and among those that have ended, too
- * @param segments of points, oldest first; what is kept of deleted points is not among them
- * @param optimizer what rewrites are under way, due and over, one by one
+ * @param runningOptimizations running merges, 0 or 1; merges of tombstones count here and in the
+ *     totals
+ * @param segments the point segments, oldest first, excluding tombstone segments
+ * @param optimizer details of running, queued and finished merges
  */
 public record ShardFigures(
     int runningOptimizations,
@@ -33,7 +33,7 @@ public record ShardFigures(
     segments = List.copyOf(segments);
   }
 
-  /** Without a report on single rewrites. */
+  /** Creates statistics with an empty optimizer report. */
   public ShardFigures(
       int runningOptimizations,
       Optimizations optimizations,
@@ -43,32 +43,31 @@ public record ShardFigures(
   }
 
   /**
-   * Rewrites in the background that ended well since the shard was opened.
+   * Totals of the successful merges since the shard was opened.
    *
-   * @param points that they wrote into new segments; one that is rewritten again counts again
-   * @param total how long they took together
-   * @param last when the latest one ended, {@code null} if there was none
+   * @param points points written, counted again for each merge
+   * @param total their combined duration
+   * @param last end time of the latest merge, or {@code null}
    */
   public record Optimizations(long count, long points, Duration total, @Nullable Instant last) {
     public static final Optimizations NONE = new Optimizations(0, 0, Duration.ZERO, null);
 
-    /** With one more. */
+    /** Returns the totals with one more merge added. */
     public Optimizations and(long points, Duration took, Instant ended) {
       return new Optimizations(count + 1, this.points + points, total.plus(took), ended);
     }
   }
 
   /**
-   * One segment.
+   * Statistics of one segment.
    *
-   * @param appendable whether it takes rows; all others are sealed
-   * @param points those that are there
-   * @param deletedPoints rows of points that were deleted or replaced since, and not yet removed
-   * @param vectors by the vector's name, the unnamed one is ""; also those of which the segment has
-   *     none
-   * @param payloadBytes the length of its payload file: CBOR, 8 bytes of header for each that is
-   *     not empty, stamps of single keys, and what belongs to deleted rows
-   * @param diskBytes the lengths of all its files, without what is reserved behind their ends
+   * @param appendable true unless the segment is sealed
+   * @param points live points
+   * @param deletedPoints deleted or superseded rows that are not yet vacuumed
+   * @param vectors per vector name ("" for the unnamed one), including names without vectors here
+   * @param payloadBytes size of the payload file, including record headers, per-field stamps and
+   *     deleted rows
+   * @param diskBytes size of all files, excluding preallocated space
    * @param fieldIndexes the payload indexes by field
    */
   public record SegmentFigures(
@@ -87,14 +86,14 @@ public record ShardFigures(
   }
 
   /**
-   * The vectors of one name in a segment.
+   * Statistics of one named vector in a segment.
    *
-   * @param size dimensions, 0 of sparse vectors
-   * @param stored points that have it
-   * @param deleted rows that had it and are deleted or replaced
-   * @param bytes of those that are stored
-   * @param graph the one they are in, {@code null} if there is none
-   * @param isLeftOut whether searches for indexed vectors alone pass over them
+   * @param size the dimension, or 0 for sparse vectors
+   * @param stored live points that have the vector
+   * @param deleted deleted or superseded rows that had it
+   * @param bytes size of the live vectors
+   * @param graph the graph index, or {@code null}
+   * @param isLeftOut true if {@code indexed_only} searches skip these vectors
    */
   public record VectorFigures(
       int size,
@@ -105,17 +104,17 @@ public record ShardFigures(
       @Nullable GraphFigures graph,
       boolean isLeftOut) {
 
-    /** Without a graph, and few enough to be found all the same. */
+    /** Creates statistics for unindexed vectors that {@code indexed_only} searches still scan. */
     public VectorFigures(int size, Distance distance, long stored, long deleted, long bytes) {
       this(size, distance, stored, deleted, bytes, null, false);
     }
 
-    /** In this graph. */
+    /** Returns a copy with the given graph index. */
     public VectorFigures in(GraphFigures other) {
       return new VectorFigures(size, distance, stored, deleted, bytes, other, false);
     }
 
-    /** Without a graph, and too many to be found without one. */
+    /** Returns a copy marked as skipped by {@code indexed_only} searches. */
     public VectorFigures leftOut() {
       return new VectorFigures(size, distance, stored, deleted, bytes, null, true);
     }
@@ -124,7 +123,7 @@ public record ShardFigures(
       return size == 0;
     }
 
-    /** Vectors that an index finds: sparse ones always have one. */
+    /** Returns the number of indexed vectors. Sparse vectors always count as indexed. */
     public long indexed() {
       if (isSparse()) {
         return stored;
@@ -132,41 +131,39 @@ public record ShardFigures(
       return graph == null ? 0 : graph.vectors();
     }
 
-    /** With the bytes that follow from the rest. */
+    /** Creates statistics with the byte size computed for float32 vectors. */
     public static VectorFigures of(int size, Distance distance, long stored, long deleted) {
       return new VectorFigures(size, distance, stored, deleted, stored * size * Float.BYTES);
     }
   }
 
   /**
-   * A graph of vectors.
+   * Statistics of a graph index.
    *
-   * @param vectors those in it whose points are there
-   * @param m links of a new vector
-   * @param efConstruct how widely its nearest ones were looked for
+   * @param vectors live vectors in the graph
+   * @param m links per inserted vector
+   * @param efConstruct candidate list size during the build
    */
   public record GraphFigures(long vectors, int m, int efConstruct) {}
 
   /**
-   * A payload index of a segment.
+   * Statistics of one payload index in a segment.
    *
-   * @param points those with at least one value in it
+   * @param points points with at least one indexed value
    */
   public record FieldIndexFigures(FieldSchema schema, long points) {}
 
   /**
-   * Bytes that the shard has read and written since it was opened: for clients, other replicas,
-   * operations, the replay of its log and rewrites. Files are checked against their checksums and
-   * mapped without being counted.
+   * Bytes that the shard has read and written since it was opened, for any purpose including WAL
+   * replay and merges. Checksum verification and mapping are not counted.
    *
-   * @param vectorBytesRead vectors that were read one by one, for answers and to be written again
-   * @param vectorBytesWritten with zeros for missing vectors that lie between others
-   * @param payloadBytesRead payloads as they lie in their files, also those that filters looked at,
-   *     and what is kept of deleted points
-   * @param payloadBytesWritten likewise
-   * @param indexBytesRead payload indexes that were taken from a file when a segment was opened
-   * @param indexBytesWritten payload indexes of rewritten segments
-   * @param vectorBytesCompared vectors that were compared with a query; not among those read
+   * @param vectorBytesRead vectors read individually, for responses or to be copied
+   * @param vectorBytesWritten includes zero padding for missing vectors
+   * @param payloadBytesRead stored payload bytes, including filter evaluation and tombstones
+   * @param payloadBytesWritten stored payload bytes, including tombstones
+   * @param indexBytesRead payload indexes loaded when segments were opened
+   * @param indexBytesWritten payload indexes of merged segments
+   * @param vectorBytesCompared vectors scored against queries; not included in those read
    */
   public record Usage(
       long vectorBytesRead,
@@ -179,22 +176,22 @@ public record ShardFigures(
     public static final Usage NONE = new Usage(0, 0, 0, 0, 0, 0, 0);
   }
 
-  /** Points that are there. */
+  /** Returns the number of live points. */
   public long points() {
     return segments.stream().mapToLong(SegmentFigures::points).sum();
   }
 
-  /** Vectors of all names. */
+  /** Returns the number of live vectors, summed over all names. */
   public long vectors() {
     return vectorsByName().values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Vectors that are stored, by name. */
+  /** Returns the number of live vectors per name. */
   public SortedMap<String, Long> vectorsByName() {
     return byName(VectorFigures::stored);
   }
 
-  /** Vectors that searches for indexed ones alone pass over, by name. */
+  /** Returns, per name, the number of vectors that {@code indexed_only} searches skip. */
   public SortedMap<String, Long> leftOutByName() {
     return byName(vector -> vector.isLeftOut() ? vector.stored() : 0);
   }
@@ -209,7 +206,7 @@ public record ShardFigures(
     return Collections.unmodifiableSortedMap(byName);
   }
 
-  /** Bytes of all vectors that are stored. */
+  /** Returns the size of all live vectors. */
   public long vectorBytes() {
     return segments.stream()
         .flatMap(segment -> segment.vectors().values().stream())
@@ -217,7 +214,7 @@ public record ShardFigures(
         .sum();
   }
 
-  /** The lengths of all payload files. */
+  /** Returns the total size of the payload files. */
   public long payloadBytes() {
     return segments.stream().mapToLong(SegmentFigures::payloadBytes).sum();
   }

@@ -6,13 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Figures of one shard.
+ * Summary statistics of one shard.
  *
- * @param optimizerError why the last optimisation failed, {@code null} if it did not
- * @param indexedPoints per payload index, points with at least one indexed value
- * @param deferred points that clients do not see as they are before they are indexed
- * @param vectorBytes of points that are there, about
- * @param payloadBytes likewise
+ * @param optimizerError the error of the last merge, or {@code null}
+ * @param indexedPoints per payload index, the points with at least one indexed value
+ * @param deferred points whose latest version is hidden until it is indexed
+ * @param vectorBytes estimated size of live vectors
+ * @param payloadBytes estimated size of live payloads
  */
 public record ShardInfo(
     CollectionInfo.Status status,
@@ -25,7 +25,7 @@ public record ShardInfo(
     long vectorBytes,
     long payloadBytes) {
 
-  /** Without sizes. */
+  /** Creates statistics with both byte sizes set to 0. */
   public ShardInfo(
       CollectionInfo.Status status,
       @Nullable String optimizerError,

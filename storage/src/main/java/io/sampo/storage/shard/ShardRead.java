@@ -17,25 +17,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can be asked of a shard. {@link Matching}, {@link States} and {@link Sum} are about all that
- * is stored; all others, which answer clients, leave out what is deferred until it is indexed.
+ * A read request to one shard. {@link Matching}, {@link States} and {@link Sum} see all stored
+ * data; the others serve clients and exclude deferred points.
  *
- * @param <A> the type of the answer
+ * @param <A> the response type
  */
 public sealed interface ShardRead<A> {
 
   /**
-   * One that a single thread answers.
+   * A read that runs on a single thread.
    *
-   * @param <A> the type of the answer
+   * @param <A> the response type
    */
   sealed interface Direct<A> extends ShardRead<A> {}
 
-  /** Points by id; missing ones are left out. */
+  /** Fetches points by id, omitting missing ones. */
   record Retrieve(List<PointId> ids, PayloadSelector payload, VectorSelector vectors)
       implements Direct<List<PointRecord>> {}
 
-  /** At most {@code limit} matching points with ids from {@code from} on, ascending by id. */
+  /** Fetches up to {@code limit} matching points in id order, starting at {@code from}. */
   record Scroll(
       @Nullable PointId from,
       int limit,
@@ -45,28 +45,29 @@ public sealed interface ShardRead<A> {
       implements Direct<List<PointRecord>> {}
 
   /**
-   * At most {@code limit} matching points by a payload value, once per value, ties by id. Refused
-   * where {@code order.key()} has no range index.
+   * Fetches up to {@code limit} matching points ordered by a payload field, once per value, with
+   * ties by id. Requires a range index on {@code order.key()}.
    */
   record Ordered(
       OrderBy order, int limit, Filter filter, PayloadSelector payload, VectorSelector vectors)
       implements Direct<List<PointRecord>> {}
 
-  /** At most {@code limit} matching points, the first in the {@link SampleOrder} of the seed. */
+  /** Fetches the first {@code limit} matching points in the seed's {@link SampleOrder}. */
   record Sample(long seed, Filter filter, int limit) implements Direct<List<ScoredPoint>> {}
 
-  /** How many points match; an estimate, no more than there are points, unless {@code exact}. */
+  /**
+   * Counts matching points. Unless {@code exact}, returns an estimate capped at the point count.
+   */
   record Count(Filter filter, boolean exact) implements Direct<Long> {}
 
-  /** Ids of all matching points, ascending. */
+  /** Lists the ids of all matching points in ascending order. */
   record Matching(Filter filter) implements Direct<List<PointId>> {}
 
   /**
-   * What is known of at most {@code limit} ids behind {@code after}, ascending: of points that are
-   * there, and of those that were deleted or only heard of. All of them together, merged into
-   * another replica, give it whatever led to this view.
+   * Fetches the replicated state of up to {@code limit} ids after {@code after}, including
+   * tombstones, in id order. Merging all states into another replica brings it up to this view.
    *
-   * @param among which points; looks at ids alone
+   * @param among a filter on ids only
    */
   record States(@Nullable PointId after, int limit, Filter among)
       implements Direct<List<PointState>> {
@@ -75,39 +76,40 @@ public sealed interface ShardRead<A> {
     }
   }
 
-  /** What all points come to; reads them all. */
+  /** Computes the content digest of the shard by reading all points. */
   record Sum() implements Direct<Digest> {}
 
-  /** The same hits with payload and vectors as selected. */
+  /** Adds the selected payload and vectors to existing hits. */
   record Complete(List<ScoredPoint> hits, PayloadSelector payload, VectorSelector vectors)
       implements Direct<List<ScoredPoint>> {}
 
-  /** The best hits, best first, with payload and vectors as selected. */
+  /** Runs a nearest-neighbor search and returns hits with the selected payload and vectors. */
   record Search(VectorSearch search, PayloadSelector payload, VectorSelector vectors)
       implements ShardRead<List<ScoredPoint>> {
 
-    /** The hits alone. */
+    /** Returns a search that loads neither payload nor vectors. */
     public static Search bare(VectorSearch search) {
       return new Search(search, PayloadSelector.NONE, VectorSelector.NONE);
     }
 
-    /** Whether neither payload nor vectors are wanted. */
+    /** Returns true if neither payload nor vectors are selected. */
     public boolean isBare() {
       return payload instanceof PayloadSelector.None && vectors instanceof VectorSelector.None;
     }
   }
 
-  /** The best hits by several vectors at once, best first, without payload and vectors. */
+  /** Runs a search by example vectors. Hits come best first, without payload or vectors. */
   record ByExamples(ExampleSearch search) implements ShardRead<List<ScoredPoint>> {}
 
-  /** The best hits by the words of a text, best first, without payload and vectors. */
+  /** Runs a BM25 text search. Hits come best first, without payload or vectors. */
   record Ranked(TextSearch search) implements Direct<List<ScoredPoint>> {}
 
   /**
-   * Points by a formula, best first, without payload and vectors; those that are gone are left out.
+   * Rescores candidates with a formula and returns them best first, without payload or vectors.
+   * Deleted candidates are omitted.
    *
-   * @param defaults by the variable's name
-   * @param scoreThreshold lower scores are left out
+   * @param defaults default values by variable name
+   * @param scoreThreshold the minimum score
    */
   record Evaluate(
       Expression formula,
@@ -117,17 +119,17 @@ public sealed interface ShardRead<A> {
       int limit)
       implements Direct<List<ScoredPoint>> {}
 
-  /** A point with what earlier stages gave it, NaN where they have not found it. */
+  /** A point with its score from each prefetch, or NaN where the prefetch did not return it. */
   record Candidate(PointId id, float[] scores) {}
 
   /**
-   * The most frequent values of an indexed field with the number of matching points that have them,
-   * equally frequent ones by value. Refused where there is no index that knows values.
+   * Counts matching points per value of a field, most frequent first and ties by value. Requires an
+   * index that supports facets.
    */
   record Facet(JsonPath key, Filter filter, int limit) implements Direct<List<FacetHit>> {}
 
-  /** What was found for this request, as the type that its answers have. */
-  @SuppressWarnings("unchecked") // whoever answers has looked at the kind, which says the type
+  /** Casts a result to this request's response type. */
+  @SuppressWarnings("unchecked") // the caller has matched on the request type, which determines A
   default A answer(Object found) {
     return (A) found;
   }

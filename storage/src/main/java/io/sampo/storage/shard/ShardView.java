@@ -2,17 +2,16 @@ package io.sampo.storage.shard;
 
 import java.util.concurrent.CompletionStage;
 
-/** A shard, here or on another peer, to be read. May be used by any thread and never blocks it. */
+/** Read access to a local or remote shard. Thread-safe and non-blocking. */
 public interface ShardView {
 
   /**
-   * Asks on the threads for reads, or another peer. Fails with a {@link
-   * io.sampo.storage.model.RefusedException} for unknown vector names, wrong dimensions and the
-   * like, and when the time is up.
+   * Runs a read on the search executor or on another peer. Fails with a {@link
+   * io.sampo.storage.model.RefusedException} for invalid requests and on timeout.
    */
   <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline);
 
-  /** Whether every read takes a message to another peer and back. */
+  /** Returns true if each read needs a round trip to another peer. */
   default boolean isRemote() {
     return false;
   }

@@ -5,12 +5,12 @@ import io.sampo.storage.model.JsonPath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranking by the words of a text (BM25).
+ * A shard-level BM25 text search.
  *
- * @param k how soon more of a word counts less
- * @param b how much long texts are held against them
- * @param corpus the points that tell how rare a word is
- * @param scoreThreshold only better scores
+ * @param k term frequency saturation (k1)
+ * @param b document length normalization
+ * @param corpus the points from which IDF is computed
+ * @param scoreThreshold hits must score strictly higher
  */
 public record TextSearch(
     JsonPath field,
@@ -21,7 +21,7 @@ public record TextSearch(
     Filter corpus,
     @Nullable Float scoreThreshold,
     int limit) {
-  /** The same search among the points that match that filter too. */
+  /** Returns this search with its hits and corpus restricted by an additional filter. */
   public TextSearch among(Filter others) {
     return new TextSearch(
         field, text, k, b, filter.and(others), corpus.and(others), scoreThreshold, limit);

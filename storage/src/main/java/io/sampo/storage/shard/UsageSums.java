@@ -4,7 +4,7 @@ import io.sampo.storage.model.UsageAccount;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** An account in memory, which begins empty. */
+/** A thread-safe in-memory usage account, initially empty. */
 public final class UsageSums implements UsageAccount {
   private final Map<UsageAccount.Counter, Long> sums = new EnumMap<>(UsageAccount.Counter.class);
 

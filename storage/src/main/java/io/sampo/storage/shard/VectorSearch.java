@@ -6,11 +6,11 @@ import io.sampo.storage.model.VectorValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nearest-neighbour search in one shard.
+ * A shard-level nearest-neighbor search.
  *
- * @param using name of the vector
- * @param query as the client gave it, not yet normalised
- * @param scoreThreshold only strictly better scores, in the displayed sense
+ * @param using the vector name
+ * @param query the client's vector, not yet normalized
+ * @param scoreThreshold hits must have a strictly better client-facing score
  */
 public record VectorSearch(
     String using,
@@ -19,12 +19,12 @@ public record VectorSearch(
     SearchParams params,
     @Nullable Float scoreThreshold,
     int limit) {
-  /** The same search among the points that match that filter too. */
+  /** Returns this search restricted by an additional filter. */
   public VectorSearch among(Filter others) {
     return new VectorSearch(using, query, filter.and(others), params, scoreThreshold, limit);
   }
 
-  /** The same search with another limit. */
+  /** Returns a copy with another limit. */
   public VectorSearch withLimit(int other) {
     return new VectorSearch(using, query, filter, params, scoreThreshold, other);
   }

@@ -1,6 +1,6 @@
 /**
- * A shard replica's data as its users see them: operations go in, views come out. Must not know how
- * they are stored or searched.
+ * The API of a shard's storage engine: operations, read requests and views. Must not depend on how
+ * data is stored or searched.
  */
 @NullMarked
 package io.sampo.storage.shard;

@@ -10,9 +10,8 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 
 /**
- * Rows of any length in one segment: their bytes in one file without gaps, and where each of them
- * ends, as 8 bytes, in another. A row that lacks its vector has no bytes. Appended to by one
- * thread, read by any.
+ * Variable-length rows of one segment: their concatenated bytes in one file, and each row's 8-byte
+ * end offset in another. A row without a vector is empty. One writer thread, any number of readers.
  */
 public record VariableRows(AppendFile content, AppendFile ends) {
   private static final long ENDS_CHUNK = 1L << 17;
@@ -24,7 +23,7 @@ public record VariableRows(AppendFile content, AppendFile ends) {
         AppendFile.create(disk, content, chunkBytes), AppendFile.create(disk, ends, ENDS_CHUNK));
   }
 
-  /** Opens what {@link #create} has made, for more rows. */
+  /** Opens files made by {@link #create}, for appending. */
   public static VariableRows open(
       Disk disk, Path content, Extent bytes, Path ends, Extent rows, long chunkBytes) {
     return new VariableRows(
@@ -32,7 +31,7 @@ public record VariableRows(AppendFile content, AppendFile ends) {
         AppendFile.open(disk, ends, ENDS_CHUNK, rows));
   }
 
-  /** Opens what will not grow any more. */
+  /** Opens sealed files, read-only. */
   public static VariableRows openSealed(
       Disk disk, Path content, Extent bytes, Path ends, Extent rows, long chunkBytes) {
     return new VariableRows(
@@ -40,33 +39,33 @@ public record VariableRows(AppendFile content, AppendFile ends) {
         AppendFile.openSealed(disk, ends, ENDS_CHUNK, rows));
   }
 
-  /** How many rows there are; for the appending thread, or once no more come. */
+  /** Returns the number of rows. Writer thread only, unless the files are sealed. */
   public int count() {
     return (int) (ends.lengthBytes() / Long.BYTES);
   }
 
-  /** Where in the content a row ends. */
+  /** Returns the end offset of a row in the content file. */
   public long end(int row) {
     var at = (long) row * Long.BYTES;
     return ends.chunk((int) (at / ENDS_CHUNK)).get(LONG, at % ENDS_CHUNK);
   }
 
-  /** Where in the content a row begins. */
+  /** Returns the start offset of a row in the content file. */
   public long begin(int row) {
     return row == 0 ? 0 : end(row - 1);
   }
 
-  /** How long a row is. */
+  /** Returns the size of a row. */
   public long lengthBytes(int row) {
     return end(row) - begin(row);
   }
 
-  /** The bytes of a row, never on the heap: in their place, or copied where two mappings meet. */
+  /** Returns a row's bytes off heap: in place, or copied if the row spans two mappings. */
   public MemorySegment get(int row) {
     return get(begin(row), lengthBytes(row));
   }
 
-  /** The same of any part of the content. */
+  /** Returns a range of the content off heap: in place, or copied if it spans two mappings. */
   public MemorySegment get(long begin, long length) {
     if (length == 0) {
       return MemorySegment.NULL;

@@ -10,14 +10,14 @@ import jdk.incubator.vector.VectorShuffle;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * Kernels with SIMD instructions.
+ * SIMD distance kernels.
  *
- * <p>One row after the other, four accumulators, {@code while} with {@code !=}: of seven shapes
- * measured over 180 MB of mapped rows (384 and 128 dimensions, AVX-512) this one ran at 20–32 GB/s,
- * as fast as a plain sum of the same bytes. Two or four rows side by side came to 12 GB/s, since
- * the hardware prefetcher follows one stream best, and scalar code to 10. Lanes are added up by
- * turning and adding, which is as fast as {@code reduceLanes} and gives the same bits whether the
- * method is compiled yet or not: equal vectors must have equal scores.
+ * <p>The loops process one row at a time with four accumulators and a {@code !=} bound. Of seven
+ * variants measured on 180 MB of mapped rows (384 and 128 dimensions, AVX-512), this one reached
+ * memory bandwidth at 20–32 GB/s. Interleaving two or four rows reached 12 GB/s, as the hardware
+ * prefetcher follows one stream best, and scalar code 10 GB/s. Lanes are reduced by rotate-and-add,
+ * which is as fast as {@code reduceLanes} and gives the same bits before and after JIT compilation:
+ * equal vectors must get equal scores.
  */
 public final class VectorApiKernels implements Kernels {
   private static final VectorSpecies<Float> SPECIES = FloatVector.SPECIES_PREFERRED;
@@ -114,7 +114,7 @@ public final class VectorApiKernels implements Kernels {
     }
   }
 
-  /** Of four queries at a time. */
+  /** Computes the dot products of one row with four queries. */
   private static void dotsOfQueries(
       float[][] queries, int first, MemorySegment rows, long offset, float[] scores) {
     var a = queries[first];
@@ -172,7 +172,7 @@ public final class VectorApiKernels implements Kernels {
     }
   }
 
-  /** Of four rows at a time. */
+  /** Computes the dot products of one query with four rows. */
   private static void dots(
       float[] query, MemorySegment rows, long a, long b, long c, long d, float[] scores, int to) {
     var sum0 = FloatVector.zero(SPECIES);
@@ -372,7 +372,7 @@ public final class VectorApiKernels implements Kernels {
     return Processor.HAS_FMA ? a.fma(b, c) : a.mul(b).add(c);
   }
 
-  /** The last {@code count} numbers, then zeros. NEON and SSE have no masked loads. */
+  /** Loads the last {@code count} values, zero-padded. NEON and SSE have no masked loads. */
   private static FloatVector queryRest(float[] query, int index, int count) {
     if (LANES != NARROW_LANES) {
       return FloatVector.fromArray(SPECIES, query, index, SPECIES.indexInRange(0, count));

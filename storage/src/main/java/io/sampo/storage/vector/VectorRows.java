@@ -4,10 +4,10 @@ import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Vectors of rows that come no more, one after the other in one piece of memory, and how they are
- * compared: all that an index need know of them. Any thread.
+ * The immutable, contiguous vectors of a sealed segment with their metric: the input to a vector
+ * index. Thread-safe.
  *
- * @param memory never on the heap: code that has seen both kinds reads either at half the speed
+ * @param memory must be off heap, as code that has seen both kinds of segment runs at half speed
  */
 public record VectorRows(
     MemorySegment memory, int dimension, Distance distance, RowEncoding encoding) {
@@ -18,12 +18,12 @@ public record VectorRows(
     }
   }
 
-  /** Vectors of float32. */
+  /** Wraps float32 vectors. */
   public VectorRows(MemorySegment memory, int dimension, Distance distance) {
     this(memory, dimension, distance, Float32.INSTANCE);
   }
 
-  /** How long one of float32 is. */
+  /** Returns the size of a float32 vector of this dimension. */
   public static long plainBytes(int dimension) {
     return Float32.INSTANCE.bytes(dimension);
   }
@@ -32,17 +32,17 @@ public record VectorRows(
     return encoding.bytes(dimension);
   }
 
-  /** How many bytes of float32 take as long to compare as one vector. */
+  /** Returns the cost of scoring one vector, as the equivalent number of float32 bytes. */
   public long effortBytes() {
     return encoding.effortBytes(dimension);
   }
 
-  /** Nearly always those of float32, which the compiler then knows. */
+  /** Returns the kernels, special-casing float32 so that the JIT can inline the common case. */
   private Kernels kernels() {
     return encoding instanceof Float32 ? Kernels.best() : encoding.kernels();
   }
 
-  /** How many there are. */
+  /** Returns the number of vectors. */
   public int count() {
     return (int) (memory.byteSize() / strideBytes());
   }
@@ -51,34 +51,34 @@ public record VectorRows(
     return row * strideBytes();
   }
 
-  /** Copies a vector, as it is compared, into {@code values}. */
+  /** Decodes a vector into {@code values}, preprocessed for scoring. */
   public void read(int row, float[] values) {
     encoding.decode(distance, memory, offset(row), values);
   }
 
-  /** Returns a vector, as it is compared, in a new array. */
+  /** Returns a copy of a vector, preprocessed for scoring. */
   public float[] get(int row) {
     var values = new float[dimension];
     read(row, values);
     return values;
   }
 
-  /** The stored bytes of a vector. */
+  /** Returns the stored bytes of a vector. */
   public MemorySegment bytes(int row) {
     return memory.asSlice(offset(row), strideBytes());
   }
 
-  /** Similarity of a row and a query that was prepared as rows are. */
+  /** Returns the similarity of a row to a preprocessed query. */
   public float score(float[] query, int row) {
     return kernels().score(distance, query, memory, offset(row));
   }
 
-  /** The same for {@code chosen[0..count)}, which lie far apart. */
+  /** Scores the rows {@code chosen[0..count)}, which are scattered in memory. */
   public void scores(float[] query, int[] chosen, int count, float[] scores) {
     kernels().gatherApart(distance, query, memory, chosen, count, scores);
   }
 
-  /** Similarity of two rows. */
+  /** Returns the similarity of two rows. */
   public float between(int row, int other) {
     return kernels().between(distance, memory, offset(row), offset(other), dimension);
   }

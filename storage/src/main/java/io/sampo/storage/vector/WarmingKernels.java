@@ -5,15 +5,15 @@ import java.lang.foreign.MemorySegment;
 import java.util.function.LongSupplier;
 
 /**
- * Spares scans the Vector API until the JVM has optimised it: before that it is many times slower
- * than plain Java. Meanwhile it gets a few rows of each scan, which warm it up and tell its speed,
- * and {@link LaneSums} the others. Scores are the same bits either way.
+ * Uses {@link LaneSums} for scans until the JIT has compiled the Vector API kernels, which are many
+ * times slower before that. Meanwhile a few rows of each scan go to the SIMD kernels to warm them
+ * up and time them. Scores are bit-identical either way.
  */
 final class WarmingKernels implements Kernels {
-  /** One row of so many goes to kernels that are still slow. */
+  /** During warm-up, one row in this many goes to the SIMD kernels. */
   private static final int ROWS_PER_PROBE = 32;
 
-  // Optimised kernels stay well below these limits, the others far above.
+  // Compiled kernels stay well below these limits, and interpreted ones far above.
   private static final long MOST_NANOS_OF_ROW = 200;
   private static final long MOST_NANOS_OF_NUMBER = 4;
 
@@ -21,7 +21,7 @@ final class WarmingKernels implements Kernels {
   private final int lanes;
   private final LongSupplier nanoTime;
 
-  /** By distance. Not synchronised: a thread that misses the news finds it out itself. */
+  /** Warm-up state per metric. Unsynchronized: a thread that misses an update probes again. */
   private final boolean[] isFast = new boolean[Distance.values().length];
 
   WarmingKernels(Kernels simd, int lanes, LongSupplier nanoTime) {
@@ -69,12 +69,12 @@ final class WarmingKernels implements Kernels {
     }
   }
 
-  @SuppressWarnings("EnumOrdinal") // asked for each block of rows
+  @SuppressWarnings("EnumOrdinal") // called for each block of rows
   private boolean isFast(Distance distance) {
     return isFast[distance.ordinal()];
   }
 
-  /** A busy machine only puts the change off: one quick probe is enough. */
+  /** Records a probe. One fast probe is enough, so a busy machine only delays the switch. */
   @SuppressWarnings("EnumOrdinal") // the index that isFast reads
   private void noteSpeed(Distance distance, float[] query, int rows, long startNanos) {
     long most = rows * (MOST_NANOS_OF_ROW + MOST_NANOS_OF_NUMBER * query.length);

@@ -1,6 +1,5 @@
 /**
- * Dense vectors: where they lie, and how fast many of them are compared with one. Must not know
- * points, filters or segments.
+ * Vector storage, encodings and distance kernels. Must not depend on points, filters or segments.
  */
 @NullMarked
 package io.sampo.storage.vector;
