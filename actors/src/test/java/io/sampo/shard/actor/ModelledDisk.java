@@ -16,11 +16,24 @@ import java.util.function.Predicate;
 
 /** What the replicas of a simulated peer have logged: all that survives its process. */
 public final class ModelledDisk implements OperationHistory {
-  /** The log and the points of one replica, as a restart would find them. */
+  /** The WAL and last flush of one replica, and the state and points that they lead to. */
   static final class Log {
     private final List<ReplicaEvent> events = new ArrayList<>();
     private Replica state = Replica.NEW;
     private ModelledPoints points = new ModelledPoints();
+    private Frozen flushed = new Frozen(Replica.NEW, new ModelledPoints());
+
+    Frozen flushed() {
+      return flushed;
+    }
+
+    void flush(Frozen content) {
+      flushed = content;
+    }
+
+    List<ReplicaEvent> after(long operation) {
+      return events.subList((int) operation, events.size());
+    }
 
     Replica state() {
       return state;
@@ -42,6 +55,7 @@ public final class ModelledDisk implements OperationHistory {
     void adopt(Frozen frozen) {
       state = state.adopting(frozen.state());
       points = frozen.points().copy();
+      flushed = new Frozen(state, points.copy());
     }
   }
 

@@ -16,20 +16,38 @@ import io.sampo.storage.shard.ShardFigures;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardRead;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** An engine over {@link ModelledPoints}, which what is logged reaches when it is applied. */
 final class ModelledEngine implements ShardEngine {
+  private final ModelledDisk.Log log;
   private final ModelledPoints points;
+  private final Map<Path, ModelledDisk.Frozen> frozen = new HashMap<>();
   private long applied;
+  private int folders;
 
-  ModelledEngine(ModelledPoints points, long applied) {
-    this.points = points;
-    this.applied = applied;
+  /** Opens the last flush. */
+  ModelledEngine(ModelledDisk.Log log) {
+    this.log = log;
+    this.points = log.flushed().points().copy();
+    this.applied = log.flushed().state().lastOperation();
+  }
+
+  /** An unused folder for {@link #freeze}. */
+  Path newFolder() {
+    return Path.of("frozen-" + ++folders);
+  }
+
+  /** The content of frozen files. */
+  ModelledDisk.Frozen take(FrozenFiles files) {
+    return Objects.requireNonNull(frozen.remove(files.folder()));
   }
 
   ModelledPoints points() {
@@ -48,6 +66,7 @@ final class ModelledEngine implements ShardEngine {
   @Override
   public void forgetDeletions(long hltBelow) {
     points.forgetDeletions(hltBelow);
+    log.points().forgetDeletions(hltBelow);
   }
 
   @Override
@@ -57,12 +76,12 @@ final class ModelledEngine implements ShardEngine {
 
   @Override
   public long flushedOperation() {
-    return 0;
+    return log.flushed().state().lastOperation();
   }
 
   @Override
   public byte[] replicaState() {
-    return new byte[0];
+    return ReplicaBytes.write(log.flushed().state());
   }
 
   @Override
@@ -80,12 +99,18 @@ final class ModelledEngine implements ShardEngine {
 
   @Override
   public CompletionStage<Long> flush(byte[] replicaState) {
-    return CompletableFuture.completedStage(applied);
+    log.flush(copy(replicaState));
+    return CompletableFuture.completedStage(flushedOperation());
   }
 
   @Override
   public CompletionStage<FrozenFiles> freeze(Path folder, byte[] replicaState) {
-    throw new UnsupportedOperationException();
+    frozen.put(folder, copy(replicaState));
+    return CompletableFuture.completedStage(new FrozenFiles(folder, new TreeMap<>()));
+  }
+
+  private ModelledDisk.Frozen copy(byte[] replicaState) {
+    return new ModelledDisk.Frozen(ReplicaBytes.read(replicaState), points.copy());
   }
 
   @Override

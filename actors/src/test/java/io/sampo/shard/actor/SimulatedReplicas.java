@@ -16,18 +16,16 @@ import java.util.function.LongSupplier;
 
 /**
  * In the place of {@link ReplicaHost}: opens, changes and removes the replicas of one simulated
- * process, which are the real ones but for their actor and their engine.
+ * process. They run the real {@link ReplicaLogic} on a modelled engine.
  */
 public final class SimulatedReplicas {
-  private static final Duration FLUSH = Duration.ofSeconds(5);
-
   private final ReplicaRegistry registry;
   private final ModelledDisk disk;
   private final ReplicaSettings settings;
   private final Scheduler process;
   private final LongSupplier diskNanos;
   private final Map<ReplicaId, DesiredReplica> desired = new HashMap<>();
-  private final Map<ReplicaId, SimulatedActor> running = new HashMap<>();
+  private final Map<ReplicaId, SimulatedMailbox> running = new HashMap<>();
 
   /**
    * None yet.
@@ -45,7 +43,6 @@ public final class SimulatedReplicas {
     this.settings = settings;
     this.process = process;
     this.diskNanos = diskNanos;
-    process.repeat(FLUSH, process, () -> running.values().forEach(SimulatedActor::flush));
   }
 
   /** These are to be there, no others. */
@@ -78,14 +75,14 @@ public final class SimulatedReplicas {
     var replica =
         registry.serve(
             id,
-            new ModelledEngine(log.points().copy(), log.state().lastOperation()),
+            new ModelledEngine(log),
             new HistoryReader(disk),
             process,
             new ApplyWorker.Setup(wanted.folder(), process, _ -> {}));
     if (wanted.alone()) {
       replica.markCaughtUp();
     }
-    running.put(id, new SimulatedActor(replica, log, settings, process, diskNanos));
+    running.put(id, new SimulatedMailbox(replica, log, settings, process, diskNanos));
     follow(wanted);
   }
 
@@ -93,7 +90,7 @@ public final class SimulatedReplicas {
     var actor = running.get(wanted.id());
     if (actor != null) {
       if (wanted.alone()) {
-        actor.replica().markCaughtUp();
+        actor.replica.markCaughtUp();
       }
       actor.tell(new ShardReplica.Command.Become(wanted.state(), new CompletableFuture<>()));
     }
@@ -102,15 +99,20 @@ public final class SimulatedReplicas {
   private void end(ReplicaId id) {
     var actor = running.remove(id);
     if (actor != null) {
-      actor.abandon();
+      actor.stop();
     }
   }
 
   /** The replica as it is now, for another peer. */
   public CompletionStage<ModelledDisk.Frozen> freeze(ReplicaId id) {
     return Optional.ofNullable(running.get(id))
-        .map(SimulatedActor::freeze)
+        .map(SimulatedReplicas::freeze)
         .orElseGet(() -> CompletableFuture.failedFuture(closed()));
+  }
+
+  private static CompletionStage<ModelledDisk.Frozen> freeze(SimulatedMailbox actor) {
+    var engine = (ModelledEngine) actor.replica.engine();
+    return actor.replica.freeze(engine.newFolder()).thenApply(engine::take);
   }
 
   /** Gives a replica what another one had. */
@@ -121,22 +123,24 @@ public final class SimulatedReplicas {
       adopt.done().completeExceptionally(closed());
       return;
     }
-    actor.replica().pause();
-    actor.stop(
-        () -> {
-          running.remove(id, actor);
-          if (adopt.wanted().getAsBoolean()) {
-            disk.log(id).adopt(frozen);
-          } else {
-            adopt.done().completeExceptionally(closed());
-          }
-          process.later(
-              Duration.ofNanos(20 * diskNanos.getAsLong()),
-              () -> {
-                open(id);
-                adopt.done().complete(null);
-              });
-        });
+    actor.replica.pause();
+    actor.tell(new ShardReplica.Command.Stop(new CompletableFuture<>()));
+    var _ =
+        actor.stopped.thenRunAsync(
+            () -> {
+              if (running.remove(id, actor) && adopt.wanted().getAsBoolean()) {
+                disk.log(id).adopt(frozen);
+              } else {
+                adopt.done().completeExceptionally(closed());
+              }
+              process.later(
+                  Duration.ofNanos(20 * diskNanos.getAsLong()),
+                  () -> {
+                    open(id);
+                    adopt.done().complete(null);
+                  });
+            },
+            process);
   }
 
   private static RefusedException closed() {

@@ -1,0 +1,265 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.actor.ShardReplica.Command;
+import io.sampo.shard.core.ReplicaMachine;
+import io.sampo.shard.model.Decision;
+import io.sampo.shard.model.Replica;
+import io.sampo.shard.model.ReplicaCommand;
+import io.sampo.shard.model.ReplicaEvent;
+import io.sampo.shard.model.ReplicaEvent.BegunAnew;
+import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.RefusedException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The command and event handlers of one replica, without Pekko. {@link ShardReplica} runs them on
+ * Pekko Persistence, and the simulations on virtual time.
+ *
+ * <p>The caller handles one command at a time. It persists the events of the returned {@link Step},
+ * passes each to {@link #evolve}, and runs the step's callback before the next command.
+ *
+ * <p>Updates arrive through {@link UpdateQueue} and {@link UpdateDrain}, not through the mailbox:
+ * the next {@link UpdateGroup} collects while one is persisted as a single write. Persisted
+ * operations go to the {@link ApplyWorker}. The engine stores the replica state with each flush
+ * ({@link FlushCycle}) and the WAL is replayed from there, so no snapshot store is needed.
+ */
+final class ReplicaLogic {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaLogic.class);
+
+  /** What the caller does after a command. */
+  sealed interface Step {
+    Step NONE = new None();
+
+    /** Continues with the next command. */
+    record None() implements Step {}
+
+    /** Persists the events in one write, and passes the state after them to the callback. */
+    record Persist(List<ReplicaEvent> events, Consumer<Replica> then) implements Step {}
+
+    /** Handles no further commands, and calls {@link ReplicaLogic#failPending}. */
+    record Stop() implements Step {}
+  }
+
+  /** What runs the handlers: an actor, or a simulation. */
+  interface Shell {
+    /** Puts the command into the replica's mailbox. Thread-safe. */
+    void tell(Command command);
+
+    /** Tells the command again and again, with that delay. */
+    void repeat(Command command, Duration delay);
+  }
+
+  private final LocalReplica replica;
+  private final ApplyWorker worker;
+  private final ReplicaSettings settings;
+  private final Shell shell;
+  private final UpdateDrain updates;
+  private final ReplicaClock clock;
+  private final FlushCycle flushes;
+
+  /** The group being persisted. It survives a restart of the actor, so that it can be failed. */
+  private @Nullable UpdateGroup persisting;
+
+  /** The latest state change. Its sender does not retry, so each flush does until it is logged. */
+  private Command.@Nullable Become becoming;
+
+  private boolean live;
+
+  ReplicaLogic(LocalReplica replica, ReplicaSettings settings, Shell shell) {
+    this.replica = replica;
+    this.worker = replica.worker();
+    this.settings = settings;
+    this.shell = shell;
+    this.updates =
+        new UpdateDrain(
+            replica,
+            settings.space(),
+            () -> shell.tell(new Command.Drain()),
+            resolution -> shell.tell(new Command.Resolved(resolution)));
+    this.clock = new ReplicaClock(settings.self(), settings.time(), replica::nextClock);
+    this.flushes =
+        new FlushCycle(replica, settings, outcome -> shell.tell(new Command.FlushEnded(outcome)));
+  }
+
+  /** The state at the engine's last flush, where the WAL replay starts. */
+  Replica flushedState() {
+    return ReplicaBytes.read(replica.engine().replicaState());
+  }
+
+  /** See {@link FlushCycle#newest}. */
+  Replica newest(Replica state) {
+    return flushes.newest(state);
+  }
+
+  /** The state after the event. Before {@link #begin} it also applies the event to the engine. */
+  Replica evolve(Replica state, ReplicaEvent event) {
+    if (!live && event instanceof OperationTaken taken) {
+      replay(taken);
+    }
+    return ReplicaMachine.evolve(newest(state), event);
+  }
+
+  /** The outcome is the same as the first time: applied, rejected, or skipped. */
+  private void replay(OperationTaken taken) {
+    try {
+      worker.applyHere(taken);
+    } catch (StorageException e) {
+      throw e;
+    } catch (RuntimeException bug) {
+      worker.passOver(taken, bug);
+    }
+  }
+
+  /** Starts serving, after the WAL has been replayed. */
+  void begin(Replica state) {
+    live = true;
+    flushes.begin();
+    updates.begin();
+    clock.begin(state);
+    replica.started(state, shell::tell);
+    shell.repeat(new Command.FlushDue(), settings.flushInterval());
+    shell.tell(new Command.Drain());
+  }
+
+  /** Whether {@link #begin} was called. */
+  boolean isLive() {
+    return live;
+  }
+
+  Step handle(Replica current, Command command) {
+    var state = newest(current);
+    return switch (command) {
+      case Command.Drain _ -> log(state, updates.next());
+      case Command.Resolved(var resolution) -> log(state, updates.resolved(resolution));
+      case Command.Become become -> become(state, become);
+      case Command.Adopt adopt -> adopt(state, adopt);
+      case Command.FlushDue _ -> flush(state);
+      case Command.BeginAnew(var operation) -> {
+        LOG.info("{}: restarts empty at operation {}", worker.folder(), operation);
+        yield new Step.Persist(List.of(new BegunAnew(operation)), this::begin);
+      }
+      case Command.FlushEnded(var outcome) -> run(() -> flushEnded(outcome));
+      case Command.Tell(var answer) -> run(() -> answer.complete(state));
+      case Command.Freeze(var folder, var frozen) ->
+          run(() -> frozen.complete(flushes.freeze(state, folder)));
+      case Command.Stop(var done) -> run(() -> flushAndStop(state, done));
+      case Command.Abandon _ -> new Step.Stop();
+    };
+  }
+
+  private static Step run(Runnable action) {
+    action.run();
+    return Step.NONE;
+  }
+
+  /** Persists the accepted updates as one write. */
+  private Step log(Replica state, List<PendingUpdate> waiting) {
+    if (waiting.isEmpty()) {
+      return Step.NONE;
+    }
+    var group = UpdateGroup.decide(state, waiting, clock);
+    group.send(replica.id(), settings.copying());
+    var events = group.events();
+    if (events.isEmpty()) {
+      group.logged(worker);
+      updates.goOn();
+      return Step.NONE;
+    }
+    persisting = group;
+    return new Step.Persist(events, _ -> logged(group));
+  }
+
+  private void logged(UpdateGroup group) {
+    persisting = null;
+    replica.logged(group.lastOperation());
+    group.logged(worker);
+    if (flushes.logged(group.bytes())) {
+      shell.tell(new Command.FlushDue());
+    }
+    updates.goOn();
+  }
+
+  private Step become(Replica state, Command.Become become) {
+    becoming = become;
+    var next = become.state();
+    Runnable publish =
+        () -> {
+          replica.become(next);
+          become.done().complete(next);
+        };
+    return switch (ReplicaMachine.decide(state, new ReplicaCommand.Become(next))) {
+      case Decision.Accepted(var event) ->
+          new Step.Persist(
+              List.of(event),
+              _ -> {
+                LOG.info(
+                    "{}: {} -> {} (replica state)",
+                    worker.folder(),
+                    state.state().label(),
+                    next.label());
+                replica.logged(event.operation());
+                publish.run();
+              });
+      case Decision.Rejected(var why) ->
+          run(() -> become.done().completeExceptionally(new RefusedException(why)));
+      case Decision.Ignored _ -> run(publish);
+    };
+  }
+
+  private Step adopt(Replica state, Command.Adopt adopt) {
+    var command = new ReplicaCommand.Adopt(adopt.versionVector(), adopt.latestHlt());
+    if (!(ReplicaMachine.decide(state, command) instanceof Decision.Accepted(var event))) {
+      throw new IllegalStateException("a merged version vector must be accepted");
+    }
+    return new Step.Persist(
+        List.of(event),
+        _ -> {
+          replica.logged(event.operation());
+          adopt.done().complete(null);
+        });
+  }
+
+  private Step flush(Replica state) {
+    flushes.flush(state);
+    replica.engine().retryIndexes();
+    return becoming != null && !becoming.done().isDone() && settings.space().availableBytes() > 0
+        ? become(state, becoming)
+        : Step.NONE;
+  }
+
+  private void flushEnded(FlushCycle.Outcome outcome) {
+    flushes.ended(outcome);
+    if (outcome instanceof FlushCycle.Outcome.Failed(var why)) {
+      LOG.warn("{}: flush failed, the WAL is kept: {}", worker.folder(), why.getMessage());
+    }
+  }
+
+  private void flushAndStop(Replica state, CompletableFuture<Void> done) {
+    flushes.flushLast(
+        state,
+        () -> {
+          shell.tell(new Command.Abandon());
+          done.complete(null);
+        });
+  }
+
+  /** Fails the updates in progress, when the replica stops or a WAL write has failed. */
+  void failPending() {
+    var why = new Refusal.Internal("the log could not be written");
+    var group = persisting;
+    if (group != null) {
+      replica.lacks(); // the other replicas may already have these updates
+      group.fail(why);
+      persisting = null;
+    }
+    updates.giveUp(why);
+  }
+}
