@@ -103,7 +103,7 @@
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf-lite</artifactId><version>${grpc.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><version>${grpc.version}</version></dependency>
 
-      <!-- Clients of reflection and health, for tests; 1.82.0 itself was not published. -->
+      <!-- Reflection messages, and the health client of the tests; 1.82.0 itself was not published. -->
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId><version>1.82.2</version></dependency>
 
       <!-- Checks answers of the contract tests against our OpenAPI description. Later lines need another Jackson. -->

@@ -1,12 +1,6 @@
 package io.sampo.grpc;
 
-import grpc.health.v1.HealthGrpc;
 import io.grpc.ServiceDescriptor;
-import io.qdrant.client.grpc.CollectionsGrpc;
-import io.qdrant.client.grpc.PointsGrpc;
-import io.qdrant.client.grpc.QdrantGrpc;
-import io.qdrant.client.grpc.SnapshotsGrpc;
-import io.qdrant.client.grpc.StorageReadGrpc;
 import io.sampo.cluster.collection.api.CollectionsApi;
 import io.sampo.cluster.collection.api.PointsApi;
 import io.sampo.cluster.membership.ClusterApi;
@@ -24,6 +18,12 @@ import io.sampo.grpc.services.QdrantService;
 import io.sampo.grpc.services.QueryService;
 import io.sampo.grpc.services.SnapshotsService;
 import io.sampo.grpc.services.Unserved;
+import io.sampo.proto.CollectionsGrpc;
+import io.sampo.proto.HealthGrpc;
+import io.sampo.proto.PointsGrpc;
+import io.sampo.proto.QdrantGrpc;
+import io.sampo.proto.SnapshotsGrpc;
+import io.sampo.proto.StorageReadGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -24,8 +24,8 @@ final class MessageCost {
 
   private static final int UNKNOWN_FIELD = 256;
 
-  /** The content of an unknown field may be a message of a newer version, and be parsed later. */
-  private static final int UNKNOWN_BYTE = 32;
+  /** The parser keeps a copy of each unknown field. */
+  private static final int UNKNOWN_BYTE = 2;
 
   /** Per byte of a text that is split into tokens, if every short word is distinct. */
   private static final int TOKENIZED_BYTE = 16;
@@ -33,6 +33,7 @@ final class MessageCost {
   private static final Set<String> TOKENIZED_FIELDS =
       Set.of(
           "qdrant.Document.text",
+          "qdrant.TextQuery.query",
           "qdrant.Match.text",
           "qdrant.Match.text_any",
           "qdrant.Match.phrase");

@@ -2,7 +2,7 @@ package io.sampo.grpc.call;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
-import io.qdrant.client.grpc.Points;
+import io.sampo.proto.Points;
 import io.sampo.storage.model.UsageAccount;
 import io.sampo.storage.shard.UsageSums;
 import java.util.Map;

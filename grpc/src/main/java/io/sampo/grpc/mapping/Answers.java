@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.Points;
+import io.sampo.proto.Points;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;

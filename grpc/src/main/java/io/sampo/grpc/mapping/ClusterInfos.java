@@ -1,18 +1,20 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.Collections;
 import io.sampo.cluster.membership.CollectionCluster;
+import io.sampo.proto.Collections;
 import io.sampo.shard.model.ReplicaState;
 
 /** What is answered about the replicas of a collection. */
 public final class ClusterInfos {
   private ClusterInfos() {}
 
-  public static Collections.CollectionClusterInfoResponse collection(CollectionCluster collection) {
+  public static Collections.CollectionClusterInfoResponse collection(
+      CollectionCluster collection, double seconds) {
     var result =
         Collections.CollectionClusterInfoResponse.newBuilder()
             .setPeerId(collection.self().value())
-            .setShardCount(collection.shardCount());
+            .setShardCount(collection.shardCount())
+            .setTime(seconds);
     for (var shard : collection.local()) {
       var local =
           result

@@ -3,7 +3,7 @@ package io.sampo.grpc.mapping;
 import static io.sampo.grpc.mapping.Fields.set;
 
 import com.google.protobuf.Timestamp;
-import io.qdrant.client.grpc.Collections;
+import io.sampo.proto.Collections;
 import io.sampo.storage.model.Alias;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.schema.CollectionConfig;
@@ -37,10 +37,7 @@ public final class CollectionInfos {
     if (info.defers()) {
       queue.setDeferredPoints(info.deferredPoints());
     }
-    set(
-        info.config().params().createdMicros(),
-        created ->
-            Newer.putBytes(result, Newer.INFO_CREATED_AT, timestamp(created).toByteString()));
+    set(info.config().params().createdMicros(), created -> result.setCreatedAt(timestamp(created)));
     return result.build();
   }
 
@@ -109,8 +106,8 @@ public final class CollectionInfos {
     if (!params.sparseVectors().isEmpty()) {
       result.setSparseVectorsConfig(VectorConfigs.sparse(params.sparseVectors()));
     }
-    Memories.putPayload(result, Newer.PARAMS_PAYLOAD, params.payloadMemory());
-    Memories.putPayload(result, Newer.PARAMS_ID_TRACKER, params.idTracker());
+    Memories.set(params.payloadMemory(), memory -> result.getPayloadBuilder().setMemory(memory));
+    Memories.set(params.idTracker(), memory -> result.getIdTrackerBuilder().setMemory(memory));
     return result.build();
   }
 

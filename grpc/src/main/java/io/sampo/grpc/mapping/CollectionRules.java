@@ -1,8 +1,8 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.Collections;
-import io.qdrant.client.grpc.Points;
 import io.sampo.cluster.collection.api.Violations;
+import io.sampo.proto.Collections;
+import io.sampo.proto.Points;
 import io.sampo.storage.schema.VectorParams;
 import java.util.Map;
 
@@ -12,7 +12,14 @@ public final class CollectionRules {
   private static final int MIN_FULL_SCAN_THRESHOLD_KB = 10;
   private static final int MIN_VACUUM_VECTORS = 100;
   private static final int MAX_PERCENT = 100;
-  private static final Map<Integer, String> TURBO = Map.of(4, "turbo4", 5, "turbo8", 6, "turbo16");
+  private static final Map<Collections.Datatype, String> TURBO =
+      Map.of(
+          Collections.Datatype.Turbo4,
+          "turbo4",
+          Collections.Datatype.Turbo8,
+          "turbo8",
+          Collections.Datatype.Turbo16,
+          "turbo16");
 
   private CollectionRules() {}
 
@@ -33,8 +40,7 @@ public final class CollectionRules {
     quantization(v, "quantization_config.quantization", create.getQuantizationConfig());
     sparse(v, create.getSparseVectorsConfig());
     strictMode(v, create.getStrictModeConfig());
-    var payload = Newer.message(create, Newer.CREATE_PAYLOAD);
-    if (payload != null && isPinned(Newer.number(payload, Newer.PAYLOAD_MEMORY))) {
+    if (create.getPayload().getMemory() == Collections.Memory.Pinned) {
       v.add("payload.memory", "`pinned` memory placement is not supported for payload storage");
     }
     Rules.enforce(v);
@@ -114,19 +120,15 @@ public final class CollectionRules {
     v.between(path + ".size", params.getSize(), 1, VectorParams.MAX_SIZE);
     hnsw(v, path + ".hnsw_config", params.getHnswConfig());
     quantization(v, path + ".quantization_config.quantization", params.getQuantizationConfig());
-    if (isPinned(Newer.number(params, Newer.VECTOR_PARAMS_MEMORY))) {
+    if (params.getMemory() == Collections.Memory.Pinned) {
       v.add(
           path + ".memory", "`pinned` memory placement is not supported for dense vector storage");
     }
   }
 
-  private static boolean isPinned(@org.jspecify.annotations.Nullable Long memory) {
-    return memory != null && memory == Memories.PINNED;
-  }
-
   private static void sparse(Violations v, Collections.SparseVectorConfig sparse) {
     for (var params : sparse.getMapMap().values()) {
-      var datatype = TURBO.get(params.getIndex().getDatatypeValue());
+      var datatype = TURBO.get(params.getIndex().getDatatype());
       if (datatype != null) {
         v.add(
             "sparse_vectors_config.map.?.index.datatype",

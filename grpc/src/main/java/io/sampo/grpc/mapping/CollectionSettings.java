@@ -2,9 +2,9 @@ package io.sampo.grpc.mapping;
 
 import static io.sampo.grpc.mapping.Fields.bool;
 
-import io.qdrant.client.grpc.Collections;
-import io.qdrant.client.grpc.JsonWithInt;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Collections;
+import io.sampo.proto.JsonWithInt;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.NewCollection;
@@ -28,7 +28,7 @@ public final class CollectionSettings {
         count(create.hasReplicationFactor(), create.getReplicationFactor()),
         count(create.hasWriteConsistencyFactor(), create.getWriteConsistencyFactor()),
         bool(create.hasOnDiskPayload(), create.getOnDiskPayload()),
-        Memories.payload(create, Newer.CREATE_PAYLOAD),
+        Memories.memory(create.getPayload()),
         IndexConfigs.hnsw(create.getHnswConfig()),
         IndexConfigs.optimizers(create.getOptimizersConfig()),
         IndexConfigs.wal(create.getWalConfig()),
@@ -37,7 +37,7 @@ public final class CollectionSettings {
             : null,
         create.hasStrictModeConfig() ? StrictModes.config(create.getStrictModeConfig()) : null,
         metadata(create.getMetadataMap()),
-        Memories.payload(create, Newer.CREATE_ID_TRACKER));
+        Memories.memory(create.getIdTracker()));
   }
 
   private static ShardingMethod sharding(Collections.CreateCollection create) {
@@ -65,8 +65,8 @@ public final class CollectionSettings {
                 count(params.hasReadFanOutFactor(), params.getReadFanOutFactor()),
                 Fields.number(params.hasReadFanOutDelayMs(), params.getReadFanOutDelayMs()),
                 bool(params.hasOnDiskPayload(), params.getOnDiskPayload()),
-                Memories.payload(params, Newer.PARAMS_DIFF_PAYLOAD),
-                Memories.payload(params, Newer.PARAMS_DIFF_ID_TRACKER))
+                Memories.memory(params.getPayload()),
+                Memories.memory(params.getIdTracker()))
             : null,
         update.hasQuantizationConfig() ? Quantizations.diff(update.getQuantizationConfig()) : null,
         update.hasStrictModeConfig() ? StrictModes.config(update.getStrictModeConfig()) : null,

@@ -1,8 +1,7 @@
 package io.sampo.grpc.mapping;
 
-import com.google.protobuf.UnknownFieldSet;
-import io.qdrant.client.grpc.Points;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Points;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Expression.Function;
 import io.sampo.storage.model.Expression.Kind;
@@ -51,30 +50,11 @@ final class Expressions {
       case LIN_DECAY -> decay(Kind.LIN, expression.getLinDecay());
       case EXP_DECAY -> decay(Kind.EXP, expression.getExpDecay());
       case GAUSS_DECAY -> decay(Kind.GAUSS, expression.getGaussDecay());
-      case VARIANT_NOT_SET -> newer(expression);
+      case ACOSH -> apply(Function.ACOSH, expression.getAcosh());
+      case MAX -> new Expression.Max(expressions(expression.getMax().getMaxList()));
+      case MIN -> new Expression.Min(expressions(expression.getMin().getMinList()));
+      case VARIANT_NOT_SET -> throw new BadCall("Expression variant is missing");
     };
-  }
-
-  private static Expression newer(Points.Expression expression) {
-    var acosh = Newer.bytes(expression, Newer.EXPRESSION_ACOSH);
-    if (acosh != null) {
-      return apply(Function.ACOSH, Newer.parse(Points.Expression.parser(), acosh));
-    }
-    var max = Newer.message(expression, Newer.EXPRESSION_MAX);
-    if (max != null) {
-      return new Expression.Max(operands(max));
-    }
-    var min = Newer.message(expression, Newer.EXPRESSION_MIN);
-    if (min != null) {
-      return new Expression.Min(operands(min));
-    }
-    throw new BadCall("Expression variant is missing");
-  }
-
-  private static List<Expression> operands(UnknownFieldSet extreme) {
-    return extreme.getField(Newer.EXTREME_OPERANDS).getLengthDelimitedList().stream()
-        .map(operand -> expression(Newer.parse(Points.Expression.parser(), operand)))
-        .toList();
   }
 
   private static Expression apply(Function function, Points.Expression argument) {

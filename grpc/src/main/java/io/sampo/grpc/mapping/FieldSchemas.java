@@ -4,10 +4,10 @@ import static io.sampo.grpc.mapping.Fields.bool;
 import static io.sampo.grpc.mapping.Fields.number;
 import static io.sampo.grpc.mapping.Fields.set;
 
-import com.google.protobuf.UnknownFieldSet;
-import io.qdrant.client.grpc.Collections;
-import io.qdrant.client.grpc.Points;
+import com.google.protobuf.Message;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Collections;
+import io.sampo.proto.Points;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.FieldSchema.Params;
@@ -66,7 +66,7 @@ public final class FieldSchemas {
                 true,
                 principal(
                     bool(p.hasOnDisk(), p.getOnDisk()),
-                    Memories.memory(p, Newer.FLOAT_MEMORY),
+                    Memories.memory(p.hasMemory(), p.getMemoryValue()),
                     bool(p.hasEnableHnsw(), p.getEnableHnsw()),
                     bool(p.hasIsPrincipal(), p.getIsPrincipal())));
           }
@@ -77,7 +77,7 @@ public final class FieldSchemas {
                 true,
                 principal(
                     bool(p.hasOnDisk(), p.getOnDisk()),
-                    Memories.memory(p, Newer.DATETIME_MEMORY),
+                    Memories.memory(p.hasMemory(), p.getMemoryValue()),
                     bool(p.hasEnableHnsw(), p.getEnableHnsw()),
                     bool(p.hasIsPrincipal(), p.getIsPrincipal())));
           }
@@ -88,7 +88,7 @@ public final class FieldSchemas {
                 true,
                 principal(
                     bool(p.hasOnDisk(), p.getOnDisk()),
-                    Memories.memory(p, Newer.GEO_MEMORY),
+                    Memories.memory(p.hasMemory(), p.getMemoryValue()),
                     bool(p.hasEnableHnsw(), p.getEnableHnsw()),
                     null));
           }
@@ -99,7 +99,7 @@ public final class FieldSchemas {
                 true,
                 principal(
                     bool(p.hasOnDisk(), p.getOnDisk()),
-                    Memories.memory(p, Newer.BOOL_MEMORY),
+                    Memories.memory(p.hasMemory(), p.getMemoryValue()),
                     bool(p.hasEnableHnsw(), p.getEnableHnsw()),
                     null));
           }
@@ -110,7 +110,7 @@ public final class FieldSchemas {
                 true,
                 new Params(
                     bool(p.hasOnDisk(), p.getOnDisk()),
-                    Memories.memory(p, Newer.UUID_MEMORY),
+                    Memories.memory(p.hasMemory(), p.getMemoryValue()),
                     bool(p.hasEnableHnsw(), p.getEnableHnsw()),
                     bool(p.hasIsTenant(), p.getIsTenant()),
                     null,
@@ -127,16 +127,23 @@ public final class FieldSchemas {
     if (schema.type() != type) {
       throw new BadCall("field_type and field_index_params are of different types");
     }
-    return schema.params().within(NestedArrays.read(type, params));
+    return schema.params().within(nested(params));
+  }
+
+  /** Returns the {@code nested} path, which the parameters of every index type may have. */
+  private static @Nullable String nested(Collections.PayloadIndexParams params) {
+    var typed = (Message) params.getAllFields().values().iterator().next();
+    var field = typed.getDescriptorForType().findFieldByName("nested");
+    return typed.hasField(field) ? Paths.path((String) typed.getField(field)).each().text() : null;
   }
 
   private static Params keyword(Collections.KeywordIndexParams p) {
     return new Params(
         bool(p.hasOnDisk(), p.getOnDisk()),
-        Memories.memory(p, Newer.KEYWORD_MEMORY),
+        Memories.memory(p.hasMemory(), p.getMemoryValue()),
         bool(p.hasEnableHnsw(), p.getEnableHnsw()),
         bool(p.hasIsTenant(), p.getIsTenant()),
-        Newer.has(p, Newer.KEYWORD_PREFIX) ? true : null,
+        p.hasPrefix() ? true : null,
         null,
         null,
         null,
@@ -147,7 +154,7 @@ public final class FieldSchemas {
   private static Params integer(Collections.IntegerIndexParams p) {
     return new Params(
         bool(p.hasOnDisk(), p.getOnDisk()),
-        Memories.memory(p, Newer.INTEGER_MEMORY),
+        Memories.memory(p.hasMemory(), p.getMemoryValue()),
         bool(p.hasEnableHnsw(), p.getEnableHnsw()),
         null,
         null,
@@ -169,7 +176,7 @@ public final class FieldSchemas {
   private static Params text(Collections.TextIndexParams p) {
     return new Params(
         bool(p.hasOnDisk(), p.getOnDisk()),
-        Memories.memory(p, Newer.TEXT_MEMORY),
+        Memories.memory(p.hasMemory(), p.getMemoryValue()),
         bool(p.hasEnableHnsw(), p.getEnableHnsw()),
         null,
         null,
@@ -192,7 +199,7 @@ public final class FieldSchemas {
                     p.getStopwords().getCustomList())
                 : null,
             p.hasStemmer() ? stemmer(p.getStemmer()) : null,
-            Newer.has(p, Newer.TEXT_SCORING) ? true : null),
+            p.hasScoring() ? true : null),
         null);
   }
 
@@ -202,13 +209,8 @@ public final class FieldSchemas {
       case Whitespace -> Tokenizer.WHITESPACE;
       case Word -> Tokenizer.WORD;
       case Multilingual -> Tokenizer.MULTILINGUAL;
-      case Unknown -> throw new BadCall("unknown tokenizer type");
-      case UNRECOGNIZED -> {
-        if (p.getTokenizerValue() == Newer.TOKENIZER_CODE) {
-          yield Tokenizer.CODE;
-        }
-        throw new BadCall("unknown tokenizer type");
-      }
+      case Code -> Tokenizer.CODE;
+      case Unknown, UNRECOGNIZED -> throw new BadCall("unknown tokenizer type");
     };
   }
 
@@ -217,7 +219,7 @@ public final class FieldSchemas {
       return new Stemmer(
           SNOWBALL, language(stemmer.getSnowball().getLanguage(), Languages.SNOWBALL));
     }
-    if (Newer.has(stemmer, Newer.STEMMER_DISABLED)) {
+    if (stemmer.hasDisabled()) {
       return new Stemmer(NO_STEMMER, null);
     }
     throw new BadCall("Malformed stemming algorithm");
@@ -255,9 +257,10 @@ public final class FieldSchemas {
         set(params.onDisk(), p::setOnDisk);
         set(params.enableHnsw(), p::setEnableHnsw);
         if (Boolean.TRUE.equals(params.prefix())) {
-          Newer.putMessage(p, Newer.KEYWORD_PREFIX, UnknownFieldSet.getDefaultInstance());
+          p.setPrefix(Collections.KeywordPrefixParams.getDefaultInstance());
         }
-        Memories.put(p, Newer.KEYWORD_MEMORY, params.memory());
+        Memories.set(params.memory(), p::setMemory);
+        set(params.nested(), p::setNested);
       }
       case INTEGER -> {
         var p = result.getIntegerIndexParamsBuilder();
@@ -266,64 +269,71 @@ public final class FieldSchemas {
         set(params.isPrincipal(), p::setIsPrincipal);
         set(params.onDisk(), p::setOnDisk);
         set(params.enableHnsw(), p::setEnableHnsw);
-        Memories.put(p, Newer.INTEGER_MEMORY, params.memory());
+        Memories.set(params.memory(), p::setMemory);
+        set(params.nested(), p::setNested);
       }
       case FLOAT -> {
         var p = result.getFloatIndexParamsBuilder();
         set(params.onDisk(), p::setOnDisk);
         set(params.isPrincipal(), p::setIsPrincipal);
         set(params.enableHnsw(), p::setEnableHnsw);
-        Memories.put(p, Newer.FLOAT_MEMORY, params.memory());
+        Memories.set(params.memory(), p::setMemory);
+        set(params.nested(), p::setNested);
       }
       case GEO -> {
         var p = result.getGeoIndexParamsBuilder();
         set(params.onDisk(), p::setOnDisk);
         set(params.enableHnsw(), p::setEnableHnsw);
-        Memories.put(p, Newer.GEO_MEMORY, params.memory());
+        Memories.set(params.memory(), p::setMemory);
+        set(params.nested(), p::setNested);
       }
       case TEXT -> text(params, result.getTextIndexParamsBuilder());
       case BOOL -> {
         var p = result.getBoolIndexParamsBuilder();
         set(params.onDisk(), p::setOnDisk);
         set(params.enableHnsw(), p::setEnableHnsw);
-        Memories.put(p, Newer.BOOL_MEMORY, params.memory());
+        Memories.set(params.memory(), p::setMemory);
+        set(params.nested(), p::setNested);
       }
       case DATETIME -> {
         var p = result.getDatetimeIndexParamsBuilder();
         set(params.onDisk(), p::setOnDisk);
         set(params.isPrincipal(), p::setIsPrincipal);
         set(params.enableHnsw(), p::setEnableHnsw);
-        Memories.put(p, Newer.DATETIME_MEMORY, params.memory());
+        Memories.set(params.memory(), p::setMemory);
+        set(params.nested(), p::setNested);
       }
       case UUID -> {
         var p = result.getUuidIndexParamsBuilder();
         set(params.isTenant(), p::setIsTenant);
         set(params.onDisk(), p::setOnDisk);
         set(params.enableHnsw(), p::setEnableHnsw);
-        Memories.put(p, Newer.UUID_MEMORY, params.memory());
+        Memories.set(params.memory(), p::setMemory);
+        set(params.nested(), p::setNested);
       }
     }
-    NestedArrays.write(schema.type(), params.nested(), result);
+
     return result.build();
   }
 
   private static void text(Params params, Collections.TextIndexParams.Builder p) {
     set(params.onDisk(), p::setOnDisk);
     set(params.enableHnsw(), p::setEnableHnsw);
-    Memories.put(p, Newer.TEXT_MEMORY, params.memory());
+    Memories.set(params.memory(), p::setMemory);
+    set(params.nested(), p::setNested);
     var text = params.text();
     if (text == null) {
       p.setTokenizer(Collections.TokenizerType.Word);
       return;
     }
-    p.setTokenizerValue(
+    p.setTokenizer(
         switch (text.tokenizer()) {
-          case PREFIX -> Collections.TokenizerType.Prefix_VALUE;
-          case WHITESPACE -> Collections.TokenizerType.Whitespace_VALUE;
-          case MULTILINGUAL -> Collections.TokenizerType.Multilingual_VALUE;
-          case CODE -> Newer.TOKENIZER_CODE;
-          case WORD -> Collections.TokenizerType.Word_VALUE;
-          case null -> Collections.TokenizerType.Word_VALUE;
+          case PREFIX -> Collections.TokenizerType.Prefix;
+          case WHITESPACE -> Collections.TokenizerType.Whitespace;
+          case MULTILINGUAL -> Collections.TokenizerType.Multilingual;
+          case CODE -> Collections.TokenizerType.Code;
+          case WORD -> Collections.TokenizerType.Word;
+          case null -> Collections.TokenizerType.Word;
         });
     set(text.lowercase(), p::setLowercase);
     set(text.minTokenLen(), p::setMinTokenLen);
@@ -338,13 +348,13 @@ public final class FieldSchemas {
                 .addAllCustom(stopwords.custom()));
     set(text.stemmer(), stemmer -> stemmer(stemmer, p.getStemmerBuilder()));
     if (text.ranks()) {
-      Newer.putMessage(p, Newer.TEXT_SCORING, UnknownFieldSet.getDefaultInstance());
+      p.setScoring(Collections.TextScoringParams.getDefaultInstance());
     }
   }
 
   private static void stemmer(Stemmer stemmer, Collections.StemmingAlgorithm.Builder result) {
     if (stemmer.language() == null) {
-      Newer.putMessage(result, Newer.STEMMER_DISABLED, UnknownFieldSet.getDefaultInstance());
+      result.setDisabled(Collections.DisabledStemmer.getDefaultInstance());
     } else {
       result.getSnowballBuilder().setLanguage(stemmer.language());
     }

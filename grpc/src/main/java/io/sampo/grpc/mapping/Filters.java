@@ -1,8 +1,8 @@
 package io.sampo.grpc.mapping;
 
 import com.google.protobuf.Timestamp;
-import io.qdrant.client.grpc.Common;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Common;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
@@ -65,22 +65,12 @@ final class Filters {
           new Condition.Nested(
               Paths.path(condition.getNested().getKey()),
               filter(condition.getNested().getFilter()));
-      case CONDITIONONEOF_NOT_SET -> slice(condition);
+      case SLICE ->
+          new Condition.Slice(
+              Integer.toUnsignedLong(condition.getSlice().getTotal()),
+              Integer.toUnsignedLong(condition.getSlice().getIndex()));
+      case CONDITIONONEOF_NOT_SET -> null;
     };
-  }
-
-  private static @Nullable Condition slice(Common.Condition condition) {
-    var slice = Newer.message(condition, Newer.CONDITION_SLICE);
-    if (slice == null) {
-      return null;
-    }
-    return new Condition.Slice(
-        orZero(Newer.number(slice, Newer.SLICE_TOTAL)),
-        orZero(Newer.number(slice, Newer.SLICE_INDEX)));
-  }
-
-  private static long orZero(@Nullable Long number) {
-    return number == null ? 0 : number;
   }
 
   private static Condition field(Common.FieldCondition field) {
@@ -112,17 +102,9 @@ final class Filters {
           new Match.ExceptKeyword(new LinkedHashSet<>(match.getExceptKeywords().getStringsList()));
       case EXCEPT_INTEGERS ->
           new Match.ExceptInt(new LinkedHashSet<>(match.getExceptIntegers().getIntegersList()));
-      case MATCHVALUE_NOT_SET -> {
-        var prefix = Newer.bytes(match, Newer.MATCH_PREFIX);
-        if (prefix != null) {
-          yield new Match.Prefix(prefix.toStringUtf8());
-        }
-        var part = Newer.bytes(match, Newer.MATCH_SUBSTRING);
-        if (part != null) {
-          yield new Match.Substring(part.toStringUtf8());
-        }
-        throw new BadCall("Malformed Match condition");
-      }
+      case PREFIX -> new Match.Prefix(match.getPrefix());
+      case SUBSTRING -> new Match.Substring(match.getSubstring());
+      case MATCHVALUE_NOT_SET -> throw new BadCall("Malformed Match condition");
     };
   }
 

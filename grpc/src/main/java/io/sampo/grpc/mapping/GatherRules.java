@@ -1,8 +1,8 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.Common;
-import io.qdrant.client.grpc.Points;
 import io.sampo.cluster.collection.api.Violations;
+import io.sampo.proto.Common;
+import io.sampo.proto.Points;
 
 /**
  * The declared rules of requests that gather over points, and of those by examples of the older

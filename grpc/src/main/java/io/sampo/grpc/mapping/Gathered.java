@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.Points;
+import io.sampo.proto.Points;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetRequest;

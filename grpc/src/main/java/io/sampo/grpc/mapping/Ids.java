@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.Common;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Common;
 import io.sampo.storage.model.PointId;
 import java.util.ArrayList;
 import java.util.List;

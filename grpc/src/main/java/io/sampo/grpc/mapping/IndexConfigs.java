@@ -4,8 +4,8 @@ import static io.sampo.grpc.mapping.Fields.bool;
 import static io.sampo.grpc.mapping.Fields.number;
 import static io.sampo.grpc.mapping.Fields.set;
 
-import io.qdrant.client.grpc.Collections;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Collections;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
@@ -25,7 +25,7 @@ final class IndexConfigs {
         bool(hnsw.hasOnDisk(), hnsw.getOnDisk()),
         number(hnsw.hasPayloadM(), hnsw.getPayloadM()),
         bool(hnsw.hasInlineStorage(), hnsw.getInlineStorage()),
-        Memories.memory(hnsw, Newer.HNSW_MEMORY));
+        Memories.memory(hnsw.hasMemory(), hnsw.getMemoryValue()));
   }
 
   static Collections.HnswConfigDiff hnsw(HnswConfig hnsw) {
@@ -37,7 +37,7 @@ final class IndexConfigs {
     set(hnsw.onDisk(), result::setOnDisk);
     set(hnsw.payloadM(), result::setPayloadM);
     set(hnsw.inlineStorage(), result::setInlineStorage);
-    Memories.put(result, Newer.HNSW_MEMORY, hnsw.memory());
+    Memories.set(hnsw.memory(), result::setMemory);
     return result.build();
   }
 

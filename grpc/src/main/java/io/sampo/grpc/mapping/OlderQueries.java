@@ -1,8 +1,8 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.Common;
-import io.qdrant.client.grpc.Points;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Common;
+import io.sampo.proto.Points;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Query;
 import io.sampo.storage.model.Query.ContextPair;

@@ -2,9 +2,9 @@ package io.sampo.grpc.mapping;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.qdrant.client.grpc.Points;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Points;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadOptions.Consistency;
 import io.sampo.storage.model.WriteOptions;

@@ -3,8 +3,8 @@ package io.sampo.grpc.mapping;
 import static io.sampo.grpc.mapping.Fields.bool;
 import static io.sampo.grpc.mapping.Fields.set;
 
-import io.qdrant.client.grpc.Collections;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Collections;
 import io.sampo.storage.schema.CollectionDiff.QuantizationDiff;
 import io.sampo.storage.schema.QuantizationConfig;
 
@@ -40,7 +40,7 @@ final class Quantizations {
     return new QuantizationConfig.Scalar(
         scalar.hasQuantile() ? scalar.getQuantile() : null,
         bool(scalar.hasAlwaysRam(), scalar.getAlwaysRam()),
-        Memories.memory(scalar, Newer.SCALAR_MEMORY));
+        Memories.memory(scalar.hasMemory(), scalar.getMemoryValue()));
   }
 
   private static QuantizationConfig product(Collections.ProductQuantization product) {
@@ -55,13 +55,13 @@ final class Quantizations {
               throw new BadCall("Unknown compression ratio: " + product.getCompressionValue());
         },
         bool(product.hasAlwaysRam(), product.getAlwaysRam()),
-        Memories.memory(product, Newer.PRODUCT_MEMORY));
+        Memories.memory(product.hasMemory(), product.getMemoryValue()));
   }
 
   private static QuantizationConfig binary(Collections.BinaryQuantization binary) {
     return new QuantizationConfig.Binary(
         bool(binary.hasAlwaysRam(), binary.getAlwaysRam()),
-        Memories.memory(binary, Newer.BINARY_MEMORY),
+        Memories.memory(binary.hasMemory(), binary.getMemoryValue()),
         binary.hasEncoding()
             ? switch (binary.getEncoding()) {
               case OneBit -> QuantizationConfig.Encoding.ONE_BIT;
@@ -92,16 +92,12 @@ final class Quantizations {
               case Bits1_5 -> QuantizationConfig.Bits.BITS1_5;
               case Bits2 -> QuantizationConfig.Bits.BITS2;
               case Bits4 -> QuantizationConfig.Bits.BITS4;
-              case UNRECOGNIZED -> {
-                if (turbo.getBitsValue() != Newer.TURBO_BITS_8) {
-                  throw new BadCall("Unknown bits: " + turbo.getBitsValue());
-                }
-                yield QuantizationConfig.Bits.BITS8;
-              }
+              case Bits8 -> QuantizationConfig.Bits.BITS8;
+              case UNRECOGNIZED -> throw new BadCall("Unknown bits: " + turbo.getBitsValue());
             }
             : null,
         bool(turbo.hasAlwaysRam(), turbo.getAlwaysRam()),
-        Memories.memory(turbo, Newer.TURBO_MEMORY));
+        Memories.memory(turbo.hasMemory(), turbo.getMemoryValue()));
   }
 
   static Collections.QuantizationConfig config(QuantizationConfig config) {
@@ -111,7 +107,7 @@ final class Quantizations {
         var scalar = result.getScalarBuilder().setType(Collections.QuantizationType.Int8);
         set(quantile, scalar::setQuantile);
         set(alwaysRam, scalar::setAlwaysRam);
-        Memories.put(scalar, Newer.SCALAR_MEMORY, memory);
+        Memories.set(memory, scalar::setMemory);
       }
       case QuantizationConfig.Product(var compression, var alwaysRam, var memory) -> {
         var product = result.getProductBuilder();
@@ -124,7 +120,7 @@ final class Quantizations {
               case X64 -> Collections.CompressionRatio.x64;
             });
         set(alwaysRam, product::setAlwaysRam);
-        Memories.put(product, Newer.PRODUCT_MEMORY, memory);
+        Memories.set(memory, product::setMemory);
       }
       case QuantizationConfig.Binary binary -> binary(binary, result.getBinaryBuilder());
       case QuantizationConfig.Turbo(var bits, var alwaysRam, var memory) -> {
@@ -134,13 +130,13 @@ final class Quantizations {
           case BITS1_5 -> turbo.setBits(Collections.TurboQuantBitSize.Bits1_5);
           case BITS2 -> turbo.setBits(Collections.TurboQuantBitSize.Bits2);
           case BITS4 -> turbo.setBits(Collections.TurboQuantBitSize.Bits4);
-          case BITS8 -> turbo.setBitsValue(Newer.TURBO_BITS_8);
+          case BITS8 -> turbo.setBits(Collections.TurboQuantBitSize.Bits8);
           case null -> {
             // not given, not echoed
           }
         }
         set(alwaysRam, turbo::setAlwaysRam);
-        Memories.put(turbo, Newer.TURBO_MEMORY, memory);
+        Memories.set(memory, turbo::setMemory);
       }
     }
     return result.build();
@@ -149,7 +145,7 @@ final class Quantizations {
   private static void binary(
       QuantizationConfig.Binary binary, Collections.BinaryQuantization.Builder result) {
     set(binary.alwaysRam(), result::setAlwaysRam);
-    Memories.put(result, Newer.BINARY_MEMORY, binary.memory());
+    Memories.set(binary.memory(), result::setMemory);
     switch (binary.encoding()) {
       case ONE_BIT -> result.setEncoding(Collections.BinaryQuantizationEncoding.OneBit);
       case TWO_BITS -> result.setEncoding(Collections.BinaryQuantizationEncoding.TwoBits);

@@ -1,9 +1,7 @@
 package io.sampo.grpc.mapping;
 
-import com.google.protobuf.UnknownFieldSet;
-import io.qdrant.client.grpc.Common;
-import io.qdrant.client.grpc.Points;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Points;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
@@ -89,7 +87,7 @@ public final class Queries {
     var quantization = params.getQuantization();
     var acorn = params.getAcorn();
     return new SearchParams(
-        params.hasHnswEf() ? saturated(params.getHnswEf()) : null,
+        params.hasHnswEf() ? Fields.saturated(params.getHnswEf()) : null,
         params.getExact(),
         params.getIndexedOnly(),
         params.hasQuantization()
@@ -102,18 +100,11 @@ public final class Queries {
             ? new SearchParams.Acorn(
                 acorn.getEnable(), acorn.hasMaxSelectivity() ? acorn.getMaxSelectivity() : null)
             : null,
-        idfCorpus(params));
+        params.hasIdf() ? corpus(params.getIdf()) : null);
   }
 
-  private static @org.jspecify.annotations.Nullable Filter idfCorpus(Points.SearchParams params) {
-    var idf = Newer.message(params, Newer.SEARCH_IDF);
-    if (idf == null) {
-      return null;
-    }
-    var corpus = idf.getField(Newer.IDF_CORPUS).getLengthDelimitedList();
-    return corpus.isEmpty()
-        ? Filter.ALL
-        : Filters.filter(Newer.parse(Common.Filter.parser(), corpus.getLast()));
+  private static Filter corpus(Points.IdfParams idf) {
+    return idf.hasCorpus() ? Filters.filter(idf.getCorpus()) : Filter.ALL;
   }
 
   private static Query query(Points.Query query) {
@@ -168,25 +159,19 @@ public final class Queries {
             Values.toJava(query.getFormula().getDefaultsMap()));
       }
       case RELEVANCE_FEEDBACK -> feedback(query.getRelevanceFeedback());
-      case VARIANT_NOT_SET -> {
-        var text = Newer.message(query, Newer.QUERY_TEXT);
-        if (text == null) {
-          throw new BadCall("Query variant is missing");
-        }
-        yield text(text);
-      }
+      case TEXT -> text(query.getText());
+      case VARIANT_NOT_SET -> throw new BadCall("Query variant is missing");
     };
   }
 
-  private static Query text(UnknownFieldSet text) {
-    var words = text.getField(Newer.TEXT_QUERY).getLengthDelimitedList();
-    var bm25 = Newer.message(text, Newer.TEXT_BM25);
-    var k = bm25 == null ? null : Newer.real(bm25, Newer.BM25_K);
-    var b = bm25 == null ? null : Newer.real(bm25, Newer.BM25_B);
+  private static Query text(Points.TextQuery text) {
+    var bm25 = text.getBm25();
+    Float k = bm25.hasK() ? bm25.getK() : null;
+    Float b = bm25.hasB() ? bm25.getB() : null;
     if ((k != null && !(k >= 0)) || (b != null && !(b >= 0 && b <= 1))) {
       throw new BadCall("BM25 needs k from 0 on, and b from 0 to 1");
     }
-    return new Query.Text(words.isEmpty() ? "" : words.getLast().toStringUtf8(), k, b);
+    return new Query.Text(text.getQuery(), k, b);
   }
 
   private static Query recommend(Points.RecommendInput recommend) {
@@ -258,10 +243,5 @@ public final class Queries {
                       () -> new BadCall("Unable to parse datetime: " + from.getDatetime())));
       case VALUE_NOT_SET -> throw new BadCall("No value set for start_from");
     };
-  }
-
-  /** An unsigned number, cut to the largest {@code long}. */
-  private static long saturated(long unsigned) {
-    return unsigned < 0 ? Long.MAX_VALUE : unsigned;
   }
 }

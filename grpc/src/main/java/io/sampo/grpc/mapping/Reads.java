@@ -1,6 +1,6 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.Points;
+import io.sampo.proto.Points;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ReadRequest;
 

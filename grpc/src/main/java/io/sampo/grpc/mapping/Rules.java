@@ -1,12 +1,10 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.Common;
-import io.qdrant.client.grpc.Points;
 import io.sampo.cluster.collection.api.Violations;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Common;
+import io.sampo.proto.Points;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The declared rules of requests about points, checked on a whole message before anything of it is
@@ -252,6 +250,7 @@ public final class Rules {
           FUSION,
           SAMPLE,
           FORMULA,
+          TEXT,
           VARIANT_NOT_SET -> {
         // without rules of their own
       }
@@ -306,28 +305,19 @@ public final class Rules {
       case FIELD -> field(v, path, condition.getField());
       case FILTER -> filter(v, path, condition.getFilter());
       case NESTED -> filter(v, path + ".filter", condition.getNested().getFilter());
-      case CONDITIONONEOF_NOT_SET -> slice(v, path, condition);
-      case IS_EMPTY, HAS_ID, IS_NULL, HAS_VECTOR -> {
+      case SLICE -> slice(v, path, condition.getSlice());
+      case IS_EMPTY, HAS_ID, IS_NULL, HAS_VECTOR, CONDITIONONEOF_NOT_SET -> {
         // without rules of their own
       }
     }
   }
 
-  private static void slice(Violations v, String path, Common.Condition condition) {
-    var slice = Newer.message(condition, Newer.CONDITION_SLICE);
-    if (slice == null) {
-      return;
-    }
-    long total = orZero(Newer.number(slice, Newer.SLICE_TOTAL));
-    if (total == 0) {
+  private static void slice(Violations v, String path, Common.SliceCondition slice) {
+    if (slice.getTotal() == 0) {
       v.atLeast(path + ".total", 0L, 1);
-    } else if (orZero(Newer.number(slice, Newer.SLICE_INDEX)) >= total) {
+    } else if (Integer.compareUnsigned(slice.getIndex(), slice.getTotal()) >= 0) {
       v.custom(path + ".index", "Slice index must be less than the total number of slices");
     }
-  }
-
-  private static long orZero(@Nullable Long value) {
-    return Objects.requireNonNullElse(value, 0L);
   }
 
   private static void field(Violations v, String path, Common.FieldCondition field) {

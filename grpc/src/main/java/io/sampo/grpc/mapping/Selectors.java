@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.Points;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Points;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.VectorSelector;

@@ -1,10 +1,10 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.Collections;
-import io.qdrant.client.grpc.Collections.ShardTransferMethod;
 import io.sampo.cluster.collection.api.ShardChange;
 import io.sampo.cluster.collection.api.ShardChange.Way;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Collections;
+import io.sampo.proto.Collections.ShardTransferMethod;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.TransferMethod;

@@ -1,10 +1,9 @@
 package io.sampo.grpc.mapping;
 
-import com.google.protobuf.Message;
-import io.qdrant.client.grpc.Collections;
-import io.qdrant.client.grpc.Points;
 import io.sampo.cluster.collection.api.NewShardKey;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Collections;
+import io.sampo.proto.Points;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
@@ -13,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Shard keys. */
 public final class ShardKeys {
-  /** Number of the field that 1.19 added to the answers about shard keys. */
-  private static final int TIME = 2;
 
   private ShardKeys() {}
 
@@ -76,11 +73,5 @@ public final class ShardKeys {
       case UNRECOGNIZED ->
           throw new BadCall("Malformed replica state: " + create.getInitialStateValue());
     };
-  }
-
-  /** An answer that says how long it took. */
-  public static <B extends Message.Builder> B timed(B answer, double seconds) {
-    Newer.putReal(answer, TIME, seconds);
-    return answer;
   }
 }

@@ -6,7 +6,7 @@ import static io.sampo.grpc.mapping.Fields.set;
 import static io.sampo.grpc.mapping.Fields.setInt;
 import static io.sampo.grpc.mapping.Fields.unsigned;
 
-import io.qdrant.client.grpc.Collections;
+import io.sampo.proto.Collections;
 import io.sampo.storage.schema.StrictModeConfig;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -5,10 +5,10 @@ import static com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
 import static com.google.protobuf.WireFormat.WIRETYPE_VARINT;
 
 import com.google.protobuf.CodedInputStream;
-import io.qdrant.client.grpc.Common;
-import io.qdrant.client.grpc.JsonWithInt;
-import io.qdrant.client.grpc.JsonWithInt.Value;
-import io.qdrant.client.grpc.Points;
+import io.sampo.proto.Common;
+import io.sampo.proto.JsonWithInt;
+import io.sampo.proto.JsonWithInt.Value;
+import io.sampo.proto.Points;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;

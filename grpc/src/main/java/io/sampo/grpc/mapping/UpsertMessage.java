@@ -1,7 +1,7 @@
 package io.sampo.grpc.mapping;
 
 import com.google.protobuf.CodedInputStream;
-import io.qdrant.client.grpc.Points;
+import io.sampo.proto.Points;
 import io.sampo.storage.model.Point;
 import java.io.IOException;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.JsonWithInt;
-import io.qdrant.client.grpc.JsonWithInt.Value;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.JsonWithInt;
+import io.sampo.proto.JsonWithInt.Value;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.payload.CborReader;
 import io.sampo.storage.payload.CborWriter;

@@ -3,9 +3,9 @@ package io.sampo.grpc.mapping;
 import static io.sampo.grpc.mapping.Fields.bool;
 import static io.sampo.grpc.mapping.Fields.set;
 
-import io.qdrant.client.grpc.Collections;
-import io.qdrant.client.grpc.Points;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Collections;
+import io.sampo.proto.Points;
 import io.sampo.storage.schema.CollectionDiff.VectorDiff;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
@@ -20,12 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Which vectors a collection has. */
 public final class VectorConfigs {
-  private static final int FLOAT32 = 1;
-  private static final int UINT8 = 2;
-  private static final int FLOAT16 = 3;
-  private static final int TURBO4 = 4;
-  private static final int TURBO8 = 5;
-  private static final int TURBO16 = 6;
 
   private VectorConfigs() {}
 
@@ -53,7 +47,7 @@ public final class VectorConfigs {
             ? Quantizations.config(params.getQuantizationConfig())
             : null,
         bool(params.hasOnDisk(), params.getOnDisk()),
-        Memories.memory(params, Newer.VECTOR_PARAMS_MEMORY),
+        Memories.memory(params.hasMemory(), params.getMemoryValue()),
         params.hasDatatype() ? datatype(params.getDatatypeValue()) : null,
         multivector(params.hasMultivectorConfig(), params.getMultivectorConfig()));
   }
@@ -76,28 +70,28 @@ public final class VectorConfigs {
     };
   }
 
-  /** By number, as the message classes lack the last one; 0 is the default, which is not echoed. */
+  /** Maps the number of a datatype; returns {@code null} for the default. */
   private static @Nullable Datatype datatype(int number) {
     return switch (number) {
-      case 0 -> null;
-      case FLOAT32 -> Datatype.FLOAT32;
-      case UINT8 -> Datatype.UINT8;
-      case FLOAT16 -> Datatype.FLOAT16;
-      case TURBO4 -> Datatype.TURBO4;
-      case TURBO8 -> Datatype.TURBO8;
-      case TURBO16 -> Datatype.TURBO16;
+      case Collections.Datatype.Default_VALUE -> null;
+      case Collections.Datatype.Float32_VALUE -> Datatype.FLOAT32;
+      case Collections.Datatype.Uint8_VALUE -> Datatype.UINT8;
+      case Collections.Datatype.Float16_VALUE -> Datatype.FLOAT16;
+      case Collections.Datatype.Turbo4_VALUE -> Datatype.TURBO4;
+      case Collections.Datatype.Turbo8_VALUE -> Datatype.TURBO8;
+      case Collections.Datatype.Turbo16_VALUE -> Datatype.TURBO16;
       default -> throw new BadCall("Malformed datatype parameter: " + number);
     };
   }
 
-  private static int number(Datatype datatype) {
+  private static Collections.Datatype datatype(Datatype datatype) {
     return switch (datatype) {
-      case FLOAT32 -> FLOAT32;
-      case UINT8 -> UINT8;
-      case FLOAT16 -> FLOAT16;
-      case TURBO4 -> TURBO4;
-      case TURBO8 -> TURBO8;
-      case TURBO16 -> TURBO16;
+      case FLOAT32 -> Collections.Datatype.Float32;
+      case UINT8 -> Collections.Datatype.Uint8;
+      case FLOAT16 -> Collections.Datatype.Float16;
+      case TURBO4 -> Collections.Datatype.Turbo4;
+      case TURBO8 -> Collections.Datatype.Turbo8;
+      case TURBO16 -> Collections.Datatype.Turbo16;
     };
   }
 
@@ -117,7 +111,7 @@ public final class VectorConfigs {
     return new SparseVectorParams.Index(
         Fields.number(index.hasFullScanThreshold(), index.getFullScanThreshold()),
         bool(index.hasOnDisk(), index.getOnDisk()),
-        Memories.memory(index, Newer.SPARSE_INDEX_MEMORY),
+        Memories.memory(index.hasMemory(), index.getMemoryValue()),
         index.hasDatatype() ? datatype(index.getDatatypeValue()) : null);
   }
 
@@ -146,7 +140,7 @@ public final class VectorConfigs {
         diff.hasHnswConfig() ? IndexConfigs.hnsw(diff.getHnswConfig()) : null,
         diff.hasQuantizationConfig() ? Quantizations.diff(diff.getQuantizationConfig()) : null,
         bool(diff.hasOnDisk(), diff.getOnDisk()),
-        Memories.memory(diff, Newer.VECTOR_PARAMS_DIFF_MEMORY));
+        Memories.memory(diff.hasMemory(), diff.getMemoryValue()));
   }
 
   /** A vector to be added to a collection. */
@@ -195,8 +189,8 @@ public final class VectorConfigs {
         params.quantizationConfig(),
         quantization -> result.setQuantizationConfig(Quantizations.config(quantization)));
     set(params.onDisk(), result::setOnDisk);
-    Memories.put(result, Newer.VECTOR_PARAMS_MEMORY, params.memory());
-    set(params.datatype(), datatype -> result.setDatatypeValue(number(datatype)));
+    Memories.set(params.memory(), result::setMemory);
+    set(params.datatype(), datatype -> result.setDatatype(datatype(datatype)));
     if (params.multivector()) {
       result.setMultivectorConfig(
           Collections.MultiVectorConfig.newBuilder()
@@ -229,8 +223,8 @@ public final class VectorConfigs {
     var result = Collections.SparseIndexConfig.newBuilder();
     set(index.fullScanThreshold(), result::setFullScanThreshold);
     set(index.onDisk(), result::setOnDisk);
-    Memories.put(result, Newer.SPARSE_INDEX_MEMORY, index.memory());
-    set(index.datatype(), datatype -> result.setDatatypeValue(number(datatype)));
+    Memories.set(index.memory(), result::setMemory);
+    set(index.datatype(), datatype -> result.setDatatype(datatype(datatype)));
     return result.build();
   }
 }

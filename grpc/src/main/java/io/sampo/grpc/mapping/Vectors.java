@@ -1,8 +1,8 @@
 package io.sampo.grpc.mapping;
 
-import io.qdrant.client.grpc.Points;
-import io.qdrant.client.grpc.Points.DenseVector;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Points;
+import io.sampo.proto.Points.DenseVector;
 import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.text.Models;

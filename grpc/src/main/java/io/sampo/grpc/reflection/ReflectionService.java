@@ -1,11 +1,14 @@
 package io.sampo.grpc.reflection;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.UnknownFieldSet.Field;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
+import io.grpc.reflection.v1.ErrorResponse;
+import io.grpc.reflection.v1.ExtensionNumberResponse;
+import io.grpc.reflection.v1.FileDescriptorResponse;
+import io.grpc.reflection.v1.ListServiceResponse;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.sampo.cluster.access.Access;
 import io.sampo.grpc.call.Method;
 import java.util.List;
@@ -13,35 +16,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Server reflection, v1 and v1alpha, which differ in their names only. Its few messages are read
- * and written by field number: what Pekko gRPC brings knows v1alpha only, lists itself and answers
- * nothing at all to what it does not find.
+ * gRPC server reflection, v1 and v1alpha, whose messages have the same encoding. Pekko gRPC's own
+ * implementation serves only v1alpha and sends no response for an unknown symbol.
  */
 public final class ReflectionService {
-  private static final int REQUEST_HOST = 1;
-  private static final int REQUEST_FILE_BY_FILENAME = 3;
-  private static final int REQUEST_FILE_CONTAINING_SYMBOL = 4;
-  private static final int REQUEST_FILE_CONTAINING_EXTENSION = 5;
-  private static final int REQUEST_ALL_EXTENSION_NUMBERS = 6;
-  private static final int REQUEST_LIST_SERVICES = 7;
-  private static final int RESPONSE_VALID_HOST = 1;
-  private static final int RESPONSE_ORIGINAL_REQUEST = 2;
-  private static final int RESPONSE_FILES = 4;
-  private static final int RESPONSE_EXTENSION_NUMBERS = 5;
-  private static final int RESPONSE_SERVICES = 6;
-  private static final int RESPONSE_ERROR = 7;
-  private static final int ERROR_CODE = 1;
-  private static final int ERROR_MESSAGE = 2;
-
   private final List<ServiceDescriptor> services;
-  private final WireFiles files;
+  private final DescriptorIndex files;
 
   private ReflectionService(List<ServiceDescriptor> services) {
     this.services = services;
-    this.files = new WireFiles(services);
+    this.files = new DescriptorIndex(services);
   }
 
-  /** Reflection over exactly these services. */
+  /** Returns the reflection methods that describe these services. */
   public static List<Method> methods(List<ServiceDescriptor> services) {
     return Stream.of("v1", "v1alpha")
         .<Method>map(
@@ -49,79 +36,56 @@ public final class ReflectionService {
                 new Method.Streaming<>(
                     "grpc.reflection." + version + ".ServerReflection/ServerReflectionInfo",
                     Access.ANY,
-                    UnknownFieldSet.getDefaultInstance().getParserForType(),
-                    requests -> requests.map(new ReflectionService(services)::answer)))
+                    ServerReflectionRequest.parser(),
+                    requests -> requests.map(new ReflectionService(services)::respond)))
         .toList();
   }
 
-  private UnknownFieldSet answer(UnknownFieldSet request) {
-    var answer =
-        UnknownFieldSet.newBuilder()
-            .addField(RESPONSE_ORIGINAL_REQUEST, bytes(request.toByteString()));
-    text(request, REQUEST_HOST)
-        .ifPresent(host -> answer.addField(RESPONSE_VALID_HOST, bytes(utf8(host))));
-    if (request.hasField(REQUEST_LIST_SERVICES)) {
-      return answer.addField(RESPONSE_SERVICES, bytes(serviceNames())).build();
-    }
-    if (request.hasField(REQUEST_ALL_EXTENSION_NUMBERS)) {
-      // There are no extensions in this interface, so a known type has none.
-      var type = text(request, REQUEST_ALL_EXTENSION_NUMBERS).orElseThrow();
-      return files.containing(type).isPresent()
-          ? answer.addField(RESPONSE_EXTENSION_NUMBERS, bytes(message(1, utf8(type)))).build()
-          : answer.addField(RESPONSE_ERROR, notFound(type)).build();
-    }
-    if (request.hasField(REQUEST_FILE_CONTAINING_EXTENSION)) {
-      return answer.addField(RESPONSE_ERROR, notFound("an extension")).build();
-    }
-    var name =
-        text(request, REQUEST_FILE_BY_FILENAME)
-            .or(() -> text(request, REQUEST_FILE_CONTAINING_SYMBOL))
-            .orElse("");
-    var file =
-        request.hasField(REQUEST_FILE_BY_FILENAME) ? files.named(name) : files.containing(name);
-    return answer
-        .addField(
-            file.isPresent() ? RESPONSE_FILES : RESPONSE_ERROR,
-            file.map(ReflectionService::content).orElseGet(() -> notFound(name)))
-        .build();
+  private ServerReflectionResponse respond(ServerReflectionRequest request) {
+    var response =
+        switch (request.getMessageRequestCase()) {
+          case LIST_SERVICES -> serviceNames();
+          case FILE_BY_FILENAME ->
+              file(request.getFileByFilename(), files.named(request.getFileByFilename()));
+          case FILE_CONTAINING_SYMBOL, MESSAGEREQUEST_NOT_SET -> {
+            var symbol = request.getFileContainingSymbol();
+            yield file(symbol, files.containing(symbol));
+          }
+          case FILE_CONTAINING_EXTENSION -> notFound("an extension");
+          case ALL_EXTENSION_NUMBERS_OF_TYPE -> extensions(request.getAllExtensionNumbersOfType());
+        };
+    return response.setValidHost(request.getHost()).setOriginalRequest(request).build();
   }
 
-  private ByteString serviceNames() {
-    var list = UnknownFieldSet.newBuilder();
-    for (var service : services) {
-      list.mergeField(1, bytes(message(1, utf8(service.getName()))));
-    }
-    return list.build().toByteString();
+  private ServerReflectionResponse.Builder serviceNames() {
+    var list = ListServiceResponse.newBuilder();
+    services.forEach(service -> list.addServiceBuilder().setName(service.getName()));
+    return ServerReflectionResponse.newBuilder().setListServicesResponse(list);
   }
 
-  private static Field content(FileDescriptor file) {
-    return bytes(message(1, file.toProto().toByteString()));
+  /** Returns an empty list for every known type, because the API has no extensions. */
+  private ServerReflectionResponse.Builder extensions(String type) {
+    return files.containing(type).isEmpty()
+        ? notFound(type)
+        : ServerReflectionResponse.newBuilder()
+            .setAllExtensionNumbersResponse(
+                ExtensionNumberResponse.newBuilder().setBaseTypeName(type));
   }
 
-  private static Field notFound(String what) {
-    return bytes(
-        UnknownFieldSet.newBuilder()
-            .addField(
-                ERROR_CODE, Field.newBuilder().addVarint(Status.Code.NOT_FOUND.value()).build())
-            .addField(ERROR_MESSAGE, bytes(utf8(what + " is not known")))
-            .build()
-            .toByteString());
+  private static ServerReflectionResponse.Builder file(String name, Optional<FileDescriptor> file) {
+    return file.isEmpty()
+        ? notFound(name)
+        : ServerReflectionResponse.newBuilder()
+            .setFileDescriptorResponse(
+                FileDescriptorResponse.newBuilder()
+                    .addFileDescriptorProto(file.get().toProto().toByteString()));
   }
 
-  private static ByteString message(int number, ByteString value) {
-    return UnknownFieldSet.newBuilder().addField(number, bytes(value)).build().toByteString();
-  }
-
-  private static Field bytes(ByteString value) {
-    return Field.newBuilder().addLengthDelimited(value).build();
-  }
-
-  private static ByteString utf8(String text) {
-    return ByteString.copyFromUtf8(text);
-  }
-
-  private static Optional<String> text(UnknownFieldSet message, int number) {
-    var values = message.getField(number).getLengthDelimitedList();
-    return values.isEmpty() ? Optional.empty() : Optional.of(values.getLast().toStringUtf8());
+  private static ServerReflectionResponse.Builder notFound(String name) {
+    return ServerReflectionResponse.newBuilder()
+        .setErrorResponse(
+            ErrorResponse.newBuilder()
+                .setErrorCode(Status.Code.NOT_FOUND.value())
+                .setErrorMessage(name + " is not known"));
   }
 }

@@ -1,8 +1,5 @@
 package io.sampo.grpc.services;
 
-import io.qdrant.client.grpc.Collections;
-import io.qdrant.client.grpc.Collections.CollectionOperationResponse;
-import io.qdrant.client.grpc.CollectionsGrpc;
 import io.sampo.cluster.access.Access;
 import io.sampo.cluster.collection.api.CollectionsApi;
 import io.sampo.cluster.membership.ClusterApi;
@@ -17,6 +14,9 @@ import io.sampo.grpc.mapping.Options;
 import io.sampo.grpc.mapping.Rules;
 import io.sampo.grpc.mapping.ShardChanges;
 import io.sampo.grpc.mapping.ShardKeys;
+import io.sampo.proto.Collections;
+import io.sampo.proto.Collections.CollectionOperationResponse;
+import io.sampo.proto.CollectionsGrpc;
 import io.sampo.storage.model.Alias;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
@@ -193,7 +193,9 @@ public final class CollectionsService {
       Call<Collections.CollectionClusterInfoRequest> call) {
     String name = call.message().getCollectionName();
     Rules.named(name);
-    return cluster.collection(name).thenApply(ClusterInfos::collection);
+    return cluster
+        .collection(name)
+        .thenApply(info -> ClusterInfos.collection(info, call.seconds()));
   }
 
   private CompletionStage<Collections.CreateShardKeyResponse> createShardKey(
@@ -208,9 +210,9 @@ public final class CollectionsService {
             timeout(request.hasTimeout(), request.getTimeout()))
         .thenApply(
             result ->
-                ShardKeys.timed(
-                        Collections.CreateShardKeyResponse.newBuilder().setResult(result),
-                        call.seconds())
+                Collections.CreateShardKeyResponse.newBuilder()
+                    .setResult(result)
+                    .setTime(call.seconds())
                     .build());
   }
 
@@ -226,9 +228,9 @@ public final class CollectionsService {
             timeout(request.hasTimeout(), request.getTimeout()))
         .thenApply(
             result ->
-                ShardKeys.timed(
-                        Collections.DeleteShardKeyResponse.newBuilder().setResult(result),
-                        call.seconds())
+                Collections.DeleteShardKeyResponse.newBuilder()
+                    .setResult(result)
+                    .setTime(call.seconds())
                     .build());
   }
 
@@ -267,9 +269,9 @@ public final class CollectionsService {
         };
     return done.thenApply(
         result ->
-            ShardKeys.timed(
-                    Collections.UpdateCollectionClusterSetupResponse.newBuilder().setResult(result),
-                    call.seconds())
+            Collections.UpdateCollectionClusterSetupResponse.newBuilder()
+                .setResult(result)
+                .setTime(call.seconds())
                 .build());
   }
 

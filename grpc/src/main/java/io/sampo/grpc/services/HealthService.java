@@ -1,12 +1,12 @@
 package io.sampo.grpc.services;
 
-import grpc.health.v1.HealthCheck.HealthCheckRequest;
-import grpc.health.v1.HealthCheck.HealthCheckResponse;
-import grpc.health.v1.HealthCheck.HealthCheckResponse.ServingStatus;
-import grpc.health.v1.HealthGrpc;
 import io.grpc.Status;
 import io.sampo.cluster.access.Access;
 import io.sampo.grpc.call.Method;
+import io.sampo.proto.HealthCheck.HealthCheckRequest;
+import io.sampo.proto.HealthCheck.HealthCheckResponse;
+import io.sampo.proto.HealthCheck.HealthCheckResponse.ServingStatus;
+import io.sampo.proto.HealthGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +43,7 @@ public final class HealthService {
         Method.unary(
             Access.OPEN, HealthGrpc.getCheckMethod(), call -> service.check(call.message())),
         new Method.Streaming<>(
-            HealthGrpc.SERVICE_NAME + "/Watch",
+            HealthGrpc.getWatchMethod().getFullMethodName(),
             Access.OPEN,
             HealthCheckRequest.parser(),
             service::watch));

@@ -1,9 +1,6 @@
 package io.sampo.grpc.services;
 
 import com.google.protobuf.Message;
-import io.qdrant.client.grpc.Points;
-import io.qdrant.client.grpc.Points.PointsOperationResponse;
-import io.qdrant.client.grpc.PointsGrpc;
 import io.sampo.cluster.access.Access;
 import io.sampo.cluster.collection.api.CollectionsApi;
 import io.sampo.cluster.collection.api.PointsApi;
@@ -21,6 +18,9 @@ import io.sampo.grpc.mapping.UpsertDecoder;
 import io.sampo.grpc.mapping.UpsertMessage;
 import io.sampo.grpc.mapping.VectorConfigs;
 import io.sampo.grpc.mapping.VectorForm;
+import io.sampo.proto.Points;
+import io.sampo.proto.Points.PointsOperationResponse;
+import io.sampo.proto.PointsGrpc;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.sampo.grpc.services;
 
-import io.qdrant.client.grpc.QdrantGrpc;
-import io.qdrant.client.grpc.QdrantOuterClass.HealthCheckReply;
 import io.sampo.cluster.access.Access;
 import io.sampo.grpc.call.Method;
+import io.sampo.proto.QdrantGrpc;
+import io.sampo.proto.QdrantOuterClass.HealthCheckReply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

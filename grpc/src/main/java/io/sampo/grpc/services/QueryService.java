@@ -2,8 +2,6 @@ package io.sampo.grpc.services;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
-import io.qdrant.client.grpc.Points;
-import io.qdrant.client.grpc.PointsGrpc;
 import io.sampo.cluster.access.Access;
 import io.sampo.cluster.collection.api.PointsApi;
 import io.sampo.grpc.call.Call;
@@ -17,6 +15,8 @@ import io.sampo.grpc.mapping.Queries;
 import io.sampo.grpc.mapping.ResponseCost;
 import io.sampo.grpc.mapping.Rules;
 import io.sampo.grpc.mapping.VectorForm;
+import io.sampo.proto.Points;
+import io.sampo.proto.PointsGrpc;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.GroupRequest;
 import io.sampo.storage.model.PointGroup;

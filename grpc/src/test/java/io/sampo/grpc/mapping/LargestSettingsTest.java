@@ -2,7 +2,7 @@ package io.sampo.grpc.mapping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.qdrant.client.grpc.Collections;
+import io.sampo.proto.Collections;
 import org.junit.jupiter.api.Test;
 
 class LargestSettingsTest {

@@ -3,10 +3,10 @@ package io.sampo.grpc.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.qdrant.client.grpc.Collections;
-import io.qdrant.client.grpc.Points;
 import io.sampo.cluster.collection.api.NewShardKey;
 import io.sampo.grpc.error.BadCall;
+import io.sampo.proto.Collections;
+import io.sampo.proto.Points;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;

@@ -6,33 +6,38 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import io.qdrant.client.grpc.CollectionsGrpc;
-import io.qdrant.client.grpc.PointsGrpc;
-import io.qdrant.client.grpc.QdrantGrpc;
-import io.qdrant.client.grpc.SnapshotsGrpc;
+import io.sampo.proto.CollectionsGrpc;
+import io.sampo.proto.HealthGrpc;
+import io.sampo.proto.PointsGrpc;
+import io.sampo.proto.QdrantGrpc;
+import io.sampo.proto.SnapshotsGrpc;
+import io.sampo.proto.StorageReadGrpc;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The interface against {@code wire.txt}, which is written down by hand. */
-class WireFilesTest {
+/** Compares our {@code .proto} files with {@code wire.txt} and with the official client. */
+class ProtoFilesTest {
   private static final Pattern FIELD =
       Pattern.compile("(\\d+) (\\w+)([*?]?):(map<\\w+,\\w+>|[\\w.]+)");
   private static final Pattern VALUE = Pattern.compile("(\\w+)=(\\d+)");
 
-  private final WireFiles files =
-      new WireFiles(
+  private final DescriptorIndex files =
+      new DescriptorIndex(
           List.of(
               CollectionsGrpc.getServiceDescriptor(),
               PointsGrpc.getServiceDescriptor(),
               SnapshotsGrpc.getServiceDescriptor(),
               QdrantGrpc.getServiceDescriptor(),
-              grpc.health.v1.HealthGrpc.getServiceDescriptor()));
+              StorageReadGrpc.getServiceDescriptor(),
+              HealthGrpc.getServiceDescriptor()));
 
   @Test
   void describesEveryFieldOfTheWire() throws IOException {
@@ -62,8 +67,69 @@ class WireFilesTest {
     assertThat(watch.isClientStreaming()).isFalse();
   }
 
+  @Test
+  void declaresEverythingThatTheOfficialClientDeclares() {
+    var theirs =
+        List.of(
+            io.qdrant.client.grpc.JsonWithInt.getDescriptor(),
+            io.qdrant.client.grpc.Common.getDescriptor(),
+            io.qdrant.client.grpc.Collections.getDescriptor(),
+            io.qdrant.client.grpc.CollectionsService.getDescriptor(),
+            io.qdrant.client.grpc.Points.getDescriptor(),
+            io.qdrant.client.grpc.PointsService.getDescriptor(),
+            io.qdrant.client.grpc.SnapshotsService.getDescriptor(),
+            io.qdrant.client.grpc.StorageReadService.getDescriptor(),
+            io.qdrant.client.grpc.QdrantOuterClass.getDescriptor(),
+            grpc.health.v1.HealthCheck.getDescriptor());
+    for (var file : theirs) {
+      var missing = declarations(file);
+      assertThat(missing).isNotEmpty();
+      missing.removeAll(declarations(files.named(file.getName()).orElseThrow()));
+      assertThat(missing).as(file.getName()).isEmpty();
+    }
+  }
+
+  /** Returns one line per method, message, field and enum value, with all that affects the wire. */
+  private static Set<String> declarations(FileDescriptor file) {
+    var lines = new HashSet<String>();
+    for (var service : file.getServices()) {
+      for (var method : service.getMethods()) {
+        lines.add(
+            line(
+                method.getFullName(),
+                method.getInputType().getFullName(),
+                method.getOutputType().getFullName(),
+                method.isClientStreaming(),
+                method.isServerStreaming()));
+      }
+    }
+    for (var message : messages(file.getMessageTypes()).toList()) {
+      lines.add(message.getFullName());
+      for (var field : message.getFields()) {
+        var oneof = field.getContainingOneof();
+        lines.add(
+            line(
+                field.getFullName(),
+                field.getNumber(),
+                field.getType(),
+                field.toProto().getTypeName(),
+                field.isRepeated(),
+                field.isPacked(),
+                oneof == null ? "" : oneof.getName()));
+      }
+    }
+    enums(file)
+        .flatMap(type -> type.getValues().stream())
+        .forEach(value -> lines.add(line(value.getFullName(), value.getNumber())));
+    return lines;
+  }
+
+  private static String line(Object... parts) {
+    return List.of(parts).toString();
+  }
+
   private static List<String> wire() throws IOException {
-    try (var in = WireFilesTest.class.getResourceAsStream("/wire.txt")) {
+    try (var in = ProtoFilesTest.class.getResourceAsStream("/wire.txt")) {
       return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .toList();
@@ -99,7 +165,7 @@ class WireFilesTest {
   private static Stream<EnumDescriptor> enums(FileDescriptor file) {
     return Stream.concat(
         file.getEnumTypes().stream(),
-        file.getMessageTypes().stream().flatMap(message -> message.getEnumTypes().stream()));
+        messages(file.getMessageTypes()).flatMap(message -> message.getEnumTypes().stream()));
   }
 
   private static int checkMessage(

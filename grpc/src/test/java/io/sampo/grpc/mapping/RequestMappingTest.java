@@ -3,17 +3,10 @@ package io.sampo.grpc.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
-import com.google.protobuf.Parser;
 import com.google.protobuf.TextFormat;
-import io.qdrant.client.grpc.Collections;
-import io.qdrant.client.grpc.CollectionsGrpc;
-import io.qdrant.client.grpc.Points;
-import io.qdrant.client.grpc.PointsGrpc;
 import io.sampo.grpc.error.BadCall;
-import io.sampo.grpc.reflection.WireFiles;
+import io.sampo.proto.Collections;
+import io.sampo.proto.Points;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.schema.Datatype;
@@ -23,28 +16,20 @@ import io.sampo.storage.schema.QuantizationConfig;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Fields that a client of 1.19 sends and the message classes do not know, encoded by the complete
- * description of the wire.
- */
-class NewerFieldsTest {
-  private static final WireFiles FILES =
-      new WireFiles(
-          List.of(PointsGrpc.getServiceDescriptor(), CollectionsGrpc.getServiceDescriptor()));
-
+/** Maps requests that use fields which the official Java client lacks. */
+class RequestMappingTest {
   @Test
   void readsSliceAndPrefixConditions() throws Exception {
     var scroll =
-        as119(
-            Points.ScrollPoints.parser(),
-            "ScrollPoints",
+        TextFormat.parse(
             """
             collection_name: "c"
             filter {
               must { slice { total: 4 index: 3 } }
               must { field { key: "k" match { prefix: "ab" } } }
             }
-            """);
+            """,
+            Points.ScrollPoints.class);
     Rules.scroll(scroll);
     assertThat(Reads.scroll(scroll).filter())
         .isEqualTo(
@@ -56,10 +41,9 @@ class NewerFieldsTest {
   @Test
   void refusesASliceBeyondTheTotal() throws Exception {
     var scroll =
-        as119(
-            Points.ScrollPoints.parser(),
-            "ScrollPoints",
-            "collection_name: 'c' filter { must { slice { total: 4 index: 4 } } }");
+        TextFormat.parse(
+            "collection_name: 'c' filter { must { slice { total: 4 index: 4 } } }",
+            Points.ScrollPoints.class);
     assertThatThrownBy(() -> Rules.scroll(scroll))
         .isInstanceOf(BadCall.class)
         .hasMessageContaining("Slice index must be less than the total number of slices");
@@ -68,10 +52,9 @@ class NewerFieldsTest {
   @Test
   void readsTheCorpusOfAnIdfSearch() throws Exception {
     var query =
-        as119(
-            Points.QueryPoints.parser(),
-            "QueryPoints",
-            "params { idf { corpus { must { field { key: 'k' match { integer: 1 } } } } } }");
+        TextFormat.parse(
+            "params { idf { corpus { must { field { key: 'k' match { integer: 1 } } } } } }",
+            Points.QueryPoints.class);
     assertThat(Queries.query(query).params().idfCorpus())
         .isEqualTo(Filter.must(Condition.Field.match("k", new Condition.Match.Int(1))));
   }
@@ -79,9 +62,7 @@ class NewerFieldsTest {
   @Test
   void readsPlacementsAndTheNewestDatatype() throws Exception {
     var create =
-        as119(
-            Collections.CreateCollection.parser(),
-            "CreateCollection",
+        TextFormat.parse(
             """
             collection_name: "c"
             vectors_config {
@@ -90,7 +71,8 @@ class NewerFieldsTest {
             hnsw_config { memory: Pinned }
             quantization_config { scalar { type: Int8 memory: Cached } }
             payload { memory: Cached }
-            """);
+            """,
+            Collections.CreateCollection.class);
     CollectionRules.create(create);
     var settings = CollectionSettings.create(create);
     var params = settings.vectors().byName().values().iterator().next();
@@ -105,14 +87,13 @@ class NewerFieldsTest {
   @Test
   void refusesPinnedVectorsAndPayload() throws Exception {
     var create =
-        as119(
-            Collections.CreateCollection.parser(),
-            "CreateCollection",
+        TextFormat.parse(
             """
             collection_name: "c"
             vectors_config { params { size: 4 distance: Dot memory: Pinned } }
             payload { memory: Pinned }
-            """);
+            """,
+            Collections.CreateCollection.class);
     assertThatThrownBy(() -> CollectionRules.create(create))
         .hasMessageContaining(
             "vectors_config.config.memory: `pinned` memory placement is not supported for dense"
@@ -138,29 +119,14 @@ class NewerFieldsTest {
                 + " stopwords { languages: 'english' custom: 'x' } }")) {
       var type = text.substring(0, text.indexOf('_'));
       var create =
-          as119(
-              Points.CreateFieldIndexCollection.parser(),
-              "CreateFieldIndexCollection",
+          TextFormat.parse(
               "field_type: FieldType%s field_index_params { %s }"
-                  .formatted(Character.toUpperCase(type.charAt(0)) + type.substring(1), text));
+                  .formatted(Character.toUpperCase(type.charAt(0)) + type.substring(1), text),
+              Points.CreateFieldIndexCollection.class);
       FieldSchema schema = FieldSchemas.schema(create);
       assertThat(FieldSchemas.params(schema))
           .as(text)
-          .isEqualTo(as119(Collections.PayloadIndexParams.parser(), "PayloadIndexParams", text));
+          .isEqualTo(TextFormat.parse(text, Collections.PayloadIndexParams.class));
     }
-  }
-
-  /** A message written as a client of 1.19 would and read by the classes of 1.18. */
-  private static <T extends Message> T as119(Parser<T> parser, String type, String text)
-      throws TextFormat.ParseException, InvalidProtocolBufferException {
-    var descriptor =
-        FILES.all().stream()
-            .map(file -> file.findMessageTypeByName(type))
-            .filter(found -> found != null)
-            .findFirst()
-            .orElseThrow();
-    var message = DynamicMessage.newBuilder(descriptor);
-    TextFormat.merge(text, message);
-    return parser.parseFrom(message.build().toByteArray());
   }
 }
