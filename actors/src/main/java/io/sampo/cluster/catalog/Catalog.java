@@ -12,8 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The metadata as this peer knows them: served at once after a start, and never behind what was
- * acknowledged to a caller of this peer. Any thread reads; one publishes, what is durable.
+ * This peer's copy of the catalog. It is available immediately at startup and includes every change
+ * acknowledged to this peer's callers. Any thread may read; a single thread publishes committed
+ * states.
  */
 public final class Catalog {
   private final List<Consumer<CatalogState>> listeners = new CopyOnWriteArrayList<>();
@@ -27,7 +28,7 @@ public final class Catalog {
     this(state, SystemScheduler.INSTANCE);
   }
 
-  /** In another time than that of this process. */
+  /** Creates a catalog with a custom scheduler, for simulations. */
   public Catalog(CatalogState state, Scheduler scheduler) {
     this.state = state;
     this.scheduler = scheduler;
@@ -37,17 +38,20 @@ public final class Catalog {
     return state;
   }
 
-  /** Is told of every state after the present one, on the thread that publishes it. */
+  /** Registers a listener for every later state. It runs on the publishing thread. */
   public void listen(Consumer<CatalogState> listener) {
     listeners.add(listener);
   }
 
-  /** The same for those states alone in which a collection has come, changed or gone. */
+  /** Registers a listener for the states in which a collection was created, changed or deleted. */
   public void listenToCollections(Consumer<CatalogState> listener) {
     collectionListeners.add(listener);
   }
 
-  /** Makes the state visible. One that has nothing new is ignored. */
+  /**
+   * Publishes a state. An older state is ignored, and listeners are notified only if the index
+   * advances.
+   */
   public void publish(CatalogState next) {
     var before = state;
     if (next.index() < before.index()) {
@@ -67,7 +71,7 @@ public final class Catalog {
     }
   }
 
-  /** Completes when the state is as asked; fails with a {@code TimeoutException}. */
+  /** Completes when the state satisfies the condition, or fails with a {@code TimeoutException}. */
   public CompletionStage<Void> await(Predicate<CatalogState> condition, Duration limit) {
     var met = new CompletableFuture<Void>();
     Consumer<CatalogState> listener =
@@ -81,7 +85,7 @@ public final class Catalog {
     return scheduler.within(limit, met).whenComplete((_, _) -> listeners.remove(listener));
   }
 
-  /** Completes when the state has that index; fails with a {@code TimeoutException}. */
+  /** Completes when the catalog reaches {@code index}, or fails with a {@code TimeoutException}. */
   public CompletionStage<Void> await(long index, Duration limit) {
     if (state.index() >= index) {
       return CompletableFuture.completedFuture(null);

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What one command led to; happens as a whole. A refusal may come with events: those of the alias
- * actions before the one that failed.
+ * The events and outcome of one command, applied atomically. A rejected command can still have
+ * events: the alias actions before the one that failed.
  */
 public record CatalogChange(UUID command, List<CatalogEvent> events, Outcome outcome) {
   public CatalogChange {

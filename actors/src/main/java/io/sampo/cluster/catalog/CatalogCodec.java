@@ -26,9 +26,9 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON form of metadata, their events and commands, for the log, the copy on disk and messages
- * between peers. Members that a later version added are ignored by an earlier one; types are told
- * apart by a member {@code kind}, whose values are part of the format.
+ * The JSON codec for catalog state, events and commands in the log, on disk and between peers.
+ * Unknown fields are ignored for forward compatibility. A {@code kind} field identifies subtypes,
+ * and its values are part of the format.
  */
 public final class CatalogCodec {
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
@@ -38,7 +38,7 @@ public final class CatalogCodec {
 
   private CatalogCodec() {}
 
-  /** A mapper that knows all types of the catalog, for forms that contain them. */
+  /** Returns a mapper that supports all catalog types, for messages that embed them. */
   public static ObjectMapper newMapper() {
     var mapper =
         JsonMapper.builder(factory())
@@ -70,13 +70,15 @@ public final class CatalogCodec {
   }
 
   /**
-   * Reads whatever it writes. Jackson's defaults do not: they limit the length of names and
-   * strings, fail on names with colliding hashes, and parse bytes with a parser that rejects an
-   * escaped surrogate pair in a name. Without canonical names Jackson parses characters instead.
+   * Returns a factory that can read everything it writes. Jackson's defaults limit the length of
+   * names and strings, fail on names with colliding hashes, and use a byte parser that rejects an
+   * escaped surrogate pair in a name. Disabling name canonicalization selects the character parser
+   * instead.
    */
   private static JsonFactory factory() {
     return JsonFactory.builder()
-        .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8) // earlier builds read bytes
+        // older releases use the byte parser
+        .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
         .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
         .streamReadConstraints(
             StreamReadConstraints.builder()
@@ -86,7 +88,7 @@ public final class CatalogCodec {
         .build();
   }
 
-  /** Reads the values in a collection's metadata as those of a payload are read. */
+  /** Deserializes the values of a collection's metadata with the same rules as payload values. */
   private static final class UserValue extends JsonDeserializer<Object> {
     @Override
     public @Nullable Object deserialize(JsonParser json, DeserializationContext context)
@@ -95,7 +97,7 @@ public final class CatalogCodec {
     }
   }
 
-  /** Forms of ids, paths and refusals, for other mappers. */
+  /** Returns the Jackson module for ids, paths and errors, for use in other mappers. */
   public static Module values() {
     return new ValueForms();
   }
@@ -157,7 +159,7 @@ public final class CatalogCodec {
         new NamedType(CatalogCommand.SetKey.class, "set_key"));
   }
 
-  /** The value as that type; a sealed type's form names its kind. */
+  /** Serializes a value as the given type. Sealed types include their {@code kind}. */
   public static byte[] write(Object value, Class<?> as) {
     try {
       return JSON.writerFor(as).writeValueAsBytes(value);
@@ -167,9 +169,9 @@ public final class CatalogCodec {
   }
 
   /**
-   * Reads what {@link #write} made of that type.
+   * Deserializes the output of {@link #write}.
    *
-   * @throws UncheckedIOException if it is something else
+   * @throws UncheckedIOException if the input is malformed
    */
   public static <T> T read(byte[] bytes, Class<T> as) {
     try {

@@ -16,13 +16,13 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What can be asked of the metadata. */
+/** A request to change the cluster's catalog, which the coordinator validates and commits. */
 public sealed interface CatalogCommand {
   /**
-   * Make a collection.
+   * Creates a collection.
    *
-   * @param placement peers of each shard, fixed by who asks
-   * @param initial state of the new replicas
+   * @param placement the peers of each shard, chosen by the sender
+   * @param initial the state of the new replicas
    */
   record CreateCollection(
       String name,
@@ -32,147 +32,148 @@ public sealed interface CatalogCommand {
       ReplicaState initial)
       implements CatalogCommand {}
 
-  /** Merge a change into a collection's configuration; may be named by an alias. */
+  /** Merges a change into a collection's configuration. The name may be an alias. */
   record UpdateCollection(String name, CollectionDiff diff) implements CatalogCommand {}
 
-  /** Delete a collection; aliases are not resolved. */
+  /** Deletes a collection. Aliases are not resolved. */
   record DeleteCollection(String name) implements CatalogCommand {}
 
-  /** Run the actions in order; the first that fails ends it and the earlier ones stay. */
+  /** Applies alias actions in order. Stops at the first failure without undoing earlier actions. */
   record ChangeAliases(List<AliasAction> actions) implements CatalogCommand {}
 
-  /** Register a payload index. */
+  /** Adds a payload index to a collection's schema. */
   record CreateIndex(String collection, JsonPath field, FieldSchema schema)
       implements CatalogCommand {}
 
-  /** Forget a payload index. */
+  /** Removes a payload index from a collection's schema. */
   record DropIndex(String collection, JsonPath field) implements CatalogCommand {}
 
-  /** Register a named vector. */
+  /** Adds a named vector to a collection. */
   record CreateVector(String collection, String name, NewVector vector) implements CatalogCommand {}
 
-  /** Forget a named vector. */
+  /** Removes a named vector from a collection. */
   record DropVector(String collection, String name) implements CatalogCommand {}
 
   /**
-   * Make a shard key with its shards.
+   * Creates a shard key with its shards.
    *
-   * @param placement peers of each shard, fixed by who asks
-   * @param initial state of the new replicas
+   * @param placement the peers of each shard, chosen by the sender
+   * @param initial the state of the new replicas
    */
   record CreateShardKey(
       String collection, ShardKey key, List<List<PeerId>> placement, ReplicaState initial)
       implements CatalogCommand {}
 
-  /** Delete a shard key with its shards and all points in them. */
+  /** Deletes a shard key with its shards and their points. */
   record DropShardKey(String collection, ShardKey key) implements CatalogCommand {}
 
   /**
-   * Give replicas another state; those that are not in the state given are left alone.
+   * Changes the state of a peer's replicas, as a compare-and-set on each.
    *
-   * @param collection identity of the collection
-   * @param from the state they must be in
+   * @param collection the collection's id
+   * @param from the expected state; replicas in another state are skipped
    */
   record SetReplicaStates(
       UUID collection, List<ShardId> shards, PeerId peer, ReplicaState from, ReplicaState to)
       implements CatalogCommand {}
 
   /**
-   * Declare a replica Dead that lacks a write.
+   * Marks a replica that missed a write as Dead.
    *
-   * @param from the state it must be in
-   * @param by the peer that says so; one that has a replica itself must have a good one
+   * @param from the replica's expected state
+   * @param by the reporting peer; if it has a replica of the shard, that replica must be in sync
    */
   record DeclareDead(UUID collection, ShardId shard, PeerId peer, ReplicaState from, PeerId by)
       implements CatalogCommand {}
 
   /**
-   * Bring a replica up, or up to date, from another.
+   * Starts a transfer that creates or updates a replica from another one.
    *
-   * @param collection identity of the collection
-   * @param sync whether the source stays
+   * @param collection the collection's id
+   * @param sync true to retain the source; false to move the replica
    */
   record StartTransfer(
       UUID collection, ShardId shard, PeerId from, PeerId to, boolean sync, TransferMethod method)
       implements CatalogCommand {}
 
   /**
-   * Bring a Dead replica back, where the limits allow another transfer.
+   * Starts recovering a Dead replica, if the transfer limits allow it.
    *
-   * @param collection identity of the collection
-   * @param from whose replica is complete
-   * @param policy {@code null} = the default, which coordinators of earlier builds keep in any case
+   * @param collection the collection's id
+   * @param from a peer with an in-sync replica
+   * @param policy {@code null} means the default, which older coordinators always use
    */
   record RecoverReplica(
       UUID collection, ShardId shard, PeerId from, PeerId to, @Nullable TransferPolicy policy)
       implements CatalogCommand {}
 
   /**
-   * Give a shard that has one replica some points of another one.
+   * Starts copying matching points into another shard that has a single replica.
    *
-   * @param filter in the form in which peers tell each other
+   * @param filter the filter in the peer wire format
    */
   record CopyPoints(
       UUID collection, ShardId shard, PeerId from, ShardId toShard, PeerId to, String filter)
       implements CatalogCommand {}
 
-  /** Let the target of a transfer take part in writes. */
+  /** Makes a transfer's target Partial, so that it receives live writes. */
   record OpenTransfer(UUID collection, long number) implements CatalogCommand {}
 
-  /** End a transfer: its target is complete. */
+  /** Completes a transfer and makes its target Active. */
   record FinishTransfer(UUID collection, long number) implements CatalogCommand {}
 
-  /** End a transfer: its target is Dead, or gone if it was to replace the source. */
+  /** Aborts a transfer. Its target becomes Dead, or is removed if the transfer was a move. */
   record AbortTransfer(UUID collection, long number, String why) implements CatalogCommand {}
 
-  /** End a transfer and begin another between the same replicas. */
+  /** Restarts a transfer between the same replicas with another method. */
   record ReplaceTransfer(UUID collection, long number, TransferMethod method)
       implements CatalogCommand {}
 
   /**
-   * Change the number of shards of a collection or a shard key by one.
+   * Starts adding or removing one shard of a collection or shard key.
    *
-   * @param uuid the name that clients know it by
-   * @param up whether there will be one more
+   * @param uuid the operation's client-visible id
+   * @param up true to add a shard
    * @param key {@code null} with automatic sharding
-   * @param peers that get the new shard; else the one that is named for it
+   * @param peers the peers for the new shard or, when scaling down, the peer reported for the
+   *     operation
    */
   record StartResharding(
       UUID collection, UUID uuid, boolean up, @Nullable ShardKey key, List<PeerId> peers)
       implements CatalogCommand {}
 
   /**
-   * Go on with a resharding to another stage, or go back.
+   * Moves a resharding to another stage, forward or back.
    *
-   * @param since index of the event that led to the stage before, which is to be the present one
+   * @param since the event index at which the expected current stage began
    */
   record AdvanceResharding(UUID collection, long number, long since, ReshardingStage to)
       implements CatalogCommand {}
 
-  /** End a resharding of which nothing is left to do. */
+  /** Ends a resharding whose work is done. */
   record EndResharding(UUID collection, long number) implements CatalogCommand {}
 
   /**
-   * Give a resharding up.
+   * Aborts a resharding.
    *
-   * @param number 0 = whichever goes on
+   * @param number the resharding's number, or 0 for the running one
    */
   record AbortResharding(UUID collection, long number, String why) implements CatalogCommand {}
 
-  /** Remove a replica; never the last complete one. */
+  /** Removes a replica, unless it is the last Active one. */
   record DropReplica(UUID collection, ShardId shard, PeerId peer) implements CatalogCommand {}
 
   /**
-   * Begin a shard anew on a peer, as a Partial replica, where no other peer has a complete one.
-   * What is left of it elsewhere is Dead.
+   * Recreates a lost shard as a Partial replica on a peer, and marks its other replicas Dead.
+   * Rejected if another peer has an in-sync replica.
    *
-   * @param collection identity of the collection
+   * @param collection the collection's id
    */
   record ReviveShard(UUID collection, ShardId shard, PeerId peer) implements CatalogCommand {}
 
-  /** Remove a peer and its replicas; one that holds replicas only by force. */
+  /** Removes a peer. A peer that hosts replicas requires {@code force}, which drops them. */
   record RemovePeer(PeerId peer, boolean force) implements CatalogCommand {}
 
-  /** Set a key of the cluster metadata; without a value, remove it. */
+  /** Sets a cluster metadata key, or removes it if the value is null. */
   record SetKey(String key, @Nullable String json) implements CatalogCommand {}
 }

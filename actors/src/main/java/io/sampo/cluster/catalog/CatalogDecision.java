@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What a command leads to: events, and the answer once they are committed. A refusal may follow
- * events: those of the alias actions before the one that failed.
+ * The coordinator's decision on a command: the events to commit and the result to return
+ * afterwards. A rejection can still have events: the alias actions before the one that failed.
  */
 public record CatalogDecision(
     List<CatalogEvent> events, boolean result, Optional<Refusal> refusal) {
@@ -15,7 +15,7 @@ public record CatalogDecision(
     events = List.copyOf(events);
   }
 
-  /** The change to persist for it. */
+  /** Returns the change to persist for this decision. */
   public CatalogChange change(UUID command) {
     return new CatalogChange(command, events, new Outcome(result, refusal.orElse(null)));
   }

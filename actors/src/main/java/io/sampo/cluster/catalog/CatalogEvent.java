@@ -7,18 +7,18 @@ import io.sampo.storage.schema.FieldSchema;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** What happened to the metadata. {@code index} numbers the events without gaps from 1. */
+/** A committed change to the catalog. {@code index} numbers events consecutively from 1. */
 public sealed interface CatalogEvent {
   long index();
 
-  /** A collection was made with its shards. */
+  /** A collection was created with its shards. */
   record CollectionCreated(long index, CollectionEntry entry) implements CatalogEvent {}
 
-  /** Its configuration was replaced. */
+  /** A collection's configuration was replaced. */
   record CollectionReconfigured(long index, String collection, CollectionConfig config)
       implements CatalogEvent {}
 
-  /** It was deleted with its aliases. */
+  /** A collection was deleted with its aliases. */
   record CollectionDeleted(long index, String collection) implements CatalogEvent {}
 
   /** A payload index was added or replaced. */
@@ -28,7 +28,7 @@ public sealed interface CatalogEvent {
   /** A payload index was dropped. */
   record IndexDropped(long index, String collection, String field) implements CatalogEvent {}
 
-  /** A shard key was made with its shards, replicas by shard and peer. */
+  /** A shard key was created; {@code shards} holds the replica states by shard and peer. */
   record ShardKeyCreated(
       long index,
       String collection,
@@ -36,51 +36,51 @@ public sealed interface CatalogEvent {
       SortedMap<Integer, Map<Long, ReplicaState>> shards)
       implements CatalogEvent {}
 
-  /** A shard key is gone, with its shards and their transfers. */
+  /** A shard key was deleted with its shards and their transfers. */
   record ShardKeyDropped(long index, String collection, ShardKey key) implements CatalogEvent {}
 
-  /** An alias points at a collection now. */
+  /** An alias was created or pointed at another collection. */
   record AliasSet(long index, String alias, String collection) implements CatalogEvent {}
 
-  /** An alias is gone. */
+  /** An alias was deleted. */
   record AliasRemoved(long index, String alias) implements CatalogEvent {}
 
-  /** A replica has another state. */
+  /** A replica's state changed. */
   record ReplicaStateSet(long index, String collection, int shard, long peer, ReplicaState state)
       implements CatalogEvent {}
 
-  /** A transfer goes on; its target is in the state of its method. */
+  /** A transfer started, and its target entered the initial state of the transfer method. */
   record TransferStarted(long index, String collection, TransferEntry transfer)
       implements CatalogEvent {}
 
-  /** A transfer is over and its target complete; the source of a move is gone. */
+  /** A transfer finished and its target became Active. The source of a move was removed. */
   record TransferFinished(long index, String collection, long number) implements CatalogEvent {}
 
-  /** A transfer is over and its target Dead; the target of a move is gone. */
+  /** A transfer was aborted and its target became Dead. The target of a move was removed. */
   record TransferAborted(long index, String collection, long number) implements CatalogEvent {}
 
   /**
-   * The number of shards changes.
+   * Resharding started.
    *
-   * @param replicas of the shard that is added, by peer
+   * @param replicas the replica states of the added shard, by peer
    */
   record ReshardingStarted(
       long index, String collection, ReshardingEntry resharding, Map<Long, ReplicaState> replicas)
       implements CatalogEvent {}
 
-  /** A resharding is in another stage. */
+  /** Resharding entered another stage. */
   record ReshardingAdvanced(long index, String collection, ReshardingStage stage)
       implements CatalogEvent {}
 
-  /** A resharding is over, and the shard gone that is not needed. */
+  /** Resharding ended, and any shard that is not needed was removed. */
   record ReshardingEnded(long index, String collection) implements CatalogEvent {}
 
-  /** A peer belongs to the cluster no more; its replicas are gone. */
+  /** A peer was removed from the cluster with its replicas. */
   record PeerRemoved(long index, long peer) implements CatalogEvent {}
 
-  /** A key of the cluster metadata has another value. */
+  /** A cluster metadata key was set. */
   record KeySet(long index, String key, String json) implements CatalogEvent {}
 
-  /** A key of the cluster metadata is gone. */
+  /** A cluster metadata key was removed. */
   record KeyRemoved(long index, String key) implements CatalogEvent {}
 }

@@ -53,17 +53,20 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The rules of the metadata, as pure functions. */
+/**
+ * The catalog's state machine as pure functions: commands are decided into events, and events
+ * evolve the state.
+ */
 public final class CatalogMachine {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogMachine.class);
 
   private CatalogMachine() {}
 
   /**
-   * What the command leads to. One that would give a replica a state that cannot follow its own is
-   * a bug of whoever sent it, and refused.
+   * Decides a command. One that would cause an illegal replica state transition is a bug in its
+   * sender and is rejected.
    *
-   * @param maxCollections how many collections there may be
+   * @param maxCollections the limit on the number of collections
    */
   public static CatalogDecision decide(
       CatalogState state, CatalogCommand command, long maxCollections) {
@@ -259,7 +262,7 @@ public final class CatalogMachine {
     return event instanceof AliasSet || event instanceof AliasRemoved;
   }
 
-  /** The same as one by one, with one copy of the aliases for thousands of them. */
+  /** Applies a batch of alias events, copying the alias map only once. */
   private static CatalogState evolveAliases(CatalogState state, List<CatalogEvent> events) {
     var aliases = new TreeMap<>(state.aliases());
     for (var event : events) {
@@ -272,7 +275,7 @@ public final class CatalogMachine {
     return state.withAliases(aliases, events.size());
   }
 
-  /** The state after the change. */
+  /** Applies a change's events and records its outcome. */
   public static CatalogState evolve(CatalogState state, CatalogChange change) {
     var now = state;
     var events = change.events();
@@ -288,7 +291,7 @@ public final class CatalogMachine {
     return now.withOutcomes(now.outcomes().with(change.command(), change.outcome()));
   }
 
-  /** Events that the state has seen are skipped; a gap throws. */
+  /** Applies one event. An already applied event is skipped, and a gap in the indexes throws. */
   public static CatalogState evolve(CatalogState state, CatalogEvent event) {
     if (event.index() <= state.index()) {
       return state;

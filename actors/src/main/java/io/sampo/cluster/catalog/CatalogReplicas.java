@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The catalog as replicas need to know it. */
+/** Adapts the catalog to the view of committed replica states that the shard actors need. */
 public record CatalogReplicas(Catalog catalog) implements AgreedReplicas {
   @Override
   public long index() {
@@ -56,7 +56,10 @@ public record CatalogReplicas(Catalog catalog) implements AgreedReplicas {
         .orElse(_ -> false);
   }
 
-  /** A shard owns most in the ring that lacks the one which comes or goes. */
+  /**
+   * Returns a test for points that cannot belong to the shard. During resharding it uses the ring
+   * without the added or removed shard, in which other shards own the most.
+   */
   private static Predicate<PointId> foreign(CollectionEntry entry, ShardId shard) {
     var change = entry.resharding();
     var ring =

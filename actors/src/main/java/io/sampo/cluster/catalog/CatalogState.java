@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * All metadata that the coordinator writes, at one point of their history. Immutable.
+ * An immutable version of the catalog: all metadata that the coordinator writes.
  *
- * @param index number of events that led here
- * @param collections by name
- * @param aliases from alias to collection name
- * @param keys free-form cluster metadata, values as JSON text
- * @param outcomes what became of the latest commands
+ * @param index the number of events applied
+ * @param collections the collections by name
+ * @param aliases alias to collection name
+ * @param keys free-form cluster metadata, with values as JSON text
+ * @param outcomes the results of recent commands, for deduplication
  */
 public record CatalogState(
     long index,
@@ -31,12 +31,12 @@ public record CatalogState(
     keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
   }
 
-  /** The collection of that name or alias. */
+  /** Looks up a collection by name or alias. */
   public Optional<CollectionEntry> resolve(String nameOrAlias) {
     return Optional.ofNullable(collections.get(aliases.getOrDefault(nameOrAlias, nameOrAlias)));
   }
 
-  /** The collection that has that identity, whatever its name is. */
+  /** Looks up a collection by id. */
   public Optional<CollectionEntry> collection(UUID uuid) {
     return collections.values().stream().filter(entry -> entry.uuid().equals(uuid)).findFirst();
   }
@@ -61,7 +61,7 @@ public record CatalogState(
     return new CatalogState(index + 1, changed, aliases, keys, outcomes);
   }
 
-  /** After so many events that led to these. */
+  /** Returns the state with new aliases and the index advanced by {@code events}. */
   CatalogState withAliases(SortedMap<String, String> changed, int events) {
     return new CatalogState(index + events, collections, changed, keys, outcomes);
   }

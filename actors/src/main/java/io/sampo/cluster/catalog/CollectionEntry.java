@@ -23,19 +23,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection as all peers know it.
+ * A collection's entry in the catalog.
  *
- * @param uuid identity of this life of the collection
+ * @param uuid the collection's id, which differs if the name is reused
  * @param indexes payload indexes by path
- * @param shards replicas by shard and peer
- * @param transfers those that go on
- * @param keys shard keys in the order in which they were made; none without custom sharding
- * @param lastKeyed the highest number that a shard of a key ever had; none is given twice, as peers
- *     that were away may still hold what was dropped
- * @param resharding the change of the number of shards that goes on; {@code null} = none does
- * @param ring the number of the resharding that led to the shards among which writes are divided
- *     now; 0 = those that the collection or its keys began with
- * @param lastResharding the number of the last one that began, also if it was given up; 0 = none
+ * @param shards replica states by shard and peer
+ * @param transfers the running transfers
+ * @param keys the shard keys in creation order; empty without custom sharding
+ * @param lastKeyed the highest shard id ever assigned to a key; ids are never reused, because
+ *     offline peers may still store dropped shards
+ * @param resharding the running resharding, or {@code null}
+ * @param ring the number of the resharding that produced the current write hash ring; 0 for the
+ *     original ring
+ * @param lastResharding the number of the last resharding started, even if aborted; 0 if none
  */
 public record CollectionEntry(
     String name,
@@ -49,7 +49,7 @@ public record CollectionEntry(
     @Nullable ReshardingEntry resharding,
     long ring,
     long lastResharding) {
-  /** Without what came with resharding. */
+  /** Creates an entry that has never been resharded. */
   public CollectionEntry(
       String name,
       UUID uuid,
@@ -63,9 +63,9 @@ public record CollectionEntry(
   }
 
   public CollectionEntry {
-    // Metadata of builds without transfers have none.
+    // Metadata from older releases lacks transfers.
     transfers = transfers == null ? List.of() : List.copyOf(transfers);
-    // Nor have metadata of builds without shard keys any.
+    // Metadata from older releases lacks shard keys.
     keys = keys == null ? List.of() : List.copyOf(keys);
     indexes = Map.copyOf(indexes);
     var copy = new TreeMap<Integer, Map<Long, ReplicaState>>();
@@ -84,22 +84,22 @@ public record CollectionEntry(
     return new ReplicaId(uuid, shard);
   }
 
-  /** State of that peer's replica of that shard, if it is to have one. */
+  /** Returns the state of a peer's replica of a shard, if it has one. */
   public Optional<ReplicaState> stateAt(PeerId peer, ShardId shard) {
     return Optional.ofNullable(shards.getOrDefault(shard.value(), Map.of()).get(peer.value()));
   }
 
-  /** Whether points are routed by shard keys. */
+  /** Returns true if the collection uses custom sharding. */
   public boolean isKeyed() {
     return config.params().shardingMethod() == ShardingMethod.CUSTOM;
   }
 
-  /** That shard key and its shards. */
+  /** Looks up a shard key and its shards. */
   public Optional<KeyEntry> key(ShardKey key) {
     return keys.stream().filter(known -> known.key().equals(key)).findFirst();
   }
 
-  /** The shard key to which that shard belongs. */
+  /** Returns the shard key of a shard. */
   public Optional<ShardKey> keyOf(ShardId shard) {
     return keys.stream()
         .filter(known -> known.shards().contains(shard.value()))
@@ -107,7 +107,7 @@ public record CollectionEntry(
         .findFirst();
   }
 
-  /** The shards of a new key come with it, or not at all. */
+  /** Adds a shard key together with its shards. */
   CollectionEntry withKey(ShardKey key, Map<Integer, Map<Long, ReplicaState>> added) {
     var all = new TreeMap<>(shards);
     all.putAll(added);
@@ -118,7 +118,7 @@ public record CollectionEntry(
         name, uuid, config, indexes, all, transfers, more, last, resharding, ring, lastResharding);
   }
 
-  /** Its shards and whatever was done with them go with it. */
+  /** Removes a shard key with its shards, transfers and resharding. */
   CollectionEntry withoutKey(ShardKey key) {
     var gone = key(key).map(KeyEntry::shards).orElse(List.of());
     var left = new TreeMap<>(shards);
@@ -140,7 +140,7 @@ public record CollectionEntry(
         lastResharding);
   }
 
-  /** With one more shard; with {@code key} among those of that key. */
+  /** Adds a shard, to {@code key} if one is given. */
   CollectionEntry withShard(int shard, Map<Long, ReplicaState> replicas, @Nullable ShardKey key) {
     var all = new TreeMap<>(shards);
     all.put(shard, replicas);
@@ -159,7 +159,7 @@ public record CollectionEntry(
             .toList());
   }
 
-  /** Whatever was done with the shard goes with it. */
+  /** Removes a shard and its transfers. */
   CollectionEntry withoutShard(int shard) {
     var left = new TreeMap<>(shards);
     left.remove(shard);
@@ -208,13 +208,13 @@ public record CollectionEntry(
         changed == null ? lastResharding : changed.number());
   }
 
-  /** Whether points are given to other shards now. */
+  /** Returns true while resharding or a point copy moves points between shards. */
   public boolean movesPoints() {
     return resharding != null
         || transfers.stream().anyMatch(transfer -> transfer.toShard() != null);
   }
 
-  /** Whether that shard has a replica that holds all acknowledged writes. */
+  /** Returns true if the shard has an active replica, which holds all acknowledged writes. */
   public boolean hasActive(ShardId shard) {
     return shards.getOrDefault(shard.value(), Map.of()).values().stream()
         .anyMatch(ReplicaState::isActive);
@@ -255,7 +255,7 @@ public record CollectionEntry(
     return with(config, indexes, changed, transfers);
   }
 
-  /** Whether that peer is to have a replica of some shard. */
+  /** Returns true if any replica is assigned to the peer. */
   public boolean isOn(long peer) {
     return shards.values().stream().anyMatch(replicas -> replicas.containsKey(peer));
   }
@@ -291,7 +291,8 @@ public record CollectionEntry(
   }
 
   /**
-   * Peers whose replica of that shard a transfer replaces, by the files or points of another one.
+   * Returns the peers whose replica of the shard is being replaced by a full transfer rather than a
+   * WAL delta.
    */
   public Set<PeerId> copiedAnew(ShardId shard) {
     return transfers.stream()
@@ -301,7 +302,7 @@ public record CollectionEntry(
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Whether another peer has all of that shard, or is just opening it as a new one. */
+  /** Returns true if another peer has an in-sync or Initializing replica of the shard. */
   public boolean isWholeBeside(PeerId peer, ShardId shard) {
     return shards.getOrDefault(shard.value(), Map.of()).entrySet().stream()
         .filter(replica -> replica.getKey() != peer.value())
@@ -309,12 +310,12 @@ public record CollectionEntry(
         .anyMatch(state -> state.isUpdateTruth() || state == ReplicaState.INITIALIZING);
   }
 
-  /** Whether no resharding has begun, gone on or ended between the two. */
+  /** Returns true if both entries have the same resharding state. */
   public boolean isDividedLike(CollectionEntry other) {
     return lastResharding == other.lastResharding && Objects.equals(resharding, other.resharding);
   }
 
-  /** Whether a transfer from another replica of that shard goes to that peer. */
+  /** Returns true if the peer is the target of a transfer from another replica of the shard. */
   public boolean isFilled(ShardId shard, PeerId peer) {
     return transfers.stream()
         .anyMatch(

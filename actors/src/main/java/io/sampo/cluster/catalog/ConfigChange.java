@@ -19,15 +19,15 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What becomes of a collection's configuration. */
+/** The result of applying a change to a collection's configuration. */
 sealed interface ConfigChange {
-  /** It is this now, perhaps what it was. */
+  /** The resulting configuration, which may equal the old one. */
   record Changed(CollectionConfig config) implements ConfigChange {}
 
-  /** It stays as it was. */
+  /** The change was rejected. */
   record Refused(Refusal why) implements ConfigChange {}
 
-  /** A PATCH: sections merge member by member, metadata key by key. */
+  /** Applies a PATCH request: sections are merged field by field, and metadata key by key. */
   static ConfigChange merge(CollectionConfig config, CollectionDiff diff) {
     var vectors = new LinkedHashMap<>(config.params().vectors().byName());
     if (diff.vectors() != null) {
@@ -157,7 +157,7 @@ sealed interface ConfigChange {
     return merged;
   }
 
-  /** A new vector; the same one again changes nothing. */
+  /** Adds a named vector. Adding an identical one again is a no-op. */
   static ConfigChange addVector(CollectionConfig config, String name, NewVector vector) {
     var params = config.params();
     var dense = params.vectors().byName().get(name);
@@ -205,7 +205,7 @@ sealed interface ConfigChange {
     return new Refused(new Refusal.BadInput(text));
   }
 
-  /** Without that vector; one that does not exist changes nothing. */
+  /** Removes a named vector, if it exists. */
   static ConfigChange dropVector(CollectionConfig config, String name) {
     var vectors = new LinkedHashMap<>(config.params().vectors().byName());
     var sparse = new LinkedHashMap<>(config.params().sparseVectors());

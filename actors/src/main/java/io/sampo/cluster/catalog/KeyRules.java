@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The rules of shard keys. */
+/** Validates and decides the commands that create and drop shard keys. */
 public final class KeyRules {
   private KeyRules() {}
 
-  /** Why that collection cannot get that key, if it cannot. */
+  /** Returns the error if the key cannot be created in the collection. */
   public static Optional<Refusal> refusesToCreate(CollectionEntry entry, ShardKey key) {
     if (!entry.isKeyed()) {
       return Optional.of(automatic());
@@ -30,7 +30,7 @@ public final class KeyRules {
                         .formatted(key.shown(), entry.name())));
   }
 
-  /** Why that key cannot have these replicas in that state at first, if it cannot. */
+  /** Returns the error if a new key's replicas cannot start in this state. */
   public static Optional<Refusal> refusesToBegin(ReplicaState asked) {
     return switch (asked) {
       case ACTIVE, PARTIAL -> Optional.empty();
@@ -50,7 +50,7 @@ public final class KeyRules {
     };
   }
 
-  /** The refusal of a key that would have no replicas. */
+  /** Returns the error for a key with an empty placement. */
   public static Refusal emptyPlacement(ShardKey key) {
     return new Refusal.BadRequest(
         "Sharding key %s placement cannot be empty. If you want to use random placement, do not"
@@ -58,7 +58,10 @@ public final class KeyRules {
             + " specify placement");
   }
 
-  /** The reference says the same whether the key is to be made or to be removed. */
+  /**
+   * Returns the error for a collection with automatic sharding. Qdrant uses the same text for
+   * create and drop.
+   */
   private static Refusal automatic() {
     return new Refusal.BadRequest("Shard Key cannot be created with Auto sharding method");
   }

@@ -6,47 +6,47 @@ import io.sampo.storage.schema.Memory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members that records got after their first release. They travel only where they say something, so
- * that what a released build has written stays as it is.
+ * A Jackson mix-in for fields added after a record's first release. They are omitted when unset, so
+ * that the JSON stays identical to that of older releases.
  */
 interface LaterMembers {
-  /** Of a transfer. */
+  /** The target shard of a transfer that copies points. */
   @JsonInclude(Include.NON_NULL)
   @Nullable Integer toShard();
 
-  /** Of a transfer. */
+  /** The filter of a transfer that copies points. */
   @JsonInclude(Include.NON_NULL)
   @Nullable String filter();
 
-  /** Of a text index. */
+  /** The scoring flag of a text index. */
   @JsonInclude(Include.NON_NULL)
   @Nullable Boolean scoring();
 
-  /** Of a collection's parameters. */
+  /** The id tracker's memory setting in a collection's parameters. */
   @JsonInclude(Include.NON_NULL)
   @Nullable Memory idTracker();
 
-  /** Of a collection's parameters. */
+  /** The creation time in a collection's parameters. */
   @JsonInclude(Include.NON_NULL)
   @Nullable Long createdMicros();
 
-  /** Of a collection. */
+  /** A collection's running resharding. */
   @JsonInclude(Include.NON_NULL)
   @Nullable ReshardingEntry resharding();
 
-  /** Of a collection. */
+  /** The version of a collection's write hash ring. */
   @JsonInclude(Include.NON_DEFAULT)
   long ring();
 
-  /** Of a collection. */
+  /** The number of a collection's last resharding. */
   @JsonInclude(Include.NON_DEFAULT)
   long lastResharding();
 
-  /** Of any payload index. */
+  /** The nested path of a payload index. */
   @JsonInclude(Include.NON_NULL)
   @Nullable String nested();
 
-  /** Of the order to bring a replica back. */
+  /** The transfer policy of a replica recovery command. */
   @JsonInclude(Include.NON_NULL)
   @Nullable TransferPolicy policy();
 }

@@ -4,8 +4,8 @@ import io.sampo.storage.model.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a command.
+ * The result of a catalog command.
  *
- * @param result what the caller gets where it is not refused
+ * @param result the value returned to the caller unless the command was rejected
  */
 public record Outcome(boolean result, @Nullable Refusal refusal) {}

@@ -6,11 +6,14 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What became of the latest commands, so that a command that is asked again is answered again and
- * not done again. Immutable; the oldest first.
+ * The results of recent commands, oldest first. They make commands idempotent: a retry gets the
+ * stored result instead of running again. Immutable.
  */
 public record Outcomes(List<Known> latest) {
-  /** More than can be waiting at once for longer than a command may take. */
+  /**
+   * The number of results retained; more than the commands that can complete while one is being
+   * retried.
+   */
   private static final int KEPT = 64;
 
   public static final Outcomes NONE = new Outcomes(List.of());
@@ -19,10 +22,10 @@ public record Outcomes(List<Known> latest) {
     latest = List.copyOf(latest);
   }
 
-  /** A command and its answer. */
+  /** A command id and its result. */
   public record Known(UUID command, Outcome outcome) {}
 
-  /** The answer to that command, if it is among the latest. */
+  /** Returns the result of a command, if it is still retained. */
   public Optional<Outcome> of(UUID command) {
     return latest.stream()
         .filter(known -> known.command().equals(command))

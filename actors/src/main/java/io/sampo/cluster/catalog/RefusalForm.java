@@ -4,12 +4,12 @@ import io.sampo.storage.model.Refusal;
 import java.time.Duration;
 
 /**
- * A refusal as it travels.
+ * The wire format of an error.
  *
- * @param kind its name in the format
- * @param what its text
- * @param more a second text, where the kind has one
- * @param millis a duration, where the kind has one
+ * @param kind the name of the error type
+ * @param what the message
+ * @param more a second text, for the kinds that have one
+ * @param millis a duration, for the kinds that have one
  */
 record RefusalForm(String kind, String what, String more, long millis) {
   static RefusalForm of(Refusal refusal) {
@@ -42,7 +42,7 @@ record RefusalForm(String kind, String what, String more, long millis) {
     return new RefusalForm(kind, what, "", 0);
   }
 
-  /** The refusal; one of a kind that a later version added is an internal error here. */
+  /** Decodes the error. An unknown kind from a newer release becomes an internal error. */
   Refusal refusal() {
     return switch (kind) {
       case "bad_input" -> new Refusal.BadInput(what);

@@ -18,11 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The rules of the states of replicas, and of their end. */
+/** Decides the commands that change replica states, drop replicas or recreate lost shards. */
 final class ReplicaRules {
   private ReplicaRules() {}
 
-  /** Replicas that are not in the state expected are left alone; the last source is kept. */
+  /**
+   * Changes replica states. Skips replicas in an unexpected state, and rejects deactivating a
+   * shard's last source.
+   */
   static CatalogDecision setStates(CatalogState state, SetReplicaStates set) {
     var found = TransferRules.entry(state, set.collection());
     if (found.isEmpty()) {
@@ -36,7 +39,7 @@ final class ReplicaRules {
         continue;
       }
       if (set.to() == ReplicaState.ACTIVE && entry.isFilled(shard, set.peer())) {
-        continue; // only its transfer knows when it has all
+        continue; // only its transfer may activate it
       }
       if (!set.to().isActive()
           && ReplicaSetRules.isLastSource(TransferRules.set(entry, shard), set.peer())) {
@@ -48,7 +51,7 @@ final class ReplicaRules {
       if (set.to() == ReplicaState.DEAD) {
         TransferRules.abortAll(state, entry, shard, set.peer(), events);
         if (isReplacement(entry, shard, set.peer())) {
-          continue; // it is gone with its move
+          continue; // aborting its move has removed it
         }
       }
       events.add(
@@ -62,7 +65,7 @@ final class ReplicaRules {
     return new CatalogDecision(events, !events.isEmpty(), Optional.empty());
   }
 
-  /** Whether that replica is only there to take the place of another. */
+  /** Returns true if the replica is the target of a move. */
   private static boolean isReplacement(CollectionEntry entry, ShardId shard, PeerId peer) {
     return entry.transfers().stream()
         .anyMatch(
@@ -72,7 +75,7 @@ final class ReplicaRules {
                     && !transfer.sync());
   }
 
-  /** Who lacks writes itself has no say about others. */
+  /** Marks a replica Dead, unless the reporting peer's own replica is out of sync. */
   static CatalogDecision declareDead(CatalogState state, DeclareDead dead) {
     var by =
         TransferRules.entry(state, dead.collection())
@@ -90,9 +93,8 @@ final class ReplicaRules {
   }
 
   /**
-   * A replica that goes ends all transfers in which it has a part. Peers of every release must read
-   * what follows: they know a replica that goes as the target of a move that is given up, here one
-   * from its own peer.
+   * Drops a replica and aborts its transfers. For compatibility with older peers, the drop is
+   * encoded as an aborted move from the peer to itself, which removes the target.
    */
   static CatalogDecision drop(CatalogState state, DropReplica drop) {
     var entry = TransferRules.entry(state, drop.collection()).orElse(null);
@@ -121,7 +123,8 @@ final class ReplicaRules {
   }
 
   /**
-   * Of two peers that begin at the same time the later one goes on: the other's replica is Dead.
+   * Recreates a lost shard. If two peers do so concurrently, the later one wins and the other's
+   * replica becomes Dead.
    */
   static CatalogDecision revive(CatalogState state, CatalogCommand.ReviveShard revive) {
     var shard = revive.shard();

@@ -5,15 +5,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the number of shards that goes on, as the metadata have it.
+ * A running resharding operation in the catalog.
  *
- * @param number index of the event that began it
- * @param uuid the name that clients know it by
- * @param peer the first that holds the shard
- * @param shard that is added or removed
- * @param key whose shards change; {@code null} with automatic sharding
- * @param up whether the shard is added
- * @param since index of the event that led to the stage
+ * @param number the index of the event that started it
+ * @param uuid its client-visible id
+ * @param peer the first peer that hosts the shard
+ * @param shard the shard being added or removed
+ * @param key the shard key being resharded; {@code null} with automatic sharding
+ * @param up true if the shard is added
+ * @param since the index of the event that began the current stage
  */
 public record ReshardingEntry(
     long number,
@@ -28,7 +28,7 @@ public record ReshardingEntry(
     return new ReshardingEntry(number, uuid, peer, shard, key, up, next, index);
   }
 
-  /** As the reference puts it into texts. */
+  /** Formats the operation as Qdrant does in error messages. */
   String shown() {
     return ("ReshardState { uuid: %s, peer_id: %s, shard_id: %d, shard_key: %s, direction: %s,"
             + " stage: %s }")
@@ -41,7 +41,7 @@ public record ReshardingEntry(
             stage.label());
   }
 
-  /** The same, shorter. */
+  /** Formats the operation's key (peer, shard and shard key) as Qdrant does. */
   String shownKeyed() {
     return "%s/%d/%s".formatted(Long.toUnsignedString(peer), shard, shownKey());
   }

@@ -18,14 +18,14 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of changes of the number of shards. */
+/** Validates, decides and applies the catalog's resharding commands. */
 public final class ReshardingRules {
-  /** As many as a new collection may have. */
+  /** The same limit as for a new collection. */
   private static final int MOST_SHARDS = 1024;
 
   private ReshardingRules() {}
 
-  /** Why no resharding can begin there, if none can. */
+  /** Returns the error if resharding cannot start. */
   public static Optional<Refusal> refusesToStart(
       CollectionEntry entry, boolean up, @Nullable ShardKey key) {
     var running = entry.resharding();
@@ -59,12 +59,12 @@ public final class ReshardingRules {
         .map(shard -> new Refusal.BadRequest("Shard " + shard + " has no active replica"));
   }
 
-  /** Why nothing can be done with a resharding that does not go on. */
+  /** Returns the error for a request that needs a running resharding. */
   public static Refusal notInProgress(CollectionEntry entry) {
     return new Refusal.BadRequest("resharding is not in progress for collection " + entry.name());
   }
 
-  /** The shards of that key, in ascending order. */
+  /** Returns the shards of a key, or of the whole collection if it is null, in ascending order. */
   public static List<ShardId> shards(CollectionEntry entry, @Nullable ShardKey key) {
     return key == null
         ? entry.shardIds()
@@ -107,7 +107,10 @@ public final class ReshardingRules {
             start.up() ? replicas(start) : Map.of()));
   }
 
-  /** Shards of keys never get a number again; with automatic sharding there are no gaps. */
+  /**
+   * Returns the new shard's id. Ids are never reused with custom sharding, and are contiguous with
+   * automatic sharding.
+   */
   private static int next(CollectionEntry entry) {
     int last = entry.shards().lastKey();
     return (entry.isKeyed() ? Math.max(last, entry.lastKeyed()) : last) + 1;
@@ -130,7 +133,7 @@ public final class ReshardingRules {
         .filter(entry -> entry.resharding() != null && entry.resharding().number() == number);
   }
 
-  /** What has been done already is no failure of whoever says so again. */
+  /** Advances the stage. Idempotent: a repeated or outdated command succeeds without effect. */
   static CatalogDecision advance(CatalogState state, AdvanceResharding advance) {
     return running(state, advance.collection(), advance.number())
         .filter(
@@ -147,7 +150,7 @@ public final class ReshardingRules {
         .orElseGet(() -> CatalogDecision.accept(false));
   }
 
-  /** Whether a new shard can have points. */
+  /** Returns false if a shard being added has no active replica to receive points. */
   private static boolean hasTaker(CollectionEntry entry) {
     var now = known(entry);
     return !now.up() || entry.hasActive(new ShardId(now.shard()));
@@ -162,7 +165,10 @@ public final class ReshardingRules {
         .orElseGet(() -> CatalogDecision.accept(false));
   }
 
-  /** A new shard is dropped at once; shards that have got copies have to be rid of them first. */
+  /**
+   * Aborts resharding. Scaling up drops the new shard at once; scaling down must first delete the
+   * copied points.
+   */
   static CatalogDecision abort(CatalogState state, AbortResharding abort) {
     var entry = TransferRules.entry(state, abort.collection()).orElse(null);
     if (entry == null) {

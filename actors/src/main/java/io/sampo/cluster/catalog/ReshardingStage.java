@@ -1,17 +1,11 @@
 package io.sampo.cluster.catalog;
 
 /**
- * How far a change of the number of shards is. Points are divided by the old number until {@link
- * #READ_HASH_RING_COMMITTED}, and then by the new one.
+ * The stage of a resharding operation. Reads use the old hash ring until {@link
+ * #READ_HASH_RING_COMMITTED}, and the new one from then on.
  *
  * <table>
- * <caption>Who answers for points that move, and who takes their writes</caption>
- * <tr><th>stage</th><th>reads</th><th>writes</th><th>next</th></tr>
- * <tr><td>migrating points</td><td>old</td><td>old</td><td>handing over, aborting</td></tr>
- * <tr><td>handing over</td><td>old</td><td>wait</td><td>read ring committed, migrating, aborting</td></tr>
- * <tr><td>read ring committed</td><td>new</td><td>wait</td><td>write ring committed</td></tr>
- * <tr><td>write ring committed</td><td>new</td><td>new</td><td>the end</td></tr>
- * <tr><td>aborting</td><td>old</td><td>old</td><td>the end</td></tr>
+ *  <caption>The hash ring used for points that change shards</caption> <tr><th>stage</th><th>reads</th><th>writes</th><th>next</th></tr> <tr><td>migrating points</td><td>old</td><td>old</td><td>handing over, aborting</td></tr> <tr><td>handing over</td><td>old</td><td>wait</td><td>read ring committed, migrating, aborting</td></tr> <tr><td>read ring committed</td><td>new</td><td>wait</td><td>write ring committed</td></tr> <tr><td>write ring committed</td><td>new</td><td>new</td><td>end</td></tr> <tr><td>aborting</td><td>old</td><td>old</td><td>end</td></tr>
  * </table>
  */
 public enum ReshardingStage {
@@ -27,12 +21,12 @@ public enum ReshardingStage {
     this.label = label;
   }
 
-  /** The name in texts. */
+  /** Returns the name used in messages. */
   public String label() {
     return label;
   }
 
-  /** Whether reads go by the new number of shards. */
+  /** Returns true if reads use the new hash ring. */
   public boolean readsAnew() {
     return switch (this) {
       case READ_HASH_RING_COMMITTED, WRITE_HASH_RING_COMMITTED -> true;
@@ -40,7 +34,7 @@ public enum ReshardingStage {
     };
   }
 
-  /** Whether writes to points that move wait. */
+  /** Returns true if writes to moving points are blocked. */
   public boolean holdsWrites() {
     return switch (this) {
       case HANDING_OVER, READ_HASH_RING_COMMITTED -> true;
@@ -48,7 +42,7 @@ public enum ReshardingStage {
     };
   }
 
-  /** Whether it may still be given up. */
+  /** Returns true if the resharding can still be aborted. */
   public boolean mayAbort() {
     return switch (this) {
       case MIGRATING_POINTS, HANDING_OVER -> true;
@@ -56,7 +50,7 @@ public enum ReshardingStage {
     };
   }
 
-  /** Whether that stage may follow; what ends a resharding is no stage. */
+  /** Returns true if {@code next} is a legal next stage. Ending is not a stage. */
   boolean mayBecome(ReshardingStage next) {
     return switch (this) {
       case MIGRATING_POINTS -> next == HANDING_OVER;
@@ -66,7 +60,7 @@ public enum ReshardingStage {
     };
   }
 
-  /** Whether nothing is left to do but to remove what shards hold of others. */
+  /** Returns true if only the cleanup of points in the wrong shard remains. */
   public boolean mayEnd() {
     return switch (this) {
       case WRITE_HASH_RING_COMMITTED, ABORTING -> true;

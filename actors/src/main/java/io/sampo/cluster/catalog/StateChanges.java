@@ -10,14 +10,14 @@ import io.sampo.storage.model.ShardId;
 import java.util.List;
 import java.util.Optional;
 
-/** What decisions do to the states of replicas, held against {@link ReplicaTransitions}. */
+/** Checks the replica state changes of a decision against {@link ReplicaTransitions}. */
 final class StateChanges {
   private StateChanges() {}
 
-  /** The first change that is not allowed, in words; empty if all are. */
+  /** Describes the first illegal transition, or returns empty if all are legal. */
   static Optional<String> illegal(CatalogState state, List<CatalogEvent> events) {
     if (events.stream().allMatch(event -> collection(event).isEmpty())) {
-      return Optional.empty(); // as nearly always: the rest costs a state for each event
+      return Optional.empty(); // the common case; the full check builds one state per event
     }
     var now = state;
     for (var event : events) {

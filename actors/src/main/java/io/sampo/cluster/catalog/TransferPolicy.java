@@ -6,18 +6,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How replicas travel where no client says it. The limits count the transfers of one collection,
- * and hold back only those that bring Dead replicas back.
+ * The default transfer method and the limits on automatic recovery. The limits count all transfers
+ * of one collection, but delay only the recovery of Dead replicas.
  *
- * @param incoming most transfers to one peer at a time; {@code null} = any number
- * @param outgoing the same from one peer
- * @param method {@code null} = the log for a Dead replica, files for a new one
+ * @param incoming maximum concurrent transfers to one peer; {@code null} means unlimited
+ * @param outgoing maximum concurrent transfers from one peer; {@code null} means unlimited
+ * @param method {@code null} means a WAL delta for a Dead replica and a snapshot for a new one
  */
 public record TransferPolicy(
     @Nullable Integer incoming, @Nullable Integer outgoing, @Nullable TransferMethod method) {
   public static final TransferPolicy DEFAULT = new TransferPolicy(1, 1, null);
 
-  /** Whether one more may begin between these. */
+  /** Returns true if another transfer between the two peers is within the limits. */
   public boolean allows(CollectionEntry entry, PeerId from, PeerId to) {
     return isBelow(incoming, entry, other -> other.to() == to.value())
         && isBelow(outgoing, entry, other -> other.from() == from.value());

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** The rules of transfers. */
+/** Validates, decides and applies the catalog's shard transfer commands. */
 final class TransferRules {
   private TransferRules() {}
 
@@ -34,7 +34,7 @@ final class TransferRules {
     return state.collection(collection);
   }
 
-  /** Ends all transfers in which that replica has a part. */
+  /** Adds events that abort every transfer from or to the replica. */
   static void abortAll(
       CatalogState state,
       CollectionEntry entry,
@@ -48,7 +48,7 @@ final class TransferRules {
     }
   }
 
-  /** The index of the event after these. */
+  /** Returns the index of the next event after {@code events}. */
   static long next(CatalogState state, List<CatalogEvent> events) {
     return state.index() + events.size() + 1;
   }
@@ -93,7 +93,7 @@ final class TransferRules {
     return CatalogDecision.accept(true, started(state.index() + 1, entry, start));
   }
 
-  /** Points for another shard: its only replica takes part in writes when it has them. */
+  /** Starts copying points to another shard, whose only replica accepts writes once it has them. */
   static CatalogDecision copyPoints(CatalogState state, CatalogCommand.CopyPoints copy) {
     var found = entry(state, copy.collection());
     if (found.isEmpty()) {
@@ -135,7 +135,10 @@ final class TransferRules {
     return CatalogDecision.refuse(new Refusal.NotFound("there is no such collection any more"));
   }
 
-  /** Several shards may need one at a time: the first that is asked for gets its transfer. */
+  /**
+   * Starts recovering a Dead replica. If several compete for the transfer limit, the first request
+   * wins.
+   */
   static CatalogDecision recover(CatalogState state, RecoverReplica recover) {
     var entry = entry(state, recover.collection()).orElse(null);
     if (entry != null
@@ -198,7 +201,10 @@ final class TransferRules {
                     .findFirst());
   }
 
-  /** What is over already is no failure of whoever says so again. */
+  /**
+   * Accepts a command for a transfer that has already ended, without effect, so that retries are
+   * idempotent.
+   */
   private static CatalogDecision unknown() {
     return CatalogDecision.accept(false);
   }
@@ -289,7 +295,7 @@ final class TransferRules {
       return now;
     }
     if (transfer.toShard() != null) {
-      // As it was made: who names a fallback goes on there, and the points can be sent again.
+      // Back to its initial state: requests use the fallback key, and the copy can be retried.
       return now.withReplica(transfer.target(), transfer.to(), ReplicaState.PARTIAL);
     }
     return transfer.sync()

@@ -21,18 +21,18 @@ import java.io.IOException;
 import java.math.BigInteger;
 
 /**
- * JSON forms of values: ids as numbers, paths as text, shard keys as one or the other, refusals
- * with the name of their kind.
+ * A Jackson module for value types: ids as numbers, paths as strings, shard keys as either, and
+ * errors with their kind.
  */
 final class ValueForms extends SimpleModule {
   private static final long serialVersionUID = 1;
 
-  /** A constructor of a value out of JSON. */
+  /** Reads one value from JSON. */
   private interface Read<T> {
     T read(JsonParser json) throws IOException;
   }
 
-  /** What writes a value as JSON. */
+  /** Writes one value as JSON. */
   private interface Write<T> {
     void write(T value, JsonGenerator json) throws IOException;
   }

@@ -5,14 +5,14 @@ import io.sampo.storage.schema.CollectionParams;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Which names a vector may have. */
+/** Validates vector names. */
 public final class VectorNames {
   private static final int MAX_BYTES = 200;
   private static final String FORBIDDEN = "<>:\"/\\|?*\0\u001F";
 
   private VectorNames() {}
 
-  /** Why a name is refused: the part of the message after the name itself. */
+  /** Returns the reason why a name is invalid, without the name itself. */
   public static Optional<String> fault(String name) {
     if (name.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
       return Optional.of("vector name must be at most " + MAX_BYTES + " bytes long");

@@ -1,6 +1,6 @@
 /**
- * The metadata that all peers agree on: what exists, what may happen to it, and its copy on this
- * peer. Must not know actors.
+ * The catalog of collections, aliases and replica states that Raft replicates: its state, commands,
+ * events and rules. Independent of actors.
  */
 @NullMarked
 package io.sampo.cluster.catalog;

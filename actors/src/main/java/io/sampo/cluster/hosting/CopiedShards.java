@@ -13,7 +13,10 @@ import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.BinaryOperator;
 
-/** Opens copies of shards that are read once: nothing of them is optimized. */
+/**
+ * Opens temporary shard copies, such as extracted snapshots, for a single read pass with the
+ * optimizer disabled.
+ */
 public record CopiedShards(Executor reads, InstantSource clock, MemoryBudget memory)
     implements EngineFactory {
   @Override

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replicas of this peer that have moved away or were dropped, maybe while its process was gone.
- * Each stays as a Dead one, which takes no more writes, until another has all that it took: it may
- * have been alone with a write while all others agreed that it goes. Any thread.
+ * Retires local replicas that were moved or dropped, possibly while the process was down. Each
+ * stays open as Dead, accepting no writes, until another replica has all its operations, because it
+ * may hold the only copy of a write. Thread-safe.
  */
 public final class DepartingReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(DepartingReplicas.class);
@@ -41,14 +41,17 @@ public final class DepartingReplicas {
   private static final Duration RESHARDING_PAUSE = Duration.ofMillis(300);
 
   /**
-   * Others forget deletions after ten minutes, and would take what they deleted since for new: a
-   * replica whose peer was away for so long gives nothing.
+   * A replica idle for longer than this hands over nothing. Other replicas expire tombstones after
+   * ten minutes, so its points could resurrect deleted ones.
    */
   private static final Duration LONGEST_ABSENCE = Duration.ofMinutes(8);
 
   private static final int COUNTER_BITS = 16;
 
-  /** About a minute; a peer that is away for longer keeps nobody's disk full. */
+  /**
+   * Handover attempts, about a minute in total, so that an offline peer cannot block freeing the
+   * disk.
+   */
   private static final int MOST_ATTEMPTS = 1200;
 
   private final ReplicaRegistry replicas;
@@ -59,23 +62,23 @@ public final class DepartingReplicas {
   private final Executor executor;
   private final Map<ReplicaId, Leaving> leaving = new HashMap<>();
 
-  /** {@code null} before the start. */
+  /** The replicas assigned in the previous call, or {@code null} before the first. */
   private @Nullable Map<ReplicaId, DesiredReplica> wanted;
 
   private CatalogState state = CatalogState.EMPTY;
 
   /**
-   * One that stays for moments.
+   * A replica that is handing over its operations.
    *
-   * @param since the index of the catalog by which it goes
-   * @param found whether it was found on the disk at the start
+   * @param since the catalog index at which it was removed
+   * @param found true if it was found on disk at startup
    */
   private record Leaving(DesiredReplica replica, long since, boolean found) {}
 
   /**
-   * Of this peer.
+   * Creates the tracker for this peer.
    *
-   * @param executor where they are looked after
+   * @param executor runs the handover attempts
    */
   public DepartingReplicas(
       ReplicaRegistry replicas,
@@ -93,10 +96,10 @@ public final class DepartingReplicas {
   }
 
   /**
-   * Replicas that stay for moments beside those that all agreed on.
+   * Returns the departing replicas that must stay open in addition to the assigned ones.
    *
-   * @param onDisk asked once: replicas that lie here, and that nobody agreed on
-   * @param over is called when one of them need not stay any more
+   * @param onDisk called once at startup; returns the unassigned replicas found on disk
+   * @param over called when a departing replica can be removed
    */
   synchronized List<DesiredReplica> beside(
       List<DesiredReplica> agreed,
@@ -120,7 +123,7 @@ public final class DepartingReplicas {
     return leaving.values().stream().map(Leaving::replica).toList();
   }
 
-  /** Other peers with a complete replica; none if the shard is gone. */
+  /** Returns the other peers with an Active replica; empty if the shard was deleted. */
   private synchronized List<PeerId> complete(ReplicaId id) {
     return entry(id).stream()
         .map(CollectionEntry::shards)
@@ -150,7 +153,7 @@ public final class DepartingReplicas {
       return;
     }
     if (here.isEmpty() || here.get().state() != ReplicaState.DEAD) {
-      later(id, attempt + 1, over); // it still opens, or may take a write
+      later(id, attempt + 1, over); // it is still opening, or may still accept a write
       return;
     }
     here.get()
@@ -195,7 +198,7 @@ public final class DepartingReplicas {
             });
   }
 
-  /** From the log; where that has given up something, all points. */
+  /** Sends missing operations from the WAL, or all points if the WAL has been truncated. */
   private CompletionStage<Boolean> give(Leaving leaves, PeerId to) {
     var id = leaves.replica().id();
     return line.bringUp(to, id, LONGEST_QUESTION)
@@ -208,8 +211,8 @@ public final class DepartingReplicas {
   }
 
   /**
-   * Others leave out points that have moved to other shards, but not those that a resharding is
-   * just moving, and not if their build is older. One that goes on is waited for.
+   * Has the receiver delete points that belong to other shards, which it may have accepted during
+   * resharding or on an older release. Waits for a running resharding first.
    */
   private CompletionStage<Boolean> clean(ReplicaId id, PeerId at) {
     var entry = entry(id).orElse(null);

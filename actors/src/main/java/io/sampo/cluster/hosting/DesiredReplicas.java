@@ -18,10 +18,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Tells the host which replicas this peer is to have.
+ * Derives from the catalog which replicas this peer must host, and sends them to the replica host.
  *
- * @param optimizers what holds on this peer, whatever collections say
- * @param liesHere whether there are data of that replica on the disk
+ * @param optimizers this peer's overrides of the collections' optimizer settings
+ * @param liesHere tests whether a replica has data on the local disk
  */
 public record DesiredReplicas(
     Catalog catalog,
@@ -32,8 +32,8 @@ public record DesiredReplicas(
     DepartingReplicas departing,
     Predicate<DesiredReplica> liesHere) {
   /**
-   * Those of the metadata as they are now, and those that are just leaving. One call after the
-   * other, as the host keeps to what it hears last.
+   * Sends the assigned and departing replicas to the host. Synchronized, because the host follows
+   * the last message that it receives.
    *
    * @param outcome see {@link ReplicaHost.Command.Want}
    */
@@ -65,8 +65,8 @@ public record DesiredReplicas(
   }
 
   /**
-   * Nobody searches a replica that is being copied: graphs of its first points would only be built
-   * over.
+   * Returns the replica's configuration. Optimizers are off while a transfer fills it, because
+   * early indexes would be rebuilt before any search.
    */
   private CollectionConfig config(CollectionEntry entry, ShardId shard) {
     var config = entry.config().withOptimizers(optimizers);
@@ -75,7 +75,7 @@ public record DesiredReplicas(
         : config;
   }
 
-  /** Replicas whose shard has none on this peer any more, and that still lie here. */
+  /** Returns the replicas that are on the local disk but not assigned to this peer. */
   private List<DesiredReplica> leftOver(CatalogState state) {
     return state.collections().values().stream()
         .flatMap(

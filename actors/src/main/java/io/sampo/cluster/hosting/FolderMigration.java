@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renames the folders that earlier builds named after their collections to those of {@link
- * ShardFolders}. Runs at every start, before a shard is opened. Each step is one atomic rename, so
- * a start after a crash continues where this one stopped.
+ * Migrates collection folders from the naming of older releases to that of {@link ShardFolders}.
+ * Runs at every startup before shards are opened. Each step is one atomic rename, so it resumes
+ * after a crash.
  */
 public final class FolderMigration {
   private static final Logger LOG = LoggerFactory.getLogger(FolderMigration.class);
@@ -30,7 +30,7 @@ public final class FolderMigration {
     this.state = state;
   }
 
-  /** Durable on return; fails with a {@code StorageException}. */
+  /** Runs the migration durably, or throws a {@code StorageException}. */
   public static void run(ShardFolders folders, CatalogState state) {
     if (DISK.exists(folders.collections())) {
       var migration = new FolderMigration(folders, state);
@@ -59,13 +59,13 @@ public final class FolderMigration {
       return Optional.of(DISK.exists(utf8) ? utf8 : folders.collections().resolve(name))
           .filter(DISK::exists);
     } catch (InvalidPathException _) {
-      return Optional.empty(); // neither in UTF-8, nor does the locale's charset have the name
+      return Optional.empty(); // the file system's charset cannot encode the name
     }
   }
 
   /**
-   * Where the file system ignores case, {@code Books} also finds the folder of {@code books}. The
-   * spelling in the listing tells which of the two collections created it.
+   * Returns true if another collection owns the folder. On a case-insensitive file system {@code
+   * Books} also finds the folder of {@code books}, so the spelling in the listing decides.
    */
   private boolean belongsToAnother(Path folder, CollectionEntry entry) {
     return FileNames.children(folders.collections()).stream()
@@ -79,7 +79,10 @@ public final class FolderMigration {
                         other -> other.equals(listed) || FileNames.portable(other).equals(listed)));
   }
 
-  /** The names {@code .} and {@code ..} put their shards beside and above the other collections. */
+  /**
+   * Moves the shards of collections named {@code .} or {@code ..}, which older releases stored
+   * beside or above the other collections.
+   */
   private void migrateShards(CollectionEntry entry) {
     for (var shard : entry.shardIds()) {
       var earlier = folders.collections().resolve(entry.name()).resolve(shard.toString());
@@ -92,7 +95,9 @@ public final class FolderMigration {
     }
   }
 
-  /** A peer that is behind learns of the collection only when it has applied the Raft log. */
+  /**
+   * Migrates the folder of a collection that this lagging peer has not yet seen in the Raft log.
+   */
   private void migrateUnknown(Path folder) {
     var name = FileNames.name(folder);
     var target = folders.collections().resolve(FileNames.portable(name));

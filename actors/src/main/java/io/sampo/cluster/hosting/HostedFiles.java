@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Files of the replicas that the host has. */
+/** Gives transfers and snapshot restores access to the files of local replicas. */
 public record HostedFiles(
     Path frozen,
     Catalog catalog,

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The events of replicas that their log still holds, also those that a restart would not replay.
+ * Reads a replica's past operations from its WAL, including those that a restart would not replay.
  */
 public final class JournalHistory implements OperationHistory {
   private final ReplicaLog log;

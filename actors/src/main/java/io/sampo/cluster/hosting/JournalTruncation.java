@@ -9,8 +9,8 @@ import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.Persistence;
 
 /**
- * Truncates logs by the journal's own protocol: typed persistence only deletes events together with
- * snapshots, which Sampo does not need.
+ * Truncates replica WALs through Pekko's journal protocol. Typed persistence deletes events only
+ * together with snapshots, which Sampo does not use.
  */
 public final class JournalTruncation implements LogTruncation {
   private final ActorRef journal;

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 
-/** Shards in folders of this node's disk, see {@link ShardFolders}. */
+/** Opens and removes shard engines in this node's {@link ShardFolders}. */
 public final class LocalEngines implements EngineFactory {
   private final EngineSettings settings;
   private final ReadableCopies copies;
@@ -37,7 +37,7 @@ public final class LocalEngines implements EngineFactory {
     ShardAdoption.adopt(folder, frozen, replicaState);
   }
 
-  /** Removes the collection's folder too once its last shard is gone. */
+  /** Removes the shard's folder, and the collection's folder with its last shard. */
   @Override
   public void remove(Path folder) {
     copies.remove(folder);

@@ -11,20 +11,20 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Which other state a peer asks for its own replicas, as a pure function:
+ * Computes the state transitions that a peer requests for its own replicas.
  *
  * <ul>
- *   <li>Initializing → Active,
- *   <li>Active → Dead where its data are damaged and another replica has all,
- *   <li>on a listener node Active → Listener, while the shard has another Active replica,
- *   <li>on another node Listener → Dead, so that it is brought back with all that it missed; or
- *       Active at once where no replica has more.
+ *   <li>Initializing → Active.
+ *   <li>Active → Dead if the data is damaged and another replica is Active.
+ *   <li>On a listener node, Active → Listener if another replica is Active.
+ *   <li>On a normal node, Listener → Dead so that it is recovered, or → Active if no replica is
+ *       Active.
  * </ul>
  */
 final class OwnStates {
   private OwnStates() {}
 
-  /** The next change of a collection, of all shards for which it is the same. */
+  /** Returns the next transition for a collection, covering all shards that need the same one. */
   static Optional<SetReplicaStates> due(
       CollectionEntry entry, PeerId self, boolean listener, Predicate<ShardId> isBroken) {
     return change(entry, self, ReplicaState.INITIALIZING, ReplicaState.ACTIVE, _ -> true)

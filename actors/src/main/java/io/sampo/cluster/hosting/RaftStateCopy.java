@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code raft_state.json}: a readable copy of what consensus knows, for operators; never read by
- * the server. Written at most once a second, behind what happens. Any thread.
+ * Writes {@code raft_state.json}, a copy of the Raft state for operators that the server never
+ * reads. Written asynchronously, at most once per second. Thread-safe.
  */
 public final class RaftStateCopy {
   private static final Logger LOG = LoggerFactory.getLogger(RaftStateCopy.class);
@@ -52,7 +52,7 @@ public final class RaftStateCopy {
     this.executor = executor;
   }
 
-  /** Follows the group and the metadata from now on. */
+  /** Starts rewriting the file whenever the Raft status or the metadata changes. */
   public void follow() {
     group.listen(_ -> refresh());
     metadata.listen(_ -> refresh());
@@ -81,7 +81,7 @@ public final class RaftStateCopy {
     }
   }
 
-  /** Members and order as the reference has them. */
+  /** Builds the JSON with the same fields and order as Qdrant. */
   private Map<String, Object> content() {
     var view = group.view();
     var state = metadata.state();

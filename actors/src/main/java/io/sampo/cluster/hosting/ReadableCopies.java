@@ -29,11 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What operators find beside the data in JSON: {@value #CONFIG} of each collection, {@value
- * #KEY_MAPPING} of one that has shard keys, and {@value #REPLICA_STATE} of each shard. Copies only,
- * for the eye: nothing here is ever read back, they may lag a moment behind, and one that cannot be
- * written is a warning. Files are put only where the shard has its folder already, so that no copy
- * brings a deleted one back. For any thread.
+ * Writes informational JSON files for operators: {@value #CONFIG} per collection, {@value
+ * #KEY_MAPPING} with custom sharding, and {@value #REPLICA_STATE} per shard. They are never read
+ * back and may lag briefly; a write failure only logs a warning. Files are written only into
+ * existing folders, so that deleted ones are not recreated. Thread-safe.
  */
 public final class ReadableCopies {
   static final String CONFIG = "config.json";
@@ -51,14 +50,14 @@ public final class ReadableCopies {
   private final Executor executor;
   private final AtomicBoolean waiting = new AtomicBoolean();
 
-  /** What each file was made of, so that only what changed is written. Guarded by this. */
+  /** The value last written to each file, to skip unchanged ones. Guarded by {@code this}. */
   private final Map<Path, Object> written = new HashMap<>();
 
   /**
-   * Writes nothing yet.
+   * Creates the writer without writing anything.
    *
-   * @param configJson the form that clients get too
-   * @param executor where the files are written
+   * @param configJson serializes a configuration as the REST API does
+   * @param executor runs the file writes
    */
   public ReadableCopies(
       Disk disk,
@@ -75,7 +74,7 @@ public final class ReadableCopies {
     this.executor = executor;
   }
 
-  /** Soon writes what has changed; calls that come before that are answered by the same pass. */
+  /** Schedules a write of the changed files. Calls are coalesced until it starts. */
   public void refresh() {
     if (waiting.compareAndSet(false, true)) {
       try {
@@ -90,13 +89,19 @@ public final class ReadableCopies {
     }
   }
 
-  /** See {@link ShardOwnership#claim}; no other shard's removal takes the parent meanwhile. */
+  /**
+   * Runs {@link ShardOwnership#claim} under the lock, so that removing another shard cannot delete
+   * the parent folder meanwhile.
+   */
   synchronized void claim(Path shard, UUID collection) {
     new ShardOwnership(disk, folders).claim(shard, collection);
     written.remove(shard.resolve(REPLICA_STATE));
   }
 
-  /** Removes a shard's folder, and its collection's after the last; no copy is made meanwhile. */
+  /**
+   * Removes a shard's folder, and the collection's folder with its last shard. The lock excludes
+   * concurrent file writes.
+   */
   synchronized void remove(Path shard) {
     disk.delete(shard);
     written.remove(shard.resolve(REPLICA_STATE));
@@ -115,7 +120,7 @@ public final class ReadableCopies {
   private synchronized void write(CatalogState state) {
     for (var entry : state.collections().values()) {
       if (!entry.isOn(self.value())) {
-        continue; // there is no folder
+        continue; // the collection has no local folder
       }
       for (var shard : entry.shardIds()) {
         var replicas = entry.shards().getOrDefault(shard.value(), Map.of());
@@ -143,7 +148,7 @@ public final class ReadableCopies {
     }
   }
 
-  /** Members and order as the reference has them. */
+  /** Builds the JSON with the same fields and order as Qdrant. */
   private byte[] json(Map<Long, ReplicaState> replicas) {
     var peers = new TreeMap<Long, String>();
     replicas.forEach((peer, state) -> peers.put(peer, state.label()));

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the coordinator what this peer knows of its own replicas, see {@link OwnStates}. What could
- * not be told is told again until it is agreed on.
+ * Submits the transitions from {@link OwnStates} for this peer's replicas to the coordinator, and
+ * retries until they are committed.
  */
 public final class ReplicaReporter {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaReporter.class);
@@ -58,7 +58,7 @@ public final class ReplicaReporter {
     this.executor = executor;
   }
 
-  /** Looks at all collections; to be called when the catalog has changed. */
+  /** Submits the due transitions of all collections. Call it after every catalog change. */
   public void look() {
     catalog.state().collections().values().forEach(this::report);
   }
@@ -89,7 +89,7 @@ public final class ReplicaReporter {
         && replicas.find(entry.replica(shard)).flatMap(ReplicaHandle::damage).isPresent();
   }
 
-  /** Who is to be Active must be open; one that is already, or never will be, is not waited for. */
+  /** Waits for the replicas to open if they are to become Active; other transitions do not wait. */
   private CompletableFuture<Void> opened(
       CollectionEntry entry, CatalogCommand.SetReplicaStates change) {
     var opened = new CompletableFuture<Void>();
@@ -103,7 +103,7 @@ public final class ReplicaReporter {
     return opened;
   }
 
-  /** Shards that came while others were reported were passed over, as with two keys at once. */
+  /** Checks the collection again, for shards that were created while a report was in flight. */
   private void again(UUID collection) {
     catalog.state().collection(collection).ifPresent(this::report);
   }

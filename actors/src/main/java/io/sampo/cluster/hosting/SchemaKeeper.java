@@ -19,10 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes payload indexes that the catalog has and a replica of this peer has not: those that were
- * created while this peer was away. Drops those that were deleted while it was away or in recovery
- * mode. Looks a while after each change of the catalog, so that who asked for an index has had it
- * made before.
+ * Reconciles the payload indexes of local replicas with the catalog, for changes missed while the
+ * peer was down or in recovery mode. It runs a few seconds after each catalog change, so that the
+ * original request normally applies the change first.
  */
 public final class SchemaKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaKeeper.class);
@@ -48,7 +47,7 @@ public final class SchemaKeeper {
     this.executor = executor;
   }
 
-  /** Looks soon; calls that come before that are answered by the same look. */
+  /** Schedules a reconciliation. Calls are coalesced until it starts. */
   public void lookSoon() {
     if (waiting.compareAndSet(false, true)) {
       CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor)

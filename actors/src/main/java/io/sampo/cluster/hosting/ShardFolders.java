@@ -6,8 +6,8 @@ import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 
 /**
- * Where a node stores its shards: {@code collections/<folder>/<shard>}, where the folder is the
- * {@linkplain FileNames#portable portable form} of the collection's name.
+ * The folder layout of a node's shards: {@code collections/<folder>/<shard>}, where the folder is
+ * the {@linkplain FileNames#portable portable encoding} of the collection's name.
  */
 public record ShardFolders(Path storage) {
   Path collections() {

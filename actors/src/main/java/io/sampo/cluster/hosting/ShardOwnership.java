@@ -10,11 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a collection out of the shard folders of another one that had the same name. A crash
- * between the deletion of a collection and the removal of its files leaves such folders behind.
+ * Prevents a collection from opening the shard folders of a deleted collection with the same name.
+ * A crash between the deletion and the removal of its files leaves such folders behind.
  *
- * <p>An empty file {@code collection-<uuid>} in a shard's folder names its owner. A folder of an
- * earlier build has none, and belongs to the first collection that claims it.
+ * <p>An empty file {@code collection-<uuid>} in a shard's folder names its owner. A folder from an
+ * older release has none, and belongs to the first collection that claims it.
  */
 record ShardOwnership(Disk disk, ShardFolders folders) {
   private static final Logger LOG = LoggerFactory.getLogger(ShardOwnership.class);
@@ -22,8 +22,8 @@ record ShardOwnership(Disk disk, ShardFolders folders) {
   private static final String MARKER = "collection-";
 
   /**
-   * Gives the folder to the collection. The files of another one move to {@code orphans/}, and move
-   * back if that one claims the folder: a peer that replays the Raft log passes through both.
+   * Assigns the folder to the collection. Another owner's files move to {@code orphans/}, and move
+   * back if that owner claims the folder again, as can happen while the Raft log is replayed.
    */
   void claim(Path folder, UUID collection) {
     var own = MARKER + collection;

@@ -1,5 +1,6 @@
 /**
- * The replicas that this peer has: which, in which folders, and what operators find beside them.
+ * Manages this peer's replicas: which ones it hosts, their folders, and the informational files
+ * beside them.
  */
 @NullMarked
 package io.sampo.cluster.hosting;

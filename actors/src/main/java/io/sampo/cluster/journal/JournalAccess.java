@@ -15,16 +15,19 @@ import org.apache.pekko.actor.ExtensionIdProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the plug-ins of one actor system share: the way to the log, and the epoch that the
- * coordinator of this actor system holds.
+ * A Pekko extension that gives the journal and snapshot plug-ins the Raft client and the
+ * coordinator's fencing epoch.
  */
 public final class JournalAccess implements Extension {
-  /** Longer than an election takes, shorter than the plug-ins' circuit breaker waits. */
+  /**
+   * Timeout of a journal operation: longer than an election, shorter than the plug-ins' circuit
+   * breaker timeout.
+   */
   private static final Duration LIMIT = Duration.ofSeconds(6);
 
   /**
-   * Refusals after which a coordinator takes the journal again. They come about once a second, and
-   * a dropped control plane ends within three.
+   * Fenced attempts after which the coordinator acquires the journal unconditionally. Attempts are
+   * about a second apart, and a replaced control plane stops within three.
    */
   private static final int PATIENCE = 8;
 
@@ -54,9 +57,9 @@ public final class JournalAccess implements Extension {
   }
 
   /**
-   * To be called before a coordinator is started in that actor system.
+   * Connects the plug-ins to the log. Must be called before the coordinator starts.
    *
-   * @param self tells this actor system from all others, also of this peer
+   * @param self a unique id of this actor system
    */
   public void connect(LogClient log, Metadata metadata, UUID self) {
     this.log = log;
@@ -65,14 +68,15 @@ public final class JournalAccess implements Extension {
   }
 
   /**
-   * A coordinator that is started anew takes the journal whoever has it; a restarted one may not.
+   * Drops the held epoch, so that the next acquisition is unconditional. A new coordinator may take
+   * over the journal; a restarted one may not.
    */
   public void forget() {
     held = null;
     refusals = 0;
   }
 
-  /** Takes the journal; when it completes, {@link #metadata} holds all that is in it. */
+  /** Acquires the journal. On completion, {@link #metadata} reflects all of its entries. */
   CompletionStage<LogAnswer.Acquired> acquire() {
     return log()
         .submit(new LogOperation.Acquire(held, connected(self)), LIMIT)
@@ -96,8 +100,8 @@ public final class JournalAccess implements Extension {
   }
 
   /**
-   * Whoever was replaced is ended soon. Who is refused and goes on to live was not replaced: the
-   * journal was taken by one that was about to end.
+   * Counts a fenced attempt. A replaced coordinator is stopped soon, so one that survives was
+   * fenced by a departing coordinator and may acquire the journal again.
    */
   private synchronized void refused() {
     if (++refusals >= PATIENCE) {

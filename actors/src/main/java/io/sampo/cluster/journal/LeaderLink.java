@@ -5,13 +5,13 @@ import io.sampo.cluster.consensus.RaftGroup;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** How an operation gets to another peer that leads. */
+/** Forwards Raft proposals to a remote leader. */
 public interface LeaderLink {
   /**
-   * Has it proposed there. Fails with a {@code ConsensusException}: of kind {@code UNKNOWN} where
-   * no answer came.
+   * Proposes an operation on the leader. Fails with a {@code ConsensusException}, of kind {@code
+   * UNKNOWN} if no response arrives.
    *
-   * @return the index, and a {@code LogAnswer}
+   * @return the log index and a {@code LogAnswer}
    */
   CompletionStage<RaftGroup.Applied> propose(MemberId leader, byte[] operation, Duration limit);
 }

@@ -14,12 +14,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Proposes operations to whoever leads, again and again until a deadline. Any thread. */
+/** Proposes operations to the current Raft leader, retrying until a deadline. Thread-safe. */
 public final class LogClient {
-  /** Between two attempts; short, because it adds to every failover. */
+  /** The pause between attempts; short, because it adds to every failover. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /** A leader that does not answer in this time may be dead while nobody knows yet. */
+  /** Timeout of one attempt, since the leader may have died undetected. */
   private static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(1);
 
   private final RaftGroup group;
@@ -28,16 +28,16 @@ public final class LogClient {
   private final RaftListener listener;
 
   /**
-   * An operation that took effect.
+   * The result of a committed operation.
    *
-   * @param index its place in the log
+   * @param index its log index
    */
   public record Logged(long index, LogAnswer answer) {}
 
   /**
-   * Proposes to that group.
+   * Creates a client for a Raft group.
    *
-   * @param listener told on any thread
+   * @param listener receives commit latencies, on any thread
    */
   public LogClient(RaftGroup group, LeaderLink link, LongSupplier nanoTime, RaftListener listener) {
     this.group = group;
@@ -47,9 +47,8 @@ public final class LogClient {
   }
 
   /**
-   * Proposes it. An attempt without an answer is repeated only where that does no harm: the journal
-   * knows an append that it has, a second acquisition takes the place of the first, an announcement
-   * can be made twice.
+   * Proposes an operation and retries after an unknown outcome. Retries are safe: appends are
+   * deduplicated, a second acquisition replaces the first, and announcements are idempotent.
    */
   public CompletionStage<Logged> submit(LogOperation operation, Duration limit) {
     var result = new CompletableFuture<Logged>();
@@ -62,7 +61,7 @@ public final class LogClient {
   private record Proposal(
       byte[] operation, long beginNanos, long deadlineNanos, CompletableFuture<Logged> result) {}
 
-  /** Completes when what is at that index of the log is applied on this peer. */
+  /** Completes once this peer has applied the log entry at {@code index}. */
   public CompletionStage<Void> awaitApplied(long index, Duration limit) {
     return group.awaitApplied(index, limit);
   }

@@ -18,11 +18,10 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * The coordinator's journal: an append is an operation of the consensus log, and takes effect only
- * if nobody else took the journal since this coordinator read it, and nothing was appended since.
- * There is nothing to replay: {@link RaftSnapshotStore} gives the state of the moment in which the
- * journal was taken. Conflicts and a lost quorum fail the write, they never reject it, so that the
- * coordinator restarts and reads again.
+ * The coordinator's Pekko Persistence journal, backed by the Raft log. An append succeeds only if
+ * the coordinator still owns the journal and is at its head. Nothing is replayed, because {@link
+ * RaftSnapshotStore} supplies the state as of the acquisition. Conflicts and loss of quorum fail
+ * the write rather than reject it, so that the coordinator restarts and reloads.
  */
 public final class RaftJournal extends AsyncWriteJournal {
   private final JournalAccess access = JournalAccess.of(context().system());

@@ -9,8 +9,8 @@ import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * The replicated state in place of snapshots: whoever loads one takes the journal first, so that
- * nothing can be appended behind its back, and then has the newest state there is.
+ * The coordinator's Pekko snapshot store, backed by the replicated state. Loading first acquires
+ * the journal, which fences other writers, and then returns the latest state.
  */
 public final class RaftSnapshotStore extends SnapshotStore {
   private final JournalAccess access = JournalAccess.of(context().system());
@@ -33,7 +33,7 @@ public final class RaftSnapshotStore extends SnapshotStore {
                 }));
   }
 
-  /** Nothing to do: the state is replicated and stored as it is. */
+  /** Does nothing, because Raft already replicates and persists the state. */
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
     return done();

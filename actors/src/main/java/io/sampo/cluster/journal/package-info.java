@@ -1,6 +1,6 @@
 /**
- * The coordinator's journal and snapshot store, on the consensus log. Knows how an operation gets
- * to the leader, and must not know what the coordinator decides.
+ * The coordinator's Pekko Persistence journal and snapshot store on top of the Raft log.
+ * Independent of the coordinator's decisions.
  */
 @NullMarked
 package io.sampo.cluster.journal;

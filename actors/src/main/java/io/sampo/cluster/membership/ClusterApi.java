@@ -12,63 +12,70 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as its operators see it. Any thread. Stages fail with a {@code RefusedException};
- * without a cluster what needs one is refused as such. A time-out left out is ten seconds.
+ * The cluster management operations for operators. Thread-safe. Stages fail with a {@code
+ * RefusedException}, and a standalone node rejects operations that need a cluster. Timeouts default
+ * to ten seconds.
  */
 public interface ClusterApi {
-  /** What this peer knows of its cluster; empty without one. */
+  /** Returns this peer's view of the cluster, or empty on a standalone node. */
   Optional<ClusterStatus> status();
 
-  /** Asks for a snapshot of the metadata. */
+  /** Triggers a Raft snapshot of the metadata. */
   CompletionStage<Boolean> recover();
 
   /**
-   * Removes a peer for good.
+   * Removes a peer permanently.
    *
-   * @param force although it holds replicas
+   * @param force true to remove it even if it hosts replicas
    */
   CompletionStage<Boolean> removePeer(PeerId peer, boolean force, @Nullable Duration timeout);
 
   /**
-   * Has all replicas taken from a peer, and it removed then; may be asked again.
+   * Moves all replicas off a peer and then removes it. Idempotent.
    *
-   * @return whether it is removed within that time; if not, it goes on
+   * @return true if the peer was removed within the timeout; otherwise draining continues
    */
   CompletionStage<Boolean> drainPeer(PeerId peer, @Nullable Duration timeout);
 
-  /** Lets a peer that is being emptied keep what it still has. */
+  /** Cancels draining a peer, which retains its remaining replicas. */
   CompletionStage<Boolean> keepPeer(PeerId peer);
 
-  /** What is done, and could be done, to keep all shards whole and evenly spread. */
+  /** Returns the balancer's status and its planned repair and rebalancing steps. */
   CompletionStage<BalanceReport> plan();
 
-  /** Sets for all peers how much of that is done; {@code null}: as each is configured. */
+  /** Sets the cluster-wide balancing mode; {@code null} restores each peer's configured mode. */
   CompletionStage<Boolean> balance(@Nullable Auto auto);
 
-  /** Keys of the free-form cluster metadata, sorted. */
+  /** Returns the sorted keys of the free-form cluster metadata. */
   List<String> metadataKeys();
 
-  /** JSON text of the value of a key. */
+  /** Returns the value of a metadata key as JSON text. */
   Optional<String> metadata(String key);
 
   /**
-   * Sets or removes a key.
+   * Sets or removes a metadata key.
    *
-   * @param json the value as JSON text; {@code null} as JSON or as reference removes
-   * @param wait whether the answer waits until this peer has it
+   * @param json the value as JSON text; a Java or JSON {@code null} removes the key
+   * @param wait true to respond only after this peer has applied the change
    */
   CompletionStage<Boolean> putMetadata(
       String key, @Nullable String json, boolean wait, @Nullable Duration timeout);
 
-  /** What all peers say of themselves; who does not answer in time is listed as unresponsive. */
+  /** Collects the telemetry of all peers. A peer that times out is listed as unresponsive. */
   CompletionStage<ClusterTelemetry> telemetry(int detailsLevel, @Nullable Duration timeout);
 
-  /** The replicas of one collection as this peer sees them; also without a cluster. */
+  /**
+   * Returns a collection's replicas and transfers as this peer sees them. Also works on a
+   * standalone node.
+   */
   CompletionStage<CollectionCluster> collection(String collection);
 
-  /** What this peer's replicas of a collection contain, by shard; equal for equal replicas. */
+  /**
+   * Returns a content digest for each local shard of a collection. Identical replicas have equal
+   * digests.
+   */
   CompletionStage<Map<Integer, Digest>> digests(String collection);
 
-  /** Whether this peer can serve; takes as long as asked to become so. */
+  /** Waits up to the given time for this peer to become ready, and returns whether it is. */
   CompletionStage<Boolean> ready(Duration longest);
 }

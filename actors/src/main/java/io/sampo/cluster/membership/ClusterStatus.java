@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Answer of {@code GET /cluster} while there is one.
+ * The response of {@code GET /cluster} in distributed mode.
  *
- * @param peers all that are known
- * @param sendFailures by URI
+ * @param peers all known peers
+ * @param sendFailures failed Raft messages by peer URI
  */
 public record ClusterStatus(
     PeerId self,
@@ -21,18 +21,18 @@ public record ClusterStatus(
     Map<String, SendFailures> sendFailures) {
 
   /**
-   * A peer.
+   * A peer's address and version.
    *
-   * @param uri by which others reach it, with a slash at its end
-   * @param version of the interface that it serves
+   * @param uri its peer-to-peer URI, with a trailing slash
+   * @param version the API version that it serves
    */
   public record Peer(String uri, String version) {}
 
   /**
-   * State of consensus here.
+   * The local Raft status.
    *
-   * @param leader empty while none is known
-   * @param role empty where consensus never ran in this process
+   * @param leader empty if no leader is known
+   * @param role empty if Raft has not run in this process
    */
   public record RaftInfo(
       int term,
@@ -42,22 +42,22 @@ public record ClusterStatus(
       Optional<Role> role,
       boolean isVoter) {}
 
-  /** As operators know it; learners are followers that do not vote. */
+  /** The Raft role as Qdrant's API names it. Learners appear as non-voting followers. */
   public enum Role {
     Follower,
     Candidate,
     Leader
   }
 
-  /** Whether consensus runs here. */
+  /** The status of the local consensus thread. */
   public sealed interface ConsensusThread {
-    /** It does. */
+    /** Consensus is running. */
     record Working(Instant lastUpdate) implements ConsensusThread {}
 
-    /** This peer takes no part any more. */
+    /** This peer has stopped taking part in consensus. */
     record Stopped() implements ConsensusThread {}
 
-    /** It failed and is started anew. */
+    /** Consensus failed and is being restarted. */
     record StoppedWithError(String error) implements ConsensusThread {}
   }
 }

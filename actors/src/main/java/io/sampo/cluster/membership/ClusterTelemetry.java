@@ -10,16 +10,16 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answer of {@code GET /cluster/telemetry}.
+ * The response of {@code GET /cluster/telemetry}.
  *
- * @param collections by name; their shards are empty below details level 3
+ * @param collections shards by collection name; the lists are empty below details level 3
  */
 public record ClusterTelemetry(
     SortedMap<String, List<Shard>> collections, SortedMap<PeerId, Peer> peers) {
-  /** One shard, its key where it has one, and its replicas on the peers that answered. */
+  /** A shard with its optional key and its replicas on the peers that responded. */
   public record Shard(int id, @Nullable ShardKey key, List<Replica> replicas) {}
 
-  /** What a peer says of its replica. */
+  /** The state and size that a peer reports for its replica. */
   public record Replica(
       PeerId peer,
       ReplicaState state,
@@ -31,10 +31,10 @@ public record ClusterTelemetry(
       long vectors,
       Map<String, Long> vectorsByName) {}
 
-  /** A peer, with what it says of itself if it answered. */
+  /** A peer, with details if it responded. */
   public record Peer(String uri, Optional<Details> details) {}
 
-  /** What a peer says of itself. */
+  /** The version and Raft status that a peer reports. */
   public record Details(
       String version, ClusterStatus.RaftInfo raft, ClusterStatus.ConsensusThread thread) {}
 }

@@ -10,10 +10,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answer of {@code GET /collections/{c}/cluster}. Shards have no key where sharding is automatic.
+ * The response of {@code GET /collections/{c}/cluster}. Shard keys are {@code null} with automatic
+ * sharding.
  *
- * @param progress by the number of the transfer; it may be missing
- * @param resharding that goes on; {@code null} = none does
+ * @param progress the progress by transfer number, where known
+ * @param resharding the running resharding, or {@code null}
  */
 public record CollectionCluster(
     PeerId self,
@@ -23,7 +24,7 @@ public record CollectionCluster(
     List<TransferEntry> transfers,
     Map<Long, TransferProgress> progress,
     @Nullable ReshardingEntry resharding) {
-  /** While the number of shards stays as it is. */
+  /** Creates a response for a collection that is not being resharded. */
   public CollectionCluster(
       PeerId self,
       int shardCount,
@@ -38,9 +39,9 @@ public record CollectionCluster(
     return new CollectionCluster(self, shardCount, local, remote, transfers, told, resharding);
   }
 
-  /** A replica here. */
+  /** A replica on this peer. */
   public record LocalShard(int shard, @Nullable ShardKey key, long points, ReplicaState state) {}
 
-  /** A replica elsewhere. */
+  /** A replica on another peer. */
   public record RemoteShard(int shard, @Nullable ShardKey key, PeerId peer, ReplicaState state) {}
 }

@@ -27,17 +27,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * The replicas of a collection as the catalog has them, with the figures of those on this peer.
+ * Reports a collection's replicas from the catalog, with statistics for the local ones.
  *
- * @param replicas those on this peer; one that is not open counts no points
- * @param management asks replicas for their figures
- * @param reads reads their points
+ * @param replicas the local replicas; one that is not open reports zero points
+ * @param management the executor that collects statistics
+ * @param reads the executor that reads points for digests
  */
 public record CollectionReport(
     Catalog catalog, ReplicaRegistry replicas, PeerId self, Executor management, Executor reads) {
   private static final Duration LONGEST_DIGEST = Duration.ofMinutes(5);
 
-  /** Of the collection of that name or alias; refused where there is none. */
+  /** Returns the cluster info of a collection or alias, or fails with a not-found error. */
   public CompletionStage<CollectionCluster> of(String nameOrAlias) {
     return CompletableFuture.supplyAsync(() -> of(entry(nameOrAlias)), management);
   }
@@ -65,9 +65,7 @@ public record CollectionReport(
         self, entry.shards().size(), local, remote, transfers, Map.of(), entry.resharding());
   }
 
-  /**
-   * What the replicas of this peer contain, by shard; refused where there is no such collection.
-   */
+  /** Returns a content digest for each local shard, or fails if the collection does not exist. */
   public CompletionStage<Map<Integer, Digest>> digests(String nameOrAlias) {
     return CompletableFuture.supplyAsync(() -> digests(entry(nameOrAlias)), reads);
   }

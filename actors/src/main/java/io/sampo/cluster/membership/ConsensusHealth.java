@@ -5,9 +5,9 @@ import io.sampo.cluster.consensus.RaftView;
 import io.sampo.cluster.consensus.RaftView.Condition;
 
 /**
- * Whether this node applies the Raft log. Consensus restarts after a failure and reports that it
- * works until it meets the same entry again, so it counts as healthy only once it has caught up.
- * Thread-safe.
+ * Tracks whether this node is applying the Raft log. After a failure, Raft restarts and reports
+ * that it works until it reaches the same entry again, so it counts as healthy only once it has
+ * caught up. Thread-safe.
  */
 public final class ConsensusHealth {
   private final RaftGroup group;
@@ -17,7 +17,7 @@ public final class ConsensusHealth {
     this.group = group;
   }
 
-  /** Follows the group from now on. */
+  /** Starts tracking the group. */
   public static ConsensusHealth of(RaftGroup group) {
     var health = new ConsensusHealth(group);
     group.listen(health::observe);

@@ -24,32 +24,36 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The other side of {@link Membership}: a starting peer asks to be let in. Blocks. */
+/** The client side of {@link Membership}: sends a starting peer's join request. Methods block. */
 public final class Joining {
   private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /**
-   * A peer that is not there yet loses the question. One that takes longer does not mind to be
-   * asked again: the token says that it is the same request.
+   * Timeout of one attempt. It is short because a request to a peer that is still starting is lost;
+   * the token makes retries idempotent.
    */
   private static final Duration LONGEST_ASK = Duration.ofSeconds(1);
 
-  /** Delays a start only where every other peer accepts connections and stays silent. */
+  /**
+   * Timeout of the removal check. It delays startup only if all other peers accept connections but
+   * do not respond.
+   */
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
 
   private final PeerNetwork network;
   private final LongSupplier nanoTime;
 
   /**
-   * What a peer was let in as.
+   * The result of a successful join.
    *
-   * @param hasReplicas whether the catalog lists a replica on it; empty if the leader does not say
+   * @param hasReplicas true if the catalog lists a replica on this peer; empty if the leader does
+   *     not report that
    */
   public record Admitted(
       MemberId member, MemberId leader, UUID cluster, Peers peers, Optional<Boolean> hasReplicas) {}
 
-  /** Why a peer was not let in. */
+  /** Signals that a join was rejected or timed out. */
   public static final class RefusedJoin extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -64,10 +68,9 @@ public final class Joining {
   }
 
   /**
-   * Asks the peers at these addresses in turn, until one lets this peer in, refuses, or the time is
-   * over.
+   * Tries the addresses in turn until one accepts or rejects the join, or the timeout expires.
    *
-   * @param member as whom this peer took part before; null = it has no log
+   * @param member this peer's previous Raft member id, or null if it has no log
    */
   public Admitted join(
       PeerId self,

@@ -30,14 +30,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets peers in, and keeps the members of the log as the book of peers says, where this peer leads.
- * One thread, on which every wait has an end.
+ * Handles join requests and, on the leader, reconciles Raft membership with the peer registry.
+ * Reconciliation runs on one thread, and every wait has a timeout.
  */
 public final class Membership implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
   private static final Duration PERIOD = Duration.ofMillis(200);
 
-  /** While members are on their way: each comes in by two changes, one after the other. */
+  /**
+   * The reconciliation interval while peers are joining. Each needs two changes: add as learner,
+   * then promote.
+   */
   private static final Duration BUSY_PERIOD = Duration.ofMillis(50);
 
   private static final Duration LONGEST_STEP = Duration.ofSeconds(4);
@@ -49,11 +52,11 @@ public final class Membership implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * What it works with.
+   * The collaborators of the membership service.
    *
-   * @param cluster tells this cluster from others
-   * @param alive whether that peer was heard of lately
-   * @param replace orders replicas in the place of those on a peer that is gone
+   * @param cluster the cluster id
+   * @param alive tests whether a peer is reachable
+   * @param replace requests replacements for the replicas of a lost peer
    */
   public record Dependencies(
       RaftGroup group,
@@ -66,9 +69,9 @@ public final class Membership implements AutoCloseable {
       Function<PeerId, CompletionStage<Boolean>> replace) {}
 
   /**
-   * Begins to answer and to keep.
+   * Starts the join handler and the membership thread.
    *
-   * @param joins runs the handling of joins, which blocks for seconds; one at a time
+   * @param joins runs join requests, which block for seconds, one at a time
    */
   public static Membership start(Dependencies dependencies, Executor joins) {
     return new Membership(dependencies, joins);
@@ -97,7 +100,7 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  /** Whether something was done, or is to be done as soon as it can be. */
+  /** Attempts the next membership change, and returns true if more work may follow soon. */
   private boolean step() throws InterruptedException {
     var view = dependencies.group().view();
     if (!view.leads()) {
@@ -115,7 +118,7 @@ public final class Membership implements AutoCloseable {
     return change.isPresent() || !view.voters().containsAll(view.members());
   }
 
-  /** At the leader it is done; others pass it on. */
+  /** Handles a join request on the leader, or forwards it there. */
   private CompletionStage<byte[]> onJoin(byte[] body) {
     var view = dependencies.group().view();
     if (view.leads()) {
@@ -148,7 +151,7 @@ public final class Membership implements AutoCloseable {
     var peer = new PeerId(request.peer());
     var peers = dependencies.metadata().state().peers();
     if (peers.uriOf(dependencies.group().view().self()).isEmpty()) {
-      // Who comes answers the leader at the address in the book it is given, and would have none.
+      // The joiner looks up the leader's address in the peer registry, which still lacks it.
       throw new IllegalStateException("this peer is only just entering the book of peers itself");
     }
     var holder = peers.at(request.uri()).filter(other -> !other.equals(peer));
@@ -182,7 +185,7 @@ public final class Membership implements AutoCloseable {
     }
     if (peers.of(peer).isEmpty()
         && Balancer.draining(dependencies.metadata().catalog().state()).contains(peer)) {
-      // It returns before the balancer has cleaned up, and would be drained a second time.
+      // The peer rejoins before the balancer has cleaned up, and would be drained again.
       await(dependencies.gateway().execute(Balancer.endOfDrain(peer), LONGEST_STEP), LONGEST_STEP);
     }
     await(
@@ -204,7 +207,10 @@ public final class Membership implements AutoCloseable {
         MembershipRule.holds(dependencies.metadata().catalog().state(), peer));
   }
 
-  /** Its number as before, that of a repeated request, or a new one; null = it was removed. */
+  /**
+   * Returns the joiner's member id: its existing one, the one from an earlier attempt, or a new
+   * incarnation. Returns null if it was removed.
+   */
   private static @Nullable MemberId memberFor(JoinRequest request, PeerId peer, Peers peers) {
     var known = peers.of(peer);
     if (request.member() != null) {

@@ -11,20 +11,20 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * How the members of the log follow the book of peers: who left the book is removed, who is new
- * gets the log, who has all of it and answers steadily votes. A pure function; each step can be
- * repeated, and whoever leads goes on where the last leader stopped.
+ * Computes the Raft membership change that brings the group in line with the peer registry: remove
+ * departed peers, add new ones as learners, and promote learners that are caught up and stable.
+ * Stateless, so a new leader continues where the last one stopped.
  */
 public final class MembershipRule {
   private MembershipRule() {}
 
-  /** The consensus library keeps no more at a time. */
+  /** MicroRaft's limit on concurrent learners. */
   private static final int MOST_LEARNERS = 2;
 
   /**
-   * The next step for a leader; empty where members and book agree, or somebody is waited for. Who
-   * does not answer steadily has no vote yet: the second voter of two that falls silent costs the
-   * leader its office.
+   * Returns the next change, or empty if none is needed or a learner is still catching up. Only
+   * stable learners are promoted, because a second voter that stalls makes the leader lose its
+   * quorum.
    */
   public static Optional<MembershipChange> next(RaftView view, Peers peers) {
     var wanted = new TreeSet<MemberId>();
@@ -50,14 +50,14 @@ public final class MembershipRule {
     return Optional.empty();
   }
 
-  /** Whether that peer is to have a replica of some shard. */
+  /** Returns true if the catalog assigns any replica to the peer. */
   static boolean holds(CatalogState catalog, PeerId peer) {
     return catalog.collections().values().stream().anyMatch(entry -> entry.isOn(peer.value()));
   }
 
   /**
-   * Whether nothing is lost with that peer: of each shard that it has, another one that is there
-   * has a complete replica.
+   * Returns true if removing the peer loses no data: each of its shards has an Active replica on
+   * another live peer.
    */
   static boolean isExpendable(CatalogState catalog, PeerId peer, Predicate<PeerId> alive) {
     return catalog.collections().values().stream()

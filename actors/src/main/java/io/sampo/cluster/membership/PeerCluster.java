@@ -38,7 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster as one of its peers sees and changes it. */
+/** Implements the cluster API in distributed mode. */
 public final class PeerCluster implements ClusterApi {
   private static final Duration LONGEST_TELEMETRY = Duration.ofSeconds(10);
   private static final int LEVEL_OF_REPLICAS = 3;
@@ -46,9 +46,9 @@ public final class PeerCluster implements ClusterApi {
   private final Dependencies dependencies;
 
   /**
-   * What it works with.
+   * The collaborators of the cluster API.
    *
-   * @param sendFailures messages that other peers did not get, by URI
+   * @param sendFailures failed Raft messages by peer URI
    */
   public record Dependencies(
       PeerId self,

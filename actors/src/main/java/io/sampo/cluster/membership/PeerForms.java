@@ -13,27 +13,27 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What peers tell each other about belonging, as JSON. */
+/** The JSON messages for join and status requests between peers. */
 final class PeerForms {
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
   private PeerForms() {}
 
   /**
-   * A peer wants to belong, or tells where it is now.
+   * A request to join the cluster or to update the peer's address.
    *
-   * @param member as whom it took part until now; null = it has no log
-   * @param token the same in every repetition of one request
+   * @param member its previous Raft member id, or null if it has no log
+   * @param token an idempotency key, equal in all retries of one request
    */
   record JoinRequest(long peer, String uri, String version, @Nullable Long member, UUID token) {}
 
   /**
-   * What it gets.
+   * The response to a join request.
    *
-   * @param refusal why it may not; null = it may, and the rest says how
-   * @param member as whom it is to take part
-   * @param leader a member from which its log comes
-   * @param hasReplicas whether the catalog lists a replica on it; null from earlier builds
+   * @param refusal the reason for rejection, or null if the other fields are valid
+   * @param member the assigned Raft member id
+   * @param leader the member that will replicate the log to the peer
+   * @param hasReplicas true if the catalog lists a replica on the peer; null from older releases
    */
   record JoinReply(
       @Nullable String refusal,
@@ -48,18 +48,18 @@ final class PeerForms {
   }
 
   /**
-   * A peer asks another what it says of itself.
+   * A request for another peer's status.
    *
-   * @param asker as whom the asking peer takes part
-   * @param detailsLevel how much of the collections
+   * @param asker the sender's Raft member id
+   * @param detailsLevel the level of collection detail
    */
   record StatusQuestion(long asker, int detailsLevel) {}
 
   /**
-   * What it says.
+   * A peer's status.
    *
-   * @param knowsAsker whether the asker belongs to the cluster as this peer knows it
-   * @param newestLife of the asking peer's id, as far as this peer knows
+   * @param knowsAsker true if the responder lists the requester as a member
+   * @param newestLife the highest incarnation of the requester that the responder knows
    */
   record StatusReport(
       boolean knowsAsker,
@@ -75,16 +75,16 @@ final class PeerForms {
       boolean stopped,
       String lastUpdate,
       Map<String, List<ReplicaReport>> replicas) {
-    /** Whether the reporting peer knows that the member which asked has been removed. */
+    /** Returns true if the responder knows that the requester has been removed. */
     boolean showsRemovalOf(MemberId asker) {
       return !knowsAsker && newestLife >= asker.life();
     }
   }
 
   /**
-   * One of its replicas.
+   * The status of one replica.
    *
-   * @param searchedBytes 0 from peers of earlier builds
+   * @param searchedBytes 0 from older peers
    */
   record ReplicaReport(
       int shard,

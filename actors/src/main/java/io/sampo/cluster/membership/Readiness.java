@@ -18,9 +18,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether this peer can serve: it has the metadata that a majority of the others had when it
- * started, and its own replicas are healthy. After that it stays ready for as long as it is a
- * member and applies the Raft log.
+ * The readiness check. A peer becomes ready once it has applied the commit index of a majority and
+ * its replicas are healthy. It then stays ready for as long as it is a member and applies the Raft
+ * log.
  */
 public final class Readiness {
   private static final Duration PERIOD = Duration.ofMillis(100);
@@ -31,10 +31,11 @@ public final class Readiness {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
   /**
-   * What it looks at.
+   * The inputs of the readiness check.
    *
-   * @param replicas those that are open here
-   * @param joined whether this peer joined others at this start, so that it must come to know them
+   * @param replicas the local replicas
+   * @param joined true if this peer joined at this startup, so it must first learn of the other
+   *     peers
    */
   public record Dependencies(
       RaftGroup group,
@@ -44,7 +45,7 @@ public final class Readiness {
       ReplicaRegistry replicas,
       boolean joined) {}
 
-  /** Begins to look. */
+  /** Starts polling for readiness. */
   public static Readiness start(Dependencies dependencies) {
     var readiness = new Readiness(dependencies);
     readiness.look();
@@ -56,7 +57,7 @@ public final class Readiness {
     this.consensus = ConsensusHealth.of(dependencies.group());
   }
 
-  /** Whether it is, as soon as it is or after that time. */
+  /** Completes with true as soon as the peer is ready, or with false after the timeout. */
   CompletionStage<Boolean> within(Duration longest) {
     if (!takesPart()) {
       return CompletableFuture.completedFuture(false);
@@ -66,7 +67,10 @@ public final class Readiness {
         .completeOnTimeout(false, longest.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** A peer that was removed, or whose consensus has stopped or failed, serves stale metadata. */
+  /**
+   * Returns false if the peer was removed or its consensus has stopped or failed, since its
+   * metadata is then stale.
+   */
   private boolean takesPart() {
     return consensus.isHealthy()
         && !dependencies.metadata().state().peers().wasRemoved(dependencies.group().view().self());
@@ -89,7 +93,7 @@ public final class Readiness {
     var state = dependencies.metadata().state();
     var known = state.peers().known();
     if (dependencies.group().view().condition() instanceof Condition.Stopped) {
-      return CompletableFuture.completedFuture(true); // ends the polling; it stays unready
+      return CompletableFuture.completedFuture(true); // ends the polling; the peer stays unready
     }
     if (!known.containsKey(dependencies.self().value())
         || (dependencies.joined() && known.size() < 2)) {
@@ -104,7 +108,10 @@ public final class Readiness {
             commit -> dependencies.group().view().applied() >= commit && replicasAreHealthy());
   }
 
-  /** The highest commit index among so many others, or among those that answer. */
+  /**
+   * Returns the highest commit index among the first {@code wanted} other peers to respond, or
+   * among fewer if the rest fail.
+   */
   private CompletionStage<Long> othersCommit(List<Peers.Peer> peers, int wanted) {
     var highest = new CompletableFuture<Long>();
     var answers = new ArrayList<Long>();
@@ -147,8 +154,8 @@ public final class Readiness {
   }
 
   /**
-   * One that is to serve reads must do so. One that is being brought up must be complete, unless no
-   * other is: then there is nothing to wait for.
+   * Returns true if the local replica does not block readiness. A readable replica must be serving,
+   * and a recovering one must have finished, unless no Active replica exists to recover from.
    */
   private boolean isHealthy(CollectionEntry entry, ShardId shard) {
     return entry

@@ -14,19 +14,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that this peer was removed: by its own copy of the log, or, where it was away when the
- * others agreed on it, by what they say when no leader calls. It then takes no part any more,
- * rather than to stand for election for ever.
+ * Detects that this peer was removed from the cluster: from its own log or, if it was offline then,
+ * by asking other peers when it has no leader. The peer then stops consensus instead of starting
+ * elections forever.
  */
 public final class RemovalWatch {
   private static final Logger LOG = LoggerFactory.getLogger(RemovalWatch.class);
   private static final Duration PERIOD = Duration.ofMillis(500);
   private static final Duration LONGEST_ASK = Duration.ofSeconds(1);
 
-  /** An election takes less. */
+  /** Other peers are asked after this long without a leader, which is longer than an election. */
   private static final Duration WITHOUT_LEADER = Duration.ofSeconds(4);
 
-  /** A leader that is removed first sees to it that the log says so. */
+  /** The grace period in which a removed leader can still commit its own removal. */
   private static final Duration FAREWELL = Duration.ofSeconds(3);
 
   private final RaftGroup group;
@@ -39,9 +39,9 @@ public final class RemovalWatch {
   private long missingSinceNanos;
 
   /**
-   * Begins to look.
+   * Starts watching for removal.
    *
-   * @param onRemoval called once, from any thread
+   * @param onRemoval called once, on any thread
    */
   public static void start(
       RaftGroup group,

@@ -16,17 +16,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A server without a cluster: all that needs one is refused. */
+/** Implements the cluster API on a standalone node, rejecting operations that need a cluster. */
 public final class StandaloneCluster implements ClusterApi {
   private final CollectionReport report;
   private final CompletionStage<Void> loaded;
   private final BooleanSupplier appliesMetadata;
 
   /**
-   * Around what the node has anyway.
+   * Creates the API for a standalone node.
    *
-   * @param loaded completes when every shard serves
-   * @param appliesMetadata whether the Raft log works, whose only member this node is
+   * @param loaded completes when all shards are serving
+   * @param appliesMetadata true while the node's single-member Raft log is healthy
    */
   public StandaloneCluster(
       CollectionReport report, CompletionStage<Void> loaded, BooleanSupplier appliesMetadata) {

@@ -36,13 +36,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
-/** What this peer says of itself to others, and asks of them. Any thread. */
+/** Serves this peer's status to other peers and fetches theirs. Thread-safe. */
 public final class StatusService {
   private static final int LEVEL_OF_REPLICAS = 3;
 
   private final Dependencies dependencies;
 
-  /** What it works with. */
+  /** The collaborators of the status service. */
   public record Dependencies(
       RaftGroup group,
       Metadata metadata,
@@ -54,7 +54,7 @@ public final class StatusService {
       LongSupplier nanoTime,
       Executor management) {}
 
-  /** Begins to answer. */
+  /** Creates the service and registers its request handler. */
   public static StatusService start(Dependencies dependencies) {
     var service = new StatusService(dependencies);
     dependencies
@@ -73,7 +73,7 @@ public final class StatusService {
     this.dependencies = dependencies;
   }
 
-  /** Asks the peer at that address. */
+  /** Fetches the status of one peer. */
   CompletionStage<StatusReport> ask(PeerAddress peer, int detailsLevel, Duration limit) {
     var question = new StatusQuestion(dependencies.group().view().self().value(), detailsLevel);
     return dependencies
@@ -82,7 +82,7 @@ public final class StatusService {
         .thenApply(body -> PeerForms.read(body, StatusReport.class));
   }
 
-  /** What all peers say of themselves; nothing of those that do not answer in time. */
+  /** Fetches the status of all peers. A peer that times out maps to empty. */
   CompletionStage<SortedMap<Long, Optional<StatusReport>>> all(int detailsLevel, Duration limit) {
     var asked = new TreeMap<Long, CompletableFuture<Optional<StatusReport>>>();
     dependencies
@@ -110,7 +110,7 @@ public final class StatusService {
             });
   }
 
-  /** Size and use of the replicas of all peers that answer. */
+  /** Fetches replica sizes and search load from all responsive peers. */
   public CompletionStage<List<ReplicaUse>> replicaUses(Duration limit) {
     return all(LEVEL_OF_REPLICAS, limit)
         .thenApply(
@@ -138,12 +138,12 @@ public final class StatusService {
     return uses;
   }
 
-  /** What this peer says of itself. */
+  /** Returns this peer's status. */
   StatusReport own(int detailsLevel) {
     return answer(new StatusQuestion(dependencies.group().view().self().value(), detailsLevel));
   }
 
-  /** State of consensus here. */
+  /** Returns the local Raft status. */
   RaftInfo raft() {
     var view = dependencies.group().view();
     boolean ran = view.term() > 0;
@@ -156,7 +156,7 @@ public final class StatusService {
         view.votes());
   }
 
-  /** Whether consensus runs here. */
+  /** Returns the status of the local consensus thread. */
   ConsensusThread thread() {
     var view = dependencies.group().view();
     return switch (view.condition()) {
@@ -223,9 +223,9 @@ public final class StatusService {
   }
 
   /**
-   * What is told of a replica.
+   * Builds the status of one replica.
    *
-   * @param vectors names that the collection has; told also where no point has such a vector
+   * @param vectors the collection's vector names, which are reported even if no point has them
    */
   static ReplicaReport report(
       ShardId shard,

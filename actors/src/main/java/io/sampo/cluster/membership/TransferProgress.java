@@ -8,24 +8,22 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * How far a transfer has come.
+ * The progress of a shard transfer.
  *
- * @param took since it began, or since this peer has known of it
- * @param records those that the target has, of how many; empty where they are not what is copied,
- *     or a peer does not say
- * @param files how much has come of the files that are copied; empty where none are, or the target
- *     does not say
+ * @param took the time since it started, or since this peer learned of it
+ * @param records points transferred and in total; empty if unknown or not a record stream
+ * @param files bytes transferred; empty if unknown or not a snapshot transfer
  */
 public record TransferProgress(
     Stage stage, Duration took, Optional<Records> records, Optional<FileProgress> files) {
   private static final double MEGABYTE = 1e6;
 
-  /** Of one that copies no files. */
+  /** Creates the progress of a transfer that copies no files. */
   public TransferProgress(Stage stage, Duration took, Optional<Records> records) {
     this(stage, took, records, Optional.empty());
   }
 
-  /** What goes on, in the reference's words. */
+  /** The stage of a transfer, labelled as in Qdrant. */
   public enum Stage {
     TRANSFERRING("transferring"),
     SYNCING("syncing queued updates"),
@@ -38,10 +36,10 @@ public record TransferProgress(
     }
   }
 
-  /** Points at the target, and at the source. */
+  /** The point counts of the target and the source. */
   public record Records(long done, long all) {}
 
-  /** What is known of a transfer whose target is in that state. */
+  /** Derives a transfer's progress from its method, the target's state and the point counts. */
   static TransferProgress of(
       TransferMethod method, ReplicaState target, Duration took, Optional<Records> points) {
     if (method != TransferMethod.STREAM_RECORDS) {
@@ -54,7 +52,7 @@ public record TransferProgress(
     return new TransferProgress(hasAll ? Stage.FINALIZING : Stage.TRANSFERRING, took, points);
   }
 
-  /** What is known of a transfer of files whose target is in that state. */
+  /** Derives a snapshot transfer's progress from the target's state and its file progress. */
   static TransferProgress ofFiles(
       ReplicaState target, Duration took, Optional<FileProgress> files) {
     return new TransferProgress(
@@ -64,7 +62,7 @@ public record TransferProgress(
         files);
   }
 
-  /** The text that clients know. */
+  /** Formats the progress for the {@code comment} field of the cluster info. */
   public String comment() {
     var text = new StringBuilder(stage.label).append(" (").append(seconds(took)).append(')');
     records.ifPresent(

@@ -26,11 +26,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * How far transfers have come, told by any peer: it knows when they began, and asks the source and
- * the target how many points they have. Any thread.
+ * Reports transfer progress from any peer, by tracking start times and querying the source and
+ * target. Thread-safe.
  */
 public final class TransferWatch {
-  /** Who asks for a report does not wait for a peer that is gone. */
+  /** A short timeout, so that an unreachable peer does not delay the report. */
   private static final Duration LONGEST = Duration.ofMillis(500);
 
   private final Catalog catalog;
@@ -68,7 +68,10 @@ public final class TransferWatch {
     begunNanos.keySet().retainAll(going);
   }
 
-  /** Progress by the number of the transfer, of all of that collection; none if there is none. */
+  /**
+   * Returns the progress of a collection's transfers by number; empty if the collection does not
+   * exist.
+   */
   public CompletionStage<Map<Long, TransferProgress>> of(String nameOrAlias) {
     var entry = catalog.state().resolve(nameOrAlias);
     var asked = new HashMap<Long, CompletableFuture<TransferProgress>>();
@@ -110,7 +113,7 @@ public final class TransferWatch {
     return records.thenApply(points -> TransferProgress.of(transfer.method(), state, took, points));
   }
 
-  /** Of the files that the target takes over; empty where it does not say. */
+  /** Fetches the target's file progress, or empty if it does not respond. */
   private CompletionStage<Optional<FileProgress>> come(PeerId target, ReplicaId replica) {
     return files
         .progress(target, replica, LONGEST)
@@ -120,7 +123,7 @@ public final class TransferWatch {
         .exceptionally(_ -> Optional.empty());
   }
 
-  /** Empty where that peer does not say. */
+  /** Fetches a replica's point count, or empty if its peer does not respond. */
   private CompletionStage<Optional<Long>> points(PeerId peer, ReplicaId replica) {
     if (peer.equals(self)) {
       return CompletableFuture.completedStage(

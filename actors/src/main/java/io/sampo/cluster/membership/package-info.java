@@ -1,4 +1,4 @@
-/** Who belongs to the cluster, and what it can be asked and told about that. */
+/** Cluster membership: joining, removal, readiness, peer status and the cluster management API. */
 @NullMarked
 package io.sampo.cluster.membership;
 

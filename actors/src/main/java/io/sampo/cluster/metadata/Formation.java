@@ -1,10 +1,10 @@
 package io.sampo.cluster.metadata;
 
 /**
- * The control cluster that is to exist: who is in another one leaves it.
+ * Identifies the current Pekko control cluster. A peer in a different one leaves it.
  *
- * @param number counts the formations; 0 = none yet
- * @param seed number of the member that began it by joining itself
+ * @param number the generation; 0 before the first
+ * @param seed the id of the member that bootstrapped it by joining itself
  */
 public record Formation(long number, long seed) {
   public static final Formation NONE = new Formation(0, 0);

@@ -12,7 +12,7 @@ import io.sampo.storage.keyvalue.LevelStore;
 import java.nio.file.Path;
 import java.util.Random;
 
-/** Starts this node's part in the log of metadata. */
+/** Starts this node's member of the metadata Raft group. */
 public final class Groups {
   private Groups() {}
 

@@ -4,13 +4,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the coordinator's journal stands.
+ * The position and ownership of the coordinator's journal.
  *
- * @param epoch counts those who acquired it; only the latest may append
- * @param holder who acquired it last; null before the first
- * @param sequence number of the last change in it
- * @param writer who appended last; null before the first
- * @param previous the sequence number before its last append
+ * @param epoch the fencing token, incremented by each acquisition; only the latest may append
+ * @param holder the latest acquirer, or null before the first
+ * @param sequence the sequence number of the last change
+ * @param writer the latest appender, or null before the first
+ * @param previous the sequence number before the last append
  */
 public record JournalHead(
     long epoch, @Nullable UUID holder, long sequence, @Nullable UUID writer, long previous) {

@@ -1,16 +1,21 @@
 package io.sampo.cluster.metadata;
 
-/** What an operation of the log came to. */
+/** The result of applying a Raft log operation. */
 public sealed interface LogAnswer {
-  /** It did what it says. */
+  /** The operation was applied. */
   record Done() implements LogAnswer {}
 
-  /** The journal is the caller's, who has read it once the entry is applied there. */
+  /**
+   * The caller now owns the journal, and has its full content once this entry is applied locally.
+   */
   record Acquired(long epoch, long sequence) implements LogAnswer {}
 
-  /** Somebody else has the journal now; nothing was done. */
+  /** Rejected, because another coordinator has acquired the journal. */
   record Fenced(long epoch) implements LogAnswer {}
 
-  /** The journal is not where the caller believed, or the formation not the next; nothing done. */
+  /**
+   * Rejected, because the operation is based on an outdated sequence, generation or incarnation
+   * number.
+   */
   record Conflict(long current) implements LogAnswer {}
 }

@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * JSON form of the log's operations and their answers. An operation must be readable for ever: who
- * joins in years reads what is in the log. One of an unknown kind throws, which stops this peer's
- * part in consensus, rather than that it goes on without what the others know.
+ * The JSON codec for Raft log operations and their results. Old operations must stay readable
+ * forever, because new peers replay the log. An unknown kind throws and stops consensus on this
+ * peer, which is safer than diverging from the others.
  */
 public final class LogCodec {
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
@@ -20,7 +20,7 @@ public final class LogCodec {
 
   private static final ObjectMapper JSON = mapper();
 
-  /** More than an entry needs beside the change that it is about. */
+  /** An upper bound on the overhead of a log entry around its catalog change. */
   public static final int ROUND_CHANGE_BYTES = 1024;
 
   private LogCodec() {}
@@ -50,7 +50,7 @@ public final class LogCodec {
     return PackedEntry.pack(json).length;
   }
 
-  /** The JSON of a change, as an entry contains it. */
+  /** Serializes a change as it appears in a log entry. */
   public static byte[] json(CatalogChange change) {
     return bytes(change, CatalogChange.class);
   }

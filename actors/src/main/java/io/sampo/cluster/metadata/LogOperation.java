@@ -5,22 +5,22 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** An entry of the consensus log. */
+/** An operation in the metadata Raft log. */
 public sealed interface LogOperation {
   /**
-   * Take the journal, so that nobody who took it before can append.
+   * Acquires the coordinator's journal and fences all earlier owners.
    *
-   * @param held the epoch that the caller believes to hold, and goes on with only if it does; null
-   *     = it begins anew
-   * @param by the same in all acquisitions of one caller, and of no other; so that one whose answer
-   *     was lost does not shut its own caller out
+   * @param held the epoch that the caller must still hold, or null to acquire unconditionally
+   * @param by the caller's unique id, so that a retry after a lost response does not fence the
+   *     caller itself
    */
   record Acquire(@Nullable Long held, UUID by) implements LogOperation {}
 
   /**
-   * Append changes to the journal, if the epoch is the latest and nothing was appended since.
+   * Appends changes to the journal if the epoch is current and {@code previous} is the last
+   * sequence number.
    *
-   * @param writer chosen at random by each incarnation of the coordinator
+   * @param writer a random id per coordinator incarnation
    * @param previous the sequence number that the first change follows
    */
   record Append(long epoch, UUID writer, long previous, List<CatalogChange> changes)
@@ -30,12 +30,15 @@ public sealed interface LogOperation {
     }
   }
 
-  /** A peer has come, or has another address or version. */
+  /** Registers a peer, or updates its address or version. */
   record Announce(Peers.Peer peer) implements LogOperation {}
 
-  /** A new control cluster is begun, if its number follows the latest. */
+  /** Starts a new control cluster if its generation is the next one. */
   record Form(Formation formation) implements LogOperation {}
 
-  /** A member has been silent for too long: that this is committed proves that a quorum is here. */
+  /**
+   * Reports an unreachable member. It changes nothing, but committing it proves that the proposer
+   * has a quorum.
+   */
   record Lost(long member) implements LogOperation {}
 }

@@ -7,8 +7,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * The replicated state as this peer has it, for any thread. Survives that the log's store is closed
- * and opened anew.
+ * Holds this peer's latest applied cluster state. Thread-safe, and outlives restarts of the Raft
+ * store.
  */
 public final class Metadata {
   private final List<Consumer<ClusterState>> listeners = new CopyOnWriteArrayList<>();
@@ -24,12 +24,12 @@ public final class Metadata {
     return state;
   }
 
-  /** The part of it that the coordinator writes. */
+  /** Returns the catalog, the part of the state that the coordinator writes. */
   public Catalog catalog() {
     return catalog;
   }
 
-  /** Is told of every state after the present one, on the thread that applies the log. */
+  /** Registers a listener for every later state. It runs on the thread that applies the log. */
   public void listen(Consumer<ClusterState> listener) {
     listeners.add(listener);
   }

@@ -8,11 +8,11 @@ import io.sampo.cluster.metadata.LogOperation.Append;
 import io.sampo.cluster.metadata.LogOperation.Form;
 import io.sampo.cluster.metadata.LogOperation.Lost;
 
-/** What an operation makes of the state: the same on every peer, whatever it is. */
+/** The deterministic transition function of the metadata state machine. */
 public final class MetadataMachine {
   private MetadataMachine() {}
 
-  /** The state after an operation, and its answer. */
+  /** The state after an operation, and the operation's result. */
   public record Step(ClusterState state, LogAnswer answer) {}
 
   public static Step apply(ClusterState state, LogOperation operation) {

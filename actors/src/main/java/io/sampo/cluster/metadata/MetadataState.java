@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The metadata behind the log: each entry is applied, stored with its index, and published. Only
- * the log's thread calls it.
+ * The metadata state machine: applies each log entry, persists the state with its index, and
+ * publishes it. Confined to the Raft thread.
  */
 public final class MetadataState implements ReplicatedState {
   private final MetadataStore store;
@@ -19,10 +19,10 @@ public final class MetadataState implements ReplicatedState {
   private ClusterState state;
   private long applied;
 
-  /** As it travels to a member that is far behind. */
+  /** The Raft snapshot sent to a lagging member. */
   private record Snapshot(long applied, ClusterState state) {}
 
-  /** Goes on from what the store holds, and publishes that. */
+  /** Loads the persisted state and publishes it. */
   public MetadataState(KeyValueStore store, Metadata metadata) {
     this.store = new MetadataStore(store);
     this.metadata = metadata;
@@ -36,7 +36,8 @@ public final class MetadataState implements ReplicatedState {
   @Override
   public Object apply(long index, byte[] operation) {
     if (index <= applied) {
-      return new LogAnswer.Done(); // its effect is here, and nobody waits for the answer any more
+      // a replayed entry: already applied, and no caller waits for its result
+      return new LogAnswer.Done();
     }
     var step = MetadataMachine.apply(state, LogCodec.readOperation(operation));
     take(index, step.state());
@@ -69,7 +70,7 @@ public final class MetadataState implements ReplicatedState {
     take(Math.max(index, snapshot.applied()), snapshot.state());
   }
 
-  /** Replaces the state outside of the log, as a peer does that begins a cluster anew. */
+  /** Replaces the state outside of the log, when a peer forces a new cluster. */
   public void replace(ClusterState next) {
     take(Math.max(1, applied), next);
   }

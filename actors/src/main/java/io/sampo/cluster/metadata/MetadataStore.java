@@ -19,11 +19,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The state on disk, in the same store as the log and under keys of its own, so that the log's next
- * forced write makes it durable too. Only what changed is written.
+ * Persists the cluster state incrementally. It shares the Raft log's store under its own key
+ * prefix, so the log's next fsync also makes it durable.
  *
  * <pre>
- * c c name  → collection     c a alias → collection's name     c k key → JSON     c h → the rest
+ * c c name  → collection     c a alias → collection name     c k key → JSON     c h → the rest
  * c j → the {@link Admission} of a peer that joined
  * </pre>
  */
@@ -37,13 +37,13 @@ public final class MetadataStore {
 
   private final KeyValueStore store;
 
-  /** The outcomes that were saved last, as JSON: the next entry keeps all of them but one. */
+  /** The cached JSON of the last saved outcomes, since each entry changes only one of them. */
   private IdentityHashMap<Outcomes.Known, RawValue> savedOutcomes = new IdentityHashMap<>();
 
   /**
-   * What is small and changes often.
+   * The small, frequently changing part of the state.
    *
-   * @param applied index of the last entry of the log whose effect is stored
+   * @param applied the index of the last log entry reflected in the store
    */
   private record Head(
       long applied,
@@ -53,7 +53,7 @@ public final class MetadataStore {
       Formation formation,
       JournalHead journal) {}
 
-  /** Is written in the place of a {@link Head}, and has the same JSON form. */
+  /** A {@link Head} for writing, with the same JSON but pre-serialized outcomes. */
   private record WrittenHead(
       long applied,
       long index,
@@ -64,14 +64,14 @@ public final class MetadataStore {
 
   private record WrittenOutcomes(List<RawValue> latest) {}
 
-  /** The state as it was stored, and the index of the last entry in it. */
+  /** The persisted state and the index of the last log entry that it reflects. */
   public record Stored(long applied, ClusterState state) {}
 
   public MetadataStore(KeyValueStore store) {
     this.store = store;
   }
 
-  /** What was saved last; empty on the very first start. */
+  /** Loads the persisted state, which is empty at the first startup. */
   public Stored load() {
     var bytes = store.get(HEAD);
     if (bytes == null) {
@@ -89,27 +89,30 @@ public final class MetadataStore {
         head.applied(), new ClusterState(catalog, head.peers(), head.formation(), head.journal()));
   }
 
-  /** The peers of what was saved last, for which no collection is read. */
+  /** Loads only the peer registry, without reading any collection. */
   public Peers peers() {
     var bytes = store.get(HEAD);
     var peers = bytes == null ? Peers.NONE : LogCodec.read(bytes, Head.class).peers();
     return admission().map(joined -> joined.visible(ClusterState.of(peers)).peers()).orElse(peers);
   }
 
-  /** Replaces everything by what a joining peer starts with. Durable on return. */
+  /** Durably replaces the whole state with a joining peer's admission. */
   public void admit(Admission admission) {
     var changes = new Changes();
     store.scan(new byte[] {PREFIX}, (key, _) -> changes.delete(key));
     store.write(changes.put(ADMISSION, LogCodec.bytes(admission, Admission.class)), true);
   }
 
-  /** Empty for a peer that began the cluster. */
+  /** Returns the stored admission, or empty on the peer that bootstrapped the cluster. */
   Optional<Admission> admission() {
     return Optional.ofNullable(store.get(ADMISSION))
         .map(bytes -> LogCodec.read(bytes, Admission.class));
   }
 
-  /** Replaces what was saved; survives the end of the process on return. */
+  /**
+   * Writes the difference between two states. The write survives a process crash but is not
+   * fsynced.
+   */
   public void save(ClusterState before, ClusterState after, long applied) {
     var changes = new Changes();
     var old = before.catalog();

@@ -8,9 +8,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Entries of the log, which are short. The large ones are definitions of collections and lists of
- * aliases, which repeat themselves and shrink to a tenth: they are packed (RFC 1952), and begin
- * with what no JSON begins with.
+ * Compresses large log entries with gzip. These are collection definitions and alias lists, which
+ * shrink to about a tenth. The gzip magic byte distinguishes them from plain JSON.
  */
 final class PackedEntry {
   /** Smaller entries are not compressed. */

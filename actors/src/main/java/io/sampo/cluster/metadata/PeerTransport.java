@@ -12,12 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * Messages of the log over the network between peers. They go to where a member was heard last, if
- * it is heard now, else to where the book of peers says it is: the book of a peer that is catching
- * up is older than the leader's address, or lacks the leader, who would wait for answers for ever.
+ * Sends Raft messages over the peer network. It prefers the address of a member's latest heartbeat
+ * to the peer registry, because a lagging peer's registry may lack the leader or have an old
+ * address for it.
  *
- * <p>It says nothing of a message that did not arrive, so one to a peer that gives no heartbeat
- * counts as failed, until it gives one.
+ * <p>The network does not report lost messages, so a message counts as failed if its target's
+ * heartbeats have stopped.
  */
 public final class PeerTransport implements RaftTransport {
   private final PeerNetwork network;
@@ -41,7 +41,7 @@ public final class PeerTransport implements RaftTransport {
     this.nanoTime = nanoTime;
   }
 
-  /** That member can be reached there. */
+  /** Records the address from which a member's heartbeat came. */
   public void heard(MemberId member, PeerAddress at) {
     places.put(member, at);
   }
@@ -77,7 +77,7 @@ public final class PeerTransport implements RaftTransport {
     return liveness.isAlive(member, nanoTime.getAsLong());
   }
 
-  /** Of peers that are silent now, by URI. */
+  /** Returns the send failures of currently unreachable peers, by URI. */
   public Map<String, SendFailures> failures() {
     return Map.copyOf(failures);
   }

@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Who is known to belong to the cluster. Immutable.
+ * The registry of the cluster's peers. Immutable.
  *
- * @param known by peer id
- * @param lives the highest life that was ever given to a peer id, also of those removed
+ * @param known the current peers by id
+ * @param lives the highest incarnation ever assigned to each peer id, including removed peers
  */
 public record Peers(SortedMap<Long, Peer> known, SortedMap<Long, Integer> lives) {
   public static final Peers NONE = new Peers(new TreeMap<>(), new TreeMap<>());
@@ -23,12 +23,12 @@ public record Peers(SortedMap<Long, Peer> known, SortedMap<Long, Integer> lives)
   }
 
   /**
-   * One of them.
+   * A registered peer.
    *
-   * @param member the number of {@link MemberId} it takes part as
-   * @param uri where others reach it, without a slash at its end
-   * @param version of its software
-   * @param token chosen by the peer for one attempt to join, so that a repeated request is known
+   * @param member the value of its {@link MemberId}
+   * @param uri its peer-to-peer URI, without a trailing slash
+   * @param version its software version
+   * @param token the idempotency key of its join request
    */
   public record Peer(long member, String uri, String version, UUID token) {
     public MemberId memberId() {
@@ -40,12 +40,12 @@ public record Peers(SortedMap<Long, Peer> known, SortedMap<Long, Integer> lives)
     return Optional.ofNullable(known.get(peer.value()));
   }
 
-  /** Where to send what is for that member; empty for one that is not, or no longer, known. */
+  /** Returns a member's URI, or empty if it is unknown or was removed. */
   public Optional<String> uriOf(MemberId member) {
     return of(member.peer()).filter(peer -> peer.member() == member.value()).map(Peer::uri);
   }
 
-  /** Who uses that URI. */
+  /** Returns the peer registered with a URI. */
   public Optional<PeerId> at(String uri) {
     return known.entrySet().stream()
         .filter(entry -> entry.getValue().uri().equals(uri))
@@ -53,18 +53,18 @@ public record Peers(SortedMap<Long, Peer> known, SortedMap<Long, Integer> lives)
         .findFirst();
   }
 
-  /** The life that a peer of that id would begin now. */
+  /** Returns the incarnation number that the peer would get if it joined now. */
   public int nextLife(PeerId peer) {
     return lives.containsKey(peer.value()) ? lives.get(peer.value()) + 1 : 0;
   }
 
-  /** Whether that member was among them once, and is no more. */
+  /** Returns true if the member was registered once and has been removed. */
   public boolean wasRemoved(MemberId member) {
     return lives.getOrDefault(member.peer().value(), -1) >= member.life()
         && uriOf(member).isEmpty();
   }
 
-  /** Whether a later life of that peer was known, so that what is said of this one comes late. */
+  /** Returns true if a later incarnation of the member's peer has been registered. */
   boolean isOver(MemberId member) {
     return lives.getOrDefault(member.peer().value(), 0) > member.life();
   }
@@ -84,7 +84,10 @@ public record Peers(SortedMap<Long, Peer> known, SortedMap<Long, Integer> lives)
     return new Peers(changed, lives);
   }
 
-  /** Only that peer is left, where it was before, and takes part as that member from now on. */
+  /**
+   * Returns a registry with only this member's peer, at its previous address, for forcing a new
+   * cluster.
+   */
   public Peers only(MemberId member) {
     var alone = new Peers(new TreeMap<>(), lives);
     return of(member.peer())

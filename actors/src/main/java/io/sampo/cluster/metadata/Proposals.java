@@ -13,15 +13,15 @@ import java.util.Arrays;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Operations that one peer has another propose. The answer is a byte: 0 and then the index and the
- * answer, or what kind of failure it was.
+ * Forwards Raft proposals to the leader. A response is the byte 0 followed by the log index and the
+ * result, or a single error code byte.
  */
 public final class Proposals {
   private static final byte DONE = 0;
 
   private Proposals() {}
 
-  /** At the leader. */
+  /** Proposes a forwarded operation on the leader and encodes the response. */
   public static CompletionStage<byte[]> serve(RaftGroup group, byte[] operation) {
     return group
         .propose(operation)
@@ -42,7 +42,7 @@ public final class Proposals {
             });
   }
 
-  /** At another peer. */
+  /** Sends an operation to the leader and decodes the response. */
   public static CompletionStage<RaftGroup.Applied> ask(
       PeerNetwork network, PeerAddress leader, byte[] operation, Duration limit) {
     return network

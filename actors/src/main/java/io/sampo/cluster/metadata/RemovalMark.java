@@ -4,7 +4,7 @@ import io.sampo.storage.io.Disk;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Remembers, over restarts, that the other peers have removed this one. */
+/** A marker file that records, across restarts, that this peer was removed from its cluster. */
 public final class RemovalMark {
   private static final byte[] TEXT =
       "This peer was removed from its cluster; start it with --bootstrap to have it join again.\n"

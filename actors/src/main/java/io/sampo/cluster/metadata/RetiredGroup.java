@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** The part in the log of a peer that was removed: none. */
+/** The inert Raft group of a removed peer. Every operation fails. */
 public final class RetiredGroup implements RaftGroup {
   private final RaftView view;
 

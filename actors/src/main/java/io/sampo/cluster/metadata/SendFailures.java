@@ -2,5 +2,5 @@ package io.sampo.cluster.metadata;
 
 import java.time.Instant;
 
-/** Messages to one peer that could not be sent since the last one that could. */
+/** The consecutive failed Raft messages to one peer. */
 public record SendFailures(long count, String latestError, Instant latest) {}

@@ -1,6 +1,6 @@
 /**
- * What the consensus log is about: its operations, the state they lead to, and that state on disk.
- * Knows the rules of the catalog, and must not know who proposes, nor actors.
+ * The metadata state machine on top of Raft: its operations, state and persistence. It applies the
+ * catalog's rules and is independent of proposers and actors.
  */
 @NullMarked
 package io.sampo.cluster.metadata;

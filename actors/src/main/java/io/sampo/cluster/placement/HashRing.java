@@ -16,7 +16,10 @@ import java.util.Collection;
 public final class HashRing {
   private static final int VIRTUAL_NODES = 100;
 
-  /** Positions in unsigned order, sign bit flipped so that a signed search finds them. */
+  /**
+   * Ring positions in unsigned order, with the sign bit flipped so that a signed binary search
+   * works.
+   */
   private final long[] positions;
 
   private final ShardId[] owners;
@@ -37,19 +40,22 @@ public final class HashRing {
     owners = Arrays.stream(nodes).map(Node::owner).toArray(ShardId[]::new);
   }
 
-  /** Whether there is no shard at all. */
+  /** Returns true if the ring has no shards. */
   public boolean isEmpty() {
     return owners.length == 0;
   }
 
-  /** The shard to which that point belongs; there must be one. */
+  /** Returns the shard that owns a point. The ring must not be empty. */
   public ShardId owner(PointId id) {
     int found = Arrays.binarySearch(positions, RingHash.of(id));
     int at = found >= 0 ? found : -found - 1;
     return owners[at == owners.length ? 0 : at];
   }
 
-  /** The condition that a point belongs to that shard, for those who know no ring. */
+  /**
+   * Returns a filter condition that matches the shard's points, for code that has no access to the
+   * ring.
+   */
   public Condition.HashIn owns(ShardId shard) {
     var bounds = new long[owners.length + 1];
     int count = 0;

@@ -8,26 +8,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Which peers get the replicas of new shards. */
+/** Assigns the replicas of new shards to peers. */
 public final class Placement {
   private Placement() {}
 
   /**
-   * The peers to which replicas are dealt: those that live, unless a shard would get fewer replicas
-   * then than it is to have. Those of the others begin when their peers are back.
+   * Returns the candidate peers: the live ones, or all if too few are alive for the replication
+   * factor. Replicas on offline peers start when those return.
    *
-   * @param known all peers, living or not
+   * @param known all peers, alive or not
    */
   public static List<PeerId> pool(int replicas, List<PeerId> known, List<PeerId> alive) {
     return alive.size() >= replicas ? alive : known;
   }
 
   /**
-   * Deals the replicas round-robin from one permutation of the peers, so that those of a shard are
-   * on different peers and no peer gets more than one replica more than another.
+   * Assigns replicas round-robin over a random permutation of the peers. A shard's replicas are on
+   * different peers, and the peers' replica counts differ by at most one.
    *
-   * @param replicas per shard; no more than there are peers
-   * @param chance decides the permutation
+   * @param replicas replicas per shard, capped at the number of peers
+   * @param chance the seed of the permutation
    */
   public static Map<ShardId, List<PeerId>> deal(
       int shards, int replicas, List<PeerId> peers, long chance) {

@@ -1,6 +1,5 @@
 /**
- * Which shard a point belongs to and which peers hold a shard, as pure functions. Must not know
- * actors or files.
+ * Pure functions that map points to shards and shards to peers. Independent of actors and files.
  */
 @NullMarked
 package io.sampo.cluster.placement;

@@ -14,17 +14,22 @@ public final class ResponseMemory {
   /** A response up to this size goes to the socket at once, and needs no reservation after that. */
   public static final int MAX_UNTRACKED_BYTES = 512 << 10;
 
-  /** A client that reads nothing of its response for this long is disconnected. */
+  /** A client that stops reading its response for this long is disconnected. */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
-  /** The server never starts the response of a client that is gone, and does not report that. */
+  /**
+   * Memory is released if sending has not started by then. The server silently skips the response
+   * of a disconnected client.
+   */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(2);
 
   private static final int SLICE_BYTES = 128 << 10;
 
   private ResponseMemory() {}
 
-  /** Sends a finished response in slices. {@code memory} holds only its bytes from now on. */
+  /**
+   * Streams a serialized response in slices, and shrinks {@code memory} to the size of the body.
+   */
   public static Source<ByteString, NotUsed> sending(ByteString body, Reservation memory) {
     memory.shrink(Math.max(0, memory.bytes() - body.length()));
     return Source.range(0, body.length() - 1, SLICE_BYTES)
@@ -35,7 +40,7 @@ public final class ResponseMemory {
 
   /**
    * Passes a streamed response through, and closes {@code memory} when it ends in any way. A stream
-   * that holds no memory, such as a file, may stall for as long as its client likes.
+   * that holds no memory, such as a file, has no stall timeout.
    */
   public static Flow<ByteString, ByteString, NotUsed> streaming(Reservation memory) {
     var flow = closing(memory);

@@ -1,4 +1,6 @@
-/** What the REST and gRPC servers share for sending responses. Must not know either protocol. */
+/**
+ * Response memory accounting shared by the REST and gRPC servers. Independent of both protocols.
+ */
 @NullMarked
 package io.sampo.cluster.response;
 

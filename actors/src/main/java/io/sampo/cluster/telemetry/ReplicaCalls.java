@@ -9,12 +9,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Takes down how this peer's questions and updates fared at replicas on other peers. Any thread.
+ * Records the latency and outcome of this peer's reads and updates on remote replicas. Thread-safe.
  */
 public final class ReplicaCalls {
   private record Remote(ReplicaId replica, PeerId peer) {}
 
-  /** What is told of one replica. */
+  /** The call statistics of one remote replica. */
   public record Calls(Durations searches, Durations updates) {}
 
   private record Recorders(DurationRecorder searches, DurationRecorder updates) {}
@@ -24,28 +24,28 @@ public final class ReplicaCalls {
   private final LongSupplier nanoTime;
 
   /**
-   * A new one.
+   * Creates an empty recorder.
    *
-   * @param nanoTime a clock that is never set
+   * @param nanoTime a monotonic clock
    */
   public ReplicaCalls(InstantSource clock, LongSupplier nanoTime) {
     this.clock = clock;
     this.nanoTime = nanoTime;
   }
 
-  /** A call that is under way. */
+  /** A call in flight. */
   @FunctionalInterface
   public interface Running {
-    /** It has its answer, or none will come. */
+    /** Records the end of the call; the argument is true on success. */
     void end(boolean well);
   }
 
-  /** A question begins. */
+  /** Starts timing a read. */
   public Running search(PeerId peer, ReplicaId replica) {
     return begin(of(peer, replica).searches());
   }
 
-  /** An update is sent. */
+  /** Starts timing an update. */
   public Running update(PeerId peer, ReplicaId replica) {
     return begin(of(peer, replica).updates());
   }
@@ -55,13 +55,13 @@ public final class ReplicaCalls {
     return well -> recorder.record(nanoTime.getAsLong() - begun, well);
   }
 
-  /** What was taken down of that replica. */
+  /** Returns the call statistics of a peer's replica. */
   public Calls calls(PeerId peer, ReplicaId replica) {
     var known = of(peer, replica);
     return new Calls(known.searches().durations(), known.updates().durations());
   }
 
-  /** Forgets the replicas that are no more. */
+  /** Drops the statistics of deleted replicas. */
   public void keep(Predicate<ReplicaId> exists) {
     recorders.keySet().removeIf(remote -> !exists.test(remote.replica()));
   }

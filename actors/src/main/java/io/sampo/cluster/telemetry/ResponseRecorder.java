@@ -8,9 +8,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Takes down what one interface answers to its clients. Any thread. */
+/** Records the latency and status of the responses of one API, REST or gRPC. Thread-safe. */
 public final class ResponseRecorder {
-  /** Names come from clients, and each costs some kilobytes: beyond so many none is added. */
+  /**
+   * Limit on tracked collections, because clients supply the names and each costs a few kilobytes.
+   */
   private static final int MOST_COLLECTIONS = 10_000;
 
   private final InstantSource clock;
@@ -23,11 +25,11 @@ public final class ResponseRecorder {
   }
 
   /**
-   * An answer was given.
+   * Records one response.
    *
-   * @param endpoint one of a fixed set
-   * @param well whether the client got what it asked for
-   * @param collection named by the request; {@code null} = none
+   * @param endpoint the route or method, from a fixed set
+   * @param well true if the request succeeded
+   * @param collection the collection that the request names, or {@code null}
    */
   public void record(
       String endpoint, int status, long nanos, boolean well, @Nullable String collection) {
@@ -56,9 +58,9 @@ public final class ResponseRecorder {
   }
 
   /**
-   * What was taken down.
+   * Returns the statistics so far.
    *
-   * @param exists whether there is such a collection; of others all is forgotten
+   * @param exists tests whether a collection exists; the statistics of others are dropped
    */
   public Responses responses(Predicate<String> exists) {
     byCollection.keySet().removeIf(exists.negate());

@@ -4,10 +4,10 @@ import java.util.Collections;
 import java.util.SortedMap;
 
 /**
- * Answers that were given over one interface.
+ * The response statistics of one API, REST or gRPC.
  *
- * @param byEndpoint how long they took, by endpoint and status
- * @param byCollection the same once more for requests that named a collection and went well
+ * @param byEndpoint latencies by endpoint and status
+ * @param byCollection latencies of successful requests by collection, endpoint and status
  */
 public record Responses(
     SortedMap<String, SortedMap<Integer, Durations>> byEndpoint,
@@ -18,14 +18,14 @@ public record Responses(
     byCollection = Collections.unmodifiableSortedMap(byCollection);
   }
 
-  /** Answers of one status to one endpoint. */
+  /** Returns the statistics for one endpoint and status. */
   public Durations of(String endpoint, int status) {
     return byEndpoint
         .getOrDefault(endpoint, Collections.emptySortedMap())
         .getOrDefault(status, Durations.NONE);
   }
 
-  /** Those that were about one collection. */
+  /** Returns the statistics for one endpoint, status and collection. */
   public Durations of(String endpoint, int status, String collection) {
     return byCollection
         .getOrDefault(collection, Collections.emptySortedMap())

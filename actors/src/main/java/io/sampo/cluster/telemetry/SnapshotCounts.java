@@ -6,16 +6,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Counts the snapshots that this peer makes and restores, by collection. Any thread. */
+/** Counts this peer's snapshot creations and restores per collection. Thread-safe. */
 public final class SnapshotCounts {
   private final Map<String, Counts> all = new ConcurrentHashMap<>();
 
   /**
-   * Of one collection.
+   * The snapshot counters of one collection.
    *
-   * @param creating that are being made
-   * @param restoring that are being restored
-   * @param created since this peer was started
+   * @param creating snapshots being created
+   * @param restoring snapshots being restored
+   * @param created snapshots created since startup
    */
   public record Counts(int creating, int restoring, long created) {
     public static final Counts NONE = new Counts(0, 0, 0);
@@ -25,7 +25,7 @@ public final class SnapshotCounts {
     return all.getOrDefault(collection, Counts.NONE);
   }
 
-  /** Counts a snapshot while it is made, and afterwards if it was. */
+  /** Runs a snapshot creation, counting it as running and, on success, as created. */
   public <T> T creating(String collection, Supplier<T> work) {
     change(collection, old -> new Counts(old.creating() + 1, old.restoring(), old.created()));
     long created = 0;
@@ -40,7 +40,7 @@ public final class SnapshotCounts {
     }
   }
 
-  /** Counts a snapshot while it is restored. */
+  /** Runs a restore, counting it as running. */
   public void restoring(String collection, Runnable work) {
     change(collection, old -> new Counts(old.creating(), old.restoring() + 1, old.created()));
     try {
@@ -54,7 +54,7 @@ public final class SnapshotCounts {
     all.compute(collection, (_, old) -> change.apply(old == null ? Counts.NONE : old));
   }
 
-  /** Forgets collections that are gone. */
+  /** Drops the idle counters of deleted collections. */
   void keep(Set<String> collections) {
     all.entrySet()
         .removeIf(

@@ -3,14 +3,13 @@ package io.sampo.cluster.telemetry;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** What a node tells of its collections. Any thread. */
+/** Supplies a node's collection telemetry. Thread-safe. */
 public interface TelemetrySource {
-  /** How many collections there are. */
   int collectionCount();
 
-  /** Whether there is a collection, or an alias of one, with that name. */
+  /** Returns true if a collection or alias with this name exists. */
   boolean exists(String nameOrAlias);
 
-  /** All collections, by name. */
+  /** Returns the telemetry of all collections, sorted by name. */
   CompletionStage<List<CollectionTelemetry>> collections();
 }

@@ -1,4 +1,4 @@
-/** What a node has counted and measured of itself, for telemetry and metrics. */
+/** Collects the statistics behind the node's telemetry and metrics endpoints. */
 @NullMarked
 package io.sampo.cluster.telemetry;
 

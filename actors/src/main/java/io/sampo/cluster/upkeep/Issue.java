@@ -7,43 +7,43 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Something that operators can make better. */
+/** A problem that the node reports to operators through the issues API. */
 public sealed interface Issue {
-  /** When it was last seen. */
+  /** Returns when the issue was last observed. */
   Instant seen();
 
-  /** A read that took long for want of an index. */
+  /** A slow read filtered on a payload field without an index. */
   record UnindexedField(String collection, JsonPath field, FieldType type, Instant seen)
       implements Issue {}
 
-  /** Each collection costs memory and files. */
+  /** The node has so many collections that their memory and file overhead matters. */
   record TooManyCollections(int collections, Instant seen) implements Issue {}
 
   /**
-   * Two replicas hold different points, and were not made equal yet.
+   * Two replicas have diverged and have not been repaired yet.
    *
-   * @param peer whose replica differs
-   * @param from the peer with which it was compared
+   * @param peer the peer whose replica differs
+   * @param from the peer that it was compared with
    */
   record DifferingReplicas(String collection, int shard, PeerId peer, PeerId from, Instant seen)
       implements Issue {}
 
-  /** A shard of this peer that cannot be opened. */
+  /** A local shard cannot be opened. */
   record ShardSetAside(String collection, int shard, String reason, Instant seen)
       implements Issue {}
 
-  /** A payload index that is not in memory on this peer. */
+  /** A payload index could not be loaded or built on this peer. */
   record FailedIndex(String collection, JsonPath field, String reason, Instant seen)
       implements Issue {}
 
   /**
-   * A peer's clock is far from this peer's.
+   * A peer's clock differs too much from this peer's.
    *
    * @param ahead negative if that clock is behind
    */
   record ClockSkew(PeerId peer, Duration ahead, Instant seen) implements Issue {}
 
-  /** The collection it is about. */
+  /** Returns the affected collection, or {@code null} for a node-level issue. */
   default @Nullable String relatedCollection() {
     return switch (this) {
       case UnindexedField field -> field.collection();

@@ -24,12 +24,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Issues since the start that are not solved yet. Thread-safe. */
+/** The unresolved issues observed since startup. Thread-safe. */
 public final class Issues {
-  /** Many collections with few points each are mostly better as one. */
+  /** Above this number of collections, one multitenant collection is usually the better design. */
   static final int MANY_COLLECTIONS = 30;
 
-  /** Filters with made-up fields would fill the memory. */
+  /** Limit on unindexed-field issues, since clients can name arbitrary fields. */
   private static final int MOST = 1000;
 
   private final Map<Field, UnindexedField> fields = new ConcurrentHashMap<>();
@@ -39,7 +39,7 @@ public final class Issues {
   private final InstantSource clock;
   private final Duration slow;
 
-  /** How many collections there were when the issues were cleared. */
+  /** The number of collections when the issues were last cleared. */
   private volatile int accepted;
 
   private volatile Supplier<Map<PeerId, Duration>> clockSkews = Map::of;
@@ -49,10 +49,10 @@ public final class Issues {
   private record Pair(ReplicaId replica, PeerId peer) {}
 
   /**
-   * None yet.
+   * Creates an empty registry.
    *
-   * @param replicas finds the replicas of this peer
-   * @param slow how long a read may take before what it lacks is an issue
+   * @param replicas looks up local replicas
+   * @param slow the latency above which a read's missing indexes are reported
    */
   public Issues(
       Supplier<CatalogState> catalog,
@@ -65,12 +65,12 @@ public final class Issues {
     this.slow = slow;
   }
 
-  /** Whether a read that took so long is worth a look at its filters. */
+  /** Returns true if a read was slow enough to check its filters for missing indexes. */
   public boolean isSlow(long nanos) {
     return nanos >= slow.toNanos();
   }
 
-  /** A slow read had to look at payloads of a collection for want of these indexes. */
+  /** Records the indexes that a slow read lacked. */
   public void add(String collection, Map<JsonPath, FieldType> missing) {
     var now = clock.instant();
     missing.forEach(
@@ -82,7 +82,7 @@ public final class Issues {
         });
   }
 
-  /** That peer's replica holds something else than the one of this peer. */
+  /** Records that a peer's replica differs from the local one. */
   public void differs(ReplicaId replica, PeerId peer, PeerId self) {
     entry(catalog.get(), replica)
         .ifPresent(
@@ -93,12 +93,12 @@ public final class Issues {
                         entry.name(), replica.shard().value(), peer, self, clock.instant())));
   }
 
-  /** Sets the source of the peers whose clocks are too far ahead of this peer's, or behind. */
+  /** Sets the source of the peers with excessive clock skew. */
   public void watchClocks(Supplier<Map<PeerId, Duration>> skews) {
     clockSkews = skews;
   }
 
-  /** Both hold the same. */
+  /** Records that a peer's replica matches the local one again. */
   public void agrees(ReplicaId replica, PeerId peer) {
     differing.remove(new Pair(replica, peer));
   }
@@ -107,7 +107,7 @@ public final class Issues {
     return state.collection(replica.collection());
   }
 
-  /** All that are there. */
+  /** Returns the current issues and drops resolved ones. */
   public List<Issue> list() {
     var state = catalog.get();
     fields.keySet().removeIf(field -> isSolved(state, field));
@@ -129,7 +129,7 @@ public final class Issues {
     return all;
   }
 
-  /** These are read from the replicas, so they last as long as their cause. */
+  /** Reads issues directly from the local replicas, so they last as long as their cause. */
   private List<Issue> ofReplicas(CollectionEntry entry) {
     var now = clock.instant();
     var found = new ArrayList<Issue>();
@@ -150,7 +150,7 @@ public final class Issues {
     return entry == null || entry.indexes().containsKey(field.path().text());
   }
 
-  /** Forgets them until they are seen again. */
+  /** Clears the recorded issues until they are observed again. */
   public void clear() {
     fields.clear();
     differing.clear();

@@ -6,9 +6,9 @@ import io.sampo.cluster.coordinator.MetadataGateway;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Quotas among the metadata that all peers share, below a key of their own. */
+/** Stores the quota configuration under a reserved key of the cluster metadata. */
 public record KeptQuotas(Catalog catalog, MetadataGateway gateway) implements Quotas.Store {
-  /** Clients do not see it among the free-form keys. */
+  /** The metadata key, which is hidden from key listings. */
   public static final String KEY = "sampo/quotas";
 
   @Override

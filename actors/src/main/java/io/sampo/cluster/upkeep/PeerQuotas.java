@@ -12,21 +12,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How all peers stand with the quotas. A write reaches every replica, so one full peer refuses it
- * for all. Any thread.
+ * Checks the quotas of all peers. A write goes to every replica, so it is rejected if any of their
+ * peers is over quota. Thread-safe.
  */
 public final class PeerQuotas {
   private static final long FRESH_NANOS = 1_000_000_000;
 
   /**
-   * What a peer says of itself. The names of the members travel between peers.
+   * A peer's resource usage. The component names are part of the wire format.
    *
-   * @param refusal why it takes no more data; {@code null} = it does
+   * @param refusal the reason why it accepts no more data, or {@code null}
    */
   public record Standing(
       @Nullable Integer memoryPercent, @Nullable Integer diskPercent, @Nullable String refusal) {}
 
-  /** Answers to one question, and under which limits it was asked. */
+  /** One cached poll of all peers, with the configuration and time at which it started. */
   private record Round(
       QuotaConfig config, long nanos, CompletionStage<Map<PeerId, Standing>> answers) {}
 
@@ -36,9 +36,9 @@ public final class PeerQuotas {
   private @Nullable Round last;
 
   /**
-   * Asks nobody while there are no limits.
+   * Creates the checker. Writes trigger no polling while quotas are disabled.
    *
-   * @param ask those that answer soon, this peer among them; none without a cluster
+   * @param ask polls all peers, including this one, and omits slow ones; empty on a single node
    */
   public PeerQuotas(
       Quotas own, Supplier<CompletionStage<Map<PeerId, Standing>>> ask, LongSupplier nanoTime) {
@@ -47,12 +47,14 @@ public final class PeerQuotas {
     this.nanoTime = nanoTime;
   }
 
-  /** As they stand now. */
+  /** Polls the current usage of all peers. */
   public CompletionStage<Map<PeerId, Standing>> all() {
     return ask.get();
   }
 
-  /** Fails if a peer that holds a replica of the collection was full within the last second. */
+  /**
+   * Fails if a peer with a replica of the collection was over quota in a poll at most a second old.
+   */
   public CompletionStage<Void> admit(CollectionEntry collection) {
     var config = own.config();
     if (!config.enabled()) {

@@ -6,13 +6,13 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One resource and whether it is used up. Pure.
+ * The quota state of one resource, with hysteresis. Immutable.
  *
- * @param held whether its limit was reached and usage has not fallen far enough since
+ * @param held true if the limit was reached and usage has not yet dropped by the release margin
  */
 record Quota(Resource resource, boolean held) {
 
-  /** What can run out. */
+  /** A resource that a quota can limit. */
   enum Resource {
     MEMORY(
         "Resident memory usage",
@@ -34,7 +34,10 @@ record Quota(Resource resource, boolean held) {
     }
   }
 
-  /** The same at this usage; unknown usage and a missing limit hold nothing. */
+  /**
+   * Returns the next state for the given usage. Unknown usage or a missing limit never blocks
+   * writes.
+   */
   Quota at(OptionalInt percent, @Nullable Integer limit, int margin) {
     boolean holds =
         limit != null
@@ -43,7 +46,7 @@ record Quota(Resource resource, boolean held) {
     return new Quota(resource, holds);
   }
 
-  /** What is said to who wants to store more, if it is used up. */
+  /** Returns the error for writes if the quota is exceeded. */
   Optional<Refusal> refusal(OptionalInt percent, @Nullable Integer limit, int margin) {
     if (!held || limit == null || percent.isEmpty()) {
       return Optional.empty();
@@ -57,7 +60,10 @@ record Quota(Resource resource, boolean held) {
     return refused(used, state, "the global quota config");
   }
 
-  /** The same for a limit of a collection, which knows no margin. */
+  /**
+   * Returns the error if a collection's own memory limit is exceeded. That limit has no release
+   * margin.
+   */
   static Optional<Refusal> ofCollection(OptionalInt memory, @Nullable Long limit) {
     return limit == null || memory.isEmpty() || memory.getAsInt() < limit
         ? Optional.empty()

@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From where on nodes take no more data, in percent. Kept as JSON with these members.
+ * The memory and disk usage, in percent, at which nodes reject writes. Stored as JSON under these
+ * component names.
  *
- * @param releaseMarginPercent how far a usage must fall below its limit again; {@code null} = 5
+ * @param releaseMarginPercent how far usage must drop below a limit before writes resume; {@code
+ *     null} means 5
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 @JsonInclude(JsonInclude.Include.NON_NULL)

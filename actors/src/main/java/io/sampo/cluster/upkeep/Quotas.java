@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits that all nodes share, and whether this one has reached them. Usage is looked at once a
- * second at most. Thread-safe.
+ * Enforces the cluster-wide memory and disk quotas on this node. Usage is measured at most once per
+ * second. Thread-safe.
  */
 public final class Quotas {
   private static final Logger LOG = LoggerFactory.getLogger(Quotas.class);
@@ -33,19 +33,18 @@ public final class Quotas {
   private Quota memory = new Quota(Resource.MEMORY, false);
   private Quota disk = new Quota(Resource.DISK, false);
 
-  /** Where the limits are kept, as JSON text. */
+  /** Persists the quota configuration as JSON. */
   public interface Store {
-    /** What was kept last. */
+    /** Returns the stored configuration, if any. */
     Optional<String> read();
 
-    /** Keeps it; done when this node has it. */
+    /** Stores the configuration and completes once this node has applied it. */
     CompletionStage<Boolean> write(String json);
   }
 
   /**
-   * What is used up, {@code null} where nothing is limited.
-   *
-   * @param config the limits
+   * The quota configuration and this node's usage. An {@code exceeded} flag is {@code null} if that
+   * resource is unlimited.
    */
   public record Status(
       QuotaConfig config,
@@ -54,9 +53,9 @@ public final class Quotas {
       @Nullable Boolean diskExceeded) {}
 
   /**
-   * Holds from the start.
+   * Creates the enforcer.
    *
-   * @param initial the limits until others are set
+   * @param initial the configuration to use until one is stored
    */
   public Quotas(
       QuotaConfig initial, Store store, Supplier<ResourceUsage> meter, LongSupplier nanoTime) {
@@ -81,7 +80,7 @@ public final class Quotas {
         .orElse(initial);
   }
 
-  /** Replaces the limits of all nodes. */
+  /** Replaces the quota configuration on all nodes. */
   public CompletionStage<Boolean> change(QuotaConfig config) {
     try {
       return store.write(JSON.writeValueAsString(config));
@@ -90,7 +89,7 @@ public final class Quotas {
     }
   }
 
-  /** The limits, and how this node stands. */
+  /** Returns the quota configuration and this node's current usage. */
   public synchronized Status status() {
     var config = config();
     var now = judge(config);
@@ -101,7 +100,7 @@ public final class Quotas {
         isLimited(config, config.maxDiskUsagePercent()) ? disk.held() : null);
   }
 
-  /** What this node tells other peers. */
+  /** Returns the usage that this node reports to other peers. */
   public PeerQuotas.Standing standing() {
     var now = status().usage();
     return new PeerQuotas.Standing(
@@ -119,9 +118,9 @@ public final class Quotas {
   }
 
   /**
-   * Why this node takes no more data, if so.
+   * Returns the error for writes if this node is over quota.
    *
-   * @param ofCollection the collection's own limit of memory, in percent
+   * @param ofCollection the collection's own memory limit, in percent
    */
   public synchronized Optional<Refusal> refusal(@Nullable Long ofCollection) {
     var config = config();
@@ -135,7 +134,7 @@ public final class Quotas {
         .or(() -> disk.refusal(now.disk(), config.maxDiskUsagePercent(), margin));
   }
 
-  /** Refuses where {@link #refusal} says why. */
+  /** Throws the error from {@link #refusal}, if there is one. */
   public void check(Optional<Long> ofCollection) {
     refusal(ofCollection.orElse(null))
         .ifPresent(

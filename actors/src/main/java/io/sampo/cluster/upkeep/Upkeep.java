@@ -3,15 +3,15 @@ package io.sampo.cluster.upkeep;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** What operators look after on one node. */
+/** Bundles a node's quota checks and issue registry. */
 public record Upkeep(Quotas quotas, PeerQuotas peers, Issues issues) {
 
   /**
-   * What they begin with.
+   * The settings for quotas and issues.
    *
-   * @param quotas limits until others are set
-   * @param usage of this machine
-   * @param slowRead how long a read may take before an index that it lacks is an issue
+   * @param quotas the quota configuration to use until one is stored
+   * @param usage measures this machine's resource usage
+   * @param slowRead the latency above which a read's missing indexes are reported
    */
   public record Settings(QuotaConfig quotas, Supplier<ResourceUsage> usage, Duration slowRead) {
     public static final Settings DEFAULTS =

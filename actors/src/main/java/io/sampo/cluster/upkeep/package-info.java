@@ -1,6 +1,6 @@
 /**
- * What a node watches for its operators: quotas of memory and disk, and issues that they can solve.
- * Must not know how clients ask for them.
+ * Memory and disk quotas, and the issues that a node reports to operators. Independent of the REST
+ * and gRPC layers.
  */
 @NullMarked
 package io.sampo.cluster.upkeep;
