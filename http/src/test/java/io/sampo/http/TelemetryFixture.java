@@ -122,7 +122,7 @@ public final class TelemetryFixture {
                 new Quotas.Status(
                     new QuotaConfig(true, 80, null, null), ResourceUsage.UNKNOWN, true, null),
             () -> OptionalLong.of(4096),
-            () -> "sampo_own 1\n"));
+            (_, _) -> "sampo_own 1\n"));
   }
 
   /** Answers of half a second and one that was refused. */

@@ -1,5 +1,7 @@
 package io.sampo.node;
 
+import io.sampo.cluster.telemetry.Anonymity;
+import io.sampo.cluster.telemetry.CollectionTelemetry;
 import io.sampo.node.config.KamonConfig;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -10,19 +12,18 @@ import kamon.prometheus.ScrapeDataBuilder;
 import kamon.tag.TagSet;
 
 /**
- * The instruments of a node that are Sampo's own, and their values as Prometheus reads them. The
- * registry is this node's alone and is never reset: a text has what was recorded since the start,
- * up to the moment of the question. Nothing here has a thread or a timer (decision 0012). Any
- * thread may call, many at once.
+ * The Kamon registry of one node, and its values in Prometheus' text format. The registry is never
+ * reset and has no thread or timer: a scrape shows everything that was recorded since the start
+ * (decision 0012). Thread-safe.
  */
 final class OwnMetrics {
   private final Instruments instruments = new Instruments(KamonConfig.registry());
   private final List<Runnable> refreshes = new CopyOnWriteArrayList<>();
 
-  /** What modules make their instruments of. */
+  /** The factory from which modules create their instruments. */
   private record Instruments(MetricRegistry registry) implements MetricBuilding {}
 
-  /** Read when first somebody asks. */
+  /** Loaded at the first scrape. */
   private static final class Format {
     static final PrometheusSettings.Generic SETTINGS = KamonConfig.format();
   }
@@ -34,19 +35,31 @@ final class OwnMetrics {
     return new OwnMetrics();
   }
 
-  /** Where instruments are entered; who asks for one that is there gets that one. */
+  /** Registers instruments, or returns the existing instrument of the same name. */
   MetricBuilding instruments() {
     return instruments;
   }
 
-  /** Has that done before every text; it has to return at once and must not throw. */
+  /** Runs {@code refresh} before each scrape. It must not block or throw. */
   void beforeEach(Runnable refresh) {
     refreshes.add(refresh);
   }
 
-  /** All of them in Prometheus' text format 0.0.4; each line ends with a line feed. */
+  /** The node's instruments, followed by gauges for the replicas of these collections. */
+  String text(List<CollectionTelemetry> collections, Anonymity anonymity) {
+    // A registry per scrape, because the labels depend on the request and on the current replicas.
+    var replicas = new Instruments(KamonConfig.registry());
+    ReplicaMetrics.record(replicas, collections, anonymity);
+    return text() + format(replicas).replace(ReplicaMetrics.ESCAPE, '\\');
+  }
+
+  /** The node's instruments in Prometheus' text format 0.0.4. */
   String text() {
     refreshes.forEach(Runnable::run);
+    return format(instruments);
+  }
+
+  private static String format(Instruments instruments) {
     var now = instruments.registry().snapshot(false);
     return new ScrapeDataBuilder(Format.SETTINGS, TagSet.Empty())
         .appendCounters(now.counters())

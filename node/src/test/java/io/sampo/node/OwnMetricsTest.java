@@ -3,8 +3,14 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.node.NodeMetrics;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -12,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class OwnMetricsTest {
   private static final Pattern LINE =
@@ -184,6 +191,41 @@ class OwnMetricsTest {
   void registriesOfTwoNodesOfAProcessKnowNothingOfEachOther() {
     metrics.instruments().counter("sampo_some_total", "Some.").withoutTags().increment();
     assertThat(OwnMetrics.start().text()).isEmpty();
+  }
+
+  @Test
+  void replicaGaugesFollowTheCollectionsAndEscapeTheirNames(@TempDir Path folder) throws Exception {
+    try (var node = StartedNode.start(folder, Map.of())) {
+      send(node, "PUT", "/collections/a%0Ab", "{}");
+
+      assertThat(send(node, "GET", "/metrics", "").lines())
+          .contains("sampo_shards_under_replicated{id=\"a\\nb\"} 0.0")
+          .filteredOn(line -> line.startsWith("sampo_replica_state{"))
+          .singleElement()
+          .asString()
+          .contains("id=\"a\\nb\"", "shard=\"0\"", "peer_id=\"", "state=\"Active\"")
+          .endsWith("} 1.0");
+      assertThat(send(node, "GET", "/metrics?anonymize=true", ""))
+          .contains("sampo_replica_state{")
+          .doesNotContain("a\\nb");
+
+      send(node, "DELETE", "/collections/a%0Ab", "");
+      assertThat(send(node, "GET", "/metrics", "")).doesNotContain("sampo_replica_state");
+    }
+  }
+
+  private static String send(StartedNode node, String method, String path, String body)
+      throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.restPort() + path))
+            .header("content-type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    try (var client = HttpClient.newHttpClient()) {
+      var response = client.send(request, HttpResponse.BodyHandlers.ofString());
+      assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+      return response.body();
+    }
   }
 
   @Test

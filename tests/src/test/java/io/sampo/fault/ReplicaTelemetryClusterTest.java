@@ -50,7 +50,7 @@ class ReplicaTelemetryClusterTest {
             "collection_points" + id + " " + POINTS,
             "collection_active_replicas_min 3",
             "collection_dead_replicas 0",
-            "sampo_shards_under_replicated" + id + " 0");
+            "sampo_shards_under_replicated" + id + " 0.0");
     assertThat(states(asked, collection)).containsExactly("Active");
     assertThat(shard(asked, collection).at("/local/num_points").asInt()).isEqualTo(POINTS);
     cluster.awaitTrue(
@@ -68,7 +68,7 @@ class ReplicaTelemetryClusterTest {
           return metrics(asked).contains("collection_dead_replicas 1");
         });
     assertThat(metrics(asked))
-        .contains("collection_active_replicas_min 2", "sampo_shards_under_replicated" + id + " 1")
+        .contains("collection_active_replicas_min 2", "sampo_shards_under_replicated" + id + " 1.0")
         .anyMatch(line -> line.startsWith("sampo_replica_state") && line.contains("\"Dead\""));
     assertThat(states(asked, collection)).containsExactly("Active", "Dead");
 

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +45,7 @@ public final class NodeTelemetry {
       Supplier<HostTelemetry> host,
       Supplier<Quotas.Status> quotas,
       Supplier<OptionalLong> auditBytes,
-      Supplier<String> own) {}
+      BiFunction<List<CollectionTelemetry>, Anonymity, String> own) {}
 
   /**
    * What is told.
@@ -99,8 +100,8 @@ public final class NodeTelemetry {
   }
 
   /** Prometheus' text of the metrics that only Sampo has, as they are now. */
-  public String own() {
-    return dependencies.own().get();
+  public String own(View view, Anonymity anonymity) {
+    return dependencies.own().apply(view.collections(), anonymity);
   }
 
   /**

@@ -87,11 +87,6 @@ final class Exposition {
     return new Family(name, "histogram", help);
   }
 
-  /** Appends the text of another exposition. */
-  void append(Exposition other) {
-    out.append(other.out);
-  }
-
   String text() {
     return out.toString();
   }

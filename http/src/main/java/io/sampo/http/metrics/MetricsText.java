@@ -144,45 +144,6 @@ public final class MetricsText {
           "id",
           anonymity.name(collection.name()));
     }
-    states();
-  }
-
-  /**
-   * Writes replica states and under-replicated shards. These are Sampo's own metrics, so the prefix
-   * does not apply.
-   */
-  private void states() {
-    var own = new Exposition("");
-    var states = own.gauge("sampo_replica_state", "1 for the state that a replica has");
-    var lacking =
-        own.gauge("sampo_shards_under_replicated", "shards with fewer active replicas than wanted");
-    for (var collection : view.collections()) {
-      var id = anonymity.name(collection.name());
-      for (var shard : collection.shards()) {
-        shard
-            .states()
-            .forEach(
-                (peer, state) ->
-                    states.sample(
-                        1,
-                        "id",
-                        id,
-                        "shard",
-                        Integer.toString(shard.id()),
-                        "peer_id",
-                        Long.toString(peer),
-                        "state",
-                        state.label()));
-      }
-    }
-    for (var collection : view.collections()) {
-      int wanted = collection.config().params().replicationFactor();
-      lacking.sample(
-          collection.shards().stream().filter(shard -> shard.active() < wanted).count(),
-          "id",
-          anonymity.name(collection.name()));
-    }
-    out.append(own);
   }
 
   private void updates() {

@@ -60,6 +60,8 @@ public final class TelemetryRoutes {
         .thenApply(
             view ->
                 new Answer.Text(
-                    200, MetricsText.of(view, anonymity, perCollection, prefix) + telemetry.own()));
+                    200,
+                    MetricsText.of(view, anonymity, perCollection, prefix)
+                        + telemetry.own(view, anonymity)));
   }
 }

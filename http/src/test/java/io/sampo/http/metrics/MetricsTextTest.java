@@ -32,9 +32,7 @@ class MetricsTextTest {
             "collection_shard_transfer_incoming{id=\"things\"} 0",
             "collection_shard_transfer_outgoing{id=\"things\"} 1",
             "collection_hardware_metric_vector_io_write{id=\"things\"} 2",
-            "collection_hardware_metric_cpu{id=\"things\"} 7",
-            "sampo_replica_state{id=\"things\",shard=\"1\",peer_id=\"22\",state=\"Dead\"} 1",
-            "sampo_shards_under_replicated{id=\"things\"} 1");
+            "collection_hardware_metric_cpu{id=\"things\"} 7");
   }
 
   @Test

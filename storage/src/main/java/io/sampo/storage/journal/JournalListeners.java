@@ -5,11 +5,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Several listeners as one; more may come at any time, and are told what happens from then on. */
 final class JournalListeners implements JournalListener {
-  private final List<JournalListener> all;
-
-  JournalListeners(JournalListener first) {
-    all = new CopyOnWriteArrayList<>(List.of(first));
-  }
+  private final List<JournalListener> all = new CopyOnWriteArrayList<>();
 
   void add(JournalListener listener) {
     all.add(listener);

@@ -28,8 +28,7 @@ public final class ReplicaLog implements Extension {
   /** Where the journal is configured. */
   public static final String PLUGIN = "sampo.journal";
 
-  private final JournalStats stats = new JournalStats();
-  private final JournalListeners listeners = new JournalListeners(stats);
+  private final JournalListeners listeners = new JournalListeners();
   private final CompletableFuture<Journal> started = new CompletableFuture<>();
   private final ExtendedActorSystem system;
 
@@ -40,11 +39,6 @@ public final class ReplicaLog implements Extension {
   /** The extension of this system; does not start the journal. */
   public static ReplicaLog get(ClassicActorSystemProvider system) {
     return ID.get(system);
-  }
-
-  /** What the journal has done since its start. */
-  public JournalStats stats() {
-    return stats;
   }
 
   /** Has that one told what the journal does from now on. */

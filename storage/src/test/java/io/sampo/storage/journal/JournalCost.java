@@ -134,12 +134,12 @@ final class JournalCost {
           "log: %d MB in %d groups, commit thread %.3f CPU s, caller %.3f CPU s, wall %.3f s, fsyncs"
               + " %d of %.1f ms%n",
           stats.bytes() >> 20,
-          stats.groupWrites().count(),
+          stats.groupWrites().getCount(),
           seconds(commitThreadNanos() - before),
           seconds(THREADS.getCurrentThreadCpuTime() - here),
           seconds(System.nanoTime() - wall),
-          stats.forceNanos().count(),
-          stats.forceNanos().sum() / 1e6 / stats.forceNanos().count());
+          stats.forceNanos().getCount(),
+          stats.forceNanos().getSum() / 1e6 / stats.forceNanos().getCount());
 
       here = THREADS.getCurrentThreadCpuTime();
       long[] points = {0};

@@ -55,7 +55,8 @@ class JournalMetricsTest {
   @Test
   void commitsAndForcesAreRecorded() {
     var stats = new JournalStats();
-    var both = new JournalListeners(stats);
+    var both = new JournalListeners();
+    both.add(stats);
     both.add(new JournalMetrics(instruments));
     try (var journal = Journal.open(Fixture.settings(folder), both, System::nanoTime)) {
       write(journal, "a", 1, 10);
@@ -68,7 +69,7 @@ class JournalMetricsTest {
     assertThat(histogram("sampo_journal_commit_events").sum()).isEqualTo(20);
     assertThat(histogram("sampo_journal_commit_events").max()).isEqualTo(10);
     assertThat(timer("sampo_journal_fsync_seconds").count())
-        .isEqualTo(stats.forceNanos().count())
+        .isEqualTo(stats.forceNanos().getCount())
         .isEqualTo(11);
   }
 

@@ -318,11 +318,10 @@ class JournalTest {
     }
 
     assertThat(stats.events()).isEqualTo(20);
-    assertThat(stats.groupWrites().count()).isEqualTo(11);
-    assertThat(stats.groupWrites().sum()).isEqualTo(20);
-    assertThat(stats.groupWrites().buckets())
-        .contains(new Histogram.Bucket(1, 10), new Histogram.Bucket(16, 1));
-    assertThat(stats.forceNanos().count()).isEqualTo(11);
+    assertThat(stats.groupWrites().getCount()).isEqualTo(11);
+    assertThat(stats.groupWrites().getSum()).isEqualTo(20);
+    assertThat(stats.groupWrites().getMax()).isEqualTo(10);
+    assertThat(stats.forceNanos().getCount()).isEqualTo(11);
     assertThat(stats.bytes()).isGreaterThan(20L * LogRecord.HEADER_BYTES);
   }
 }

@@ -212,7 +212,8 @@ class ReplicaJournalTest {
     int rounds = 10;
     withSystem(
         system -> {
-          var stats = ReplicaLog.get(system).stats();
+          var stats = new JournalStats();
+          ReplicaLog.get(system).listen(stats);
           var done = new ArrayList<CompletableFuture<Void>>();
           for (int a = 0; a < actors; a++) {
             var keeper = keeper(system, "replica-" + a);
@@ -229,9 +230,9 @@ class ReplicaJournalTest {
 
           System.out.printf(
               "%d events of %d actors took %d fsyncs%n",
-              stats.events(), actors, stats.forceNanos().count());
+              stats.events(), actors, stats.forceNanos().getCount());
           assertThat(stats.events()).isEqualTo((long) actors * rounds);
-          assertThat(stats.forceNanos().count()).isLessThan((long) actors * rounds / 2);
+          assertThat(stats.forceNanos().getCount()).isLessThan((long) actors * rounds / 2);
         });
     withSystem(
         system -> {
@@ -334,6 +335,8 @@ class ReplicaJournalTest {
     withSystem(
         system -> {
           var log = ReplicaLog.get(system);
+          var stats = new JournalStats();
+          log.listen(stats);
           assertThatThrownBy(() -> log.firstKept("a")).isInstanceOf(IllegalStateException.class);
           get(ReplicaLog.start(system));
           var talk = Talk.with(system);
@@ -350,11 +353,11 @@ class ReplicaJournalTest {
           assertThat(read)
               .usingRecursiveComparison()
               .isEqualTo(List.of("a#2", "a#3", "a#4", operation(5)));
-          assertThat(log.stats().historyBytes()).isPositive();
+          assertThat(stats.historyBytes()).isPositive();
 
           talk.delete("a", Long.MAX_VALUE);
           assertThat(log.firstKept("a")).isEqualTo(6);
-          assertThat(log.stats().historyBytes()).isZero();
+          assertThat(stats.historyBytes()).isZero();
         });
   }
 
