@@ -7,6 +7,7 @@ import io.sampo.cluster.catalog.CatalogEvent;
 import io.sampo.cluster.catalog.CatalogMachine;
 import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.cluster.catalog.ReshardingStates;
 import io.sampo.cluster.catalog.TransferPolicy;
 import io.sampo.cluster.consensus.MemberId;
 import io.sampo.cluster.coordinator.Coordinator;
@@ -51,6 +52,7 @@ final class SimulatedConsensus {
   private Consumer<CatalogEvent> listener = _ -> {};
   private Consumer<TransferStage> stages = _ -> {};
   private int transfers;
+  private boolean supportsReshardingStates = true;
   private int looksWithout;
 
   /** So many looks without a coordinator until there is another. */
@@ -148,6 +150,11 @@ final class SimulatedConsensus {
             .getFirst();
   }
 
+  /** Simulates that a peer of the previous release joins the cluster, or is upgraded. */
+  void toggleReshardingStates() {
+    supportsReshardingStates = !supportsReshardingStates;
+  }
+
   /** Begins with a collection, before anything else happens. */
   void begin(CatalogCommand command) {
     agree(CatalogMachine.decide(latest, command, MOST_COLLECTIONS).change(new UUID(0, 0)));
@@ -235,7 +242,8 @@ final class SimulatedConsensus {
           return new CatalogDecision(List.of(event), true, Optional.empty());
         }
       }
-      return CatalogMachine.decide(latest, command, MOST_COLLECTIONS);
+      var decision = CatalogMachine.decide(latest, command, MOST_COLLECTIONS);
+      return ReshardingStates.align(latest, decision, supportsReshardingStates);
     }
 
     private void follow() {

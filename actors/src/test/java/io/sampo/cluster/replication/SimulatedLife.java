@@ -118,7 +118,7 @@ final class SimulatedLife {
             peer.disk(),
             new ReplicaSettings(
                 FLUSH,
-                1,
+                Long.MAX_VALUE,
                 () -> peer.isFull() ? 0 : Long.MAX_VALUE,
                 (_, _) -> {},
                 peer.disk(),
