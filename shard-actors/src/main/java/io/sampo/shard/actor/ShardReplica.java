@@ -41,7 +41,7 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
 
   /** The messages of a replica. */
   sealed interface Command {
-    /** Updates wait in the queue. */
+    /** Signals that updates are waiting in the queue. */
     record Drain() implements Command {}
 
     /** The cluster metadata have this state; {@code done} completes once it is in the WAL. */
@@ -89,11 +89,11 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
   private boolean beginsAnew;
 
   /**
-   * The behavior of a replica.
+   * Creates the behavior of a replica.
    *
-   * @param mayBeginAnew whether it may be empty though it has a log: others are complete, and it is
-   *     not to serve before it is
-   * @param onReplayFailed told why the WAL cannot be replayed; the actor must then be stopped
+   * @param mayBeginAnew whether it may be empty although it has a WAL, because a transfer will
+   *     refill it before it serves
+   * @param onReplayFailed called if the WAL cannot be replayed; the actor must then be stopped
    */
   static Behavior<Command> create(
       LocalReplica replica,
@@ -107,7 +107,8 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
                     timers ->
                         new ShardReplica(
                             context, timers, replica, settings, mayBeginAnew, onReplayFailed)));
-    // The journal rejects what it cannot encode, for want of memory too: that write alone fails.
+    // The journal rejects an event that it cannot encode, also for lack of memory. Only that write
+    // fails.
     return RepeatedFailures.droppedFor(
         Behaviors.supervise(behavior)
             .onFailure(
