@@ -502,13 +502,17 @@ class GrpcServerTest {
   }
 
   @Test
-  void tellsWhereTheReplicasOfACollectionAre() {
+  void tellsWhereTheReplicasOfACollectionAre() throws Exception {
     var request = CollectionClusterInfoRequest.newBuilder().setCollectionName("c").build();
     var info = CollectionsGrpc.newBlockingStub(channel).collectionClusterInfo(request);
     var expected = CollectionClusterInfoResponse.newBuilder().setPeerId(1L << 52).setShardCount(1);
     expected.addLocalShardsBuilder().setPointsCount(38).setState(ReplicaState.Active);
     expected.addRemoteShardsBuilder().setPeerId(7).setState(ReplicaState.ManualRecovery);
-    assertThat(info).isEqualTo(expected.build());
+    assertThat(info.getAllFields()).isEqualTo(expected.getAllFields());
+    assertThat(
+            io.sampo.proto.Collections.CollectionClusterInfoResponse.parseFrom(info.toByteString())
+                .getTime())
+        .isPositive();
   }
 
   private static ClusterApi twoReplicas() {

@@ -1,5 +1,7 @@
 package io.sampo.cluster.snapshot;
 
+import io.sampo.cluster.collection.api.RequestLimits;
+import io.sampo.cluster.collection.api.Rule;
 import io.sampo.cluster.collection.api.Violations;
 import io.sampo.storage.index.field.NestedFields;
 import io.sampo.storage.model.JsonPath;
@@ -42,6 +44,12 @@ record ConfigRules(Violations violations) {
   void check(boolean valid, String path, String violation) {
     if (!valid) {
       violations.add(path, violation);
+    }
+  }
+
+  private <T> void check(String path, @Nullable T value, Rule<T> rule) {
+    if (value != null) {
+      rule.check(violations, path, value);
     }
   }
 
@@ -92,7 +100,7 @@ record ConfigRules(Violations violations) {
     var path = name.isEmpty() ? "vectors" : "vectors." + name;
     violations.vectorName(path, name);
     if (present(path, vector)) {
-      violations.between(path + ".size", (long) vector.size(), 1, VectorParams.MAX_SIZE);
+      RequestLimits.VECTOR_SIZE.check(violations, path + ".size", (long) vector.size());
       present(path + ".distance", vector.distance());
       hnsw(
           path + ".hnsw_config", Objects.requireNonNullElse(vector.hnswConfig(), HnswConfig.UNSET));
@@ -115,21 +123,27 @@ record ConfigRules(Violations violations) {
   }
 
   private void hnsw(String path, HnswConfig hnsw) {
-    violations.atLeast(path + ".ef_construct", hnsw.efConstruct(), 4);
-    violations.atLeast(path + ".full_scan_threshold", hnsw.fullScanThreshold(), 10);
+    check(path + ".ef_construct", hnsw.efConstruct(), RequestLimits.EF_CONSTRUCT);
+    check(
+        path + ".full_scan_threshold",
+        hnsw.fullScanThreshold(),
+        RequestLimits.FULL_SCAN_THRESHOLD_KB);
   }
 
   private void optimizers(OptimizersConfig config) {
     var path = "optimizers_config";
     check(config.equals(config.over(OptimizersConfig.DEFAULTS)), path, "is incomplete");
-    violations.between(path + ".deleted_threshold", config.deletedThreshold(), 0.0, 1.0);
-    violations.atLeast(path + ".vacuum_min_vector_number", config.vacuumMinVectorNumber(), 100);
+    check(path + ".deleted_threshold", config.deletedThreshold(), RequestLimits.FRACTION);
+    check(
+        path + ".vacuum_min_vector_number",
+        config.vacuumMinVectorNumber(),
+        RequestLimits.VACUUM_MIN_VECTORS);
     violations.atLeast(path + ".max_segment_size", config.maxSegmentSize(), 1);
   }
 
   private void quantization(String path, @Nullable QuantizationConfig config) {
     if (config instanceof QuantizationConfig.Scalar(var quantile, _, _) && quantile != null) {
-      violations.between(path + ".quantile", quantile.doubleValue(), 0.5, 1.0);
+      check(path + ".quantile", quantile.doubleValue(), RequestLimits.QUANTILE);
     } else if (config instanceof QuantizationConfig.Product product) {
       present(path + ".compression", product.compression());
     }
@@ -142,8 +156,10 @@ record ConfigRules(Violations violations) {
     violations.atLeast(path + "max_points_count", strict.maxPointsCount(), 1);
     violations.atLeast(path + "read_rate_limit", strict.readRateLimit(), 1);
     violations.atLeast(path + "write_rate_limit", strict.writeRateLimit(), 1);
-    violations.between(
-        path + "max_resident_memory_percent", strict.maxResidentMemoryPercent(), 1, 100);
+    check(
+        path + "max_resident_memory_percent",
+        strict.maxResidentMemoryPercent(),
+        RequestLimits.PERCENT);
     limits(path + "multivector_config", strict.multivectorMaxVectors());
     limits(path + "sparse_config", strict.sparseMaxLength());
   }
@@ -184,7 +200,7 @@ record ConfigRules(Violations violations) {
     check(
         !Objects.equals(params.lookup(), false) || !Objects.equals(params.range(), false),
         path,
-        "the 'lookup' and 'range' capabilities can't be both disabled");
+        RequestLimits.NO_LOOKUP_OR_RANGE);
     var stopwords = schema.text().stopwords();
     check(
         stopwords == null

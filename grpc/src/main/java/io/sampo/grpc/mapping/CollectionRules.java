@@ -1,25 +1,13 @@
 package io.sampo.grpc.mapping;
 
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.cluster.collection.api.Violations;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Points;
-import io.sampo.storage.schema.VectorParams;
-import java.util.Map;
+import io.sampo.storage.schema.Memory;
 
 /** The declared rules of requests about collections, as {@link Rules}. */
 public final class CollectionRules {
-  private static final int MIN_EF_CONSTRUCT = 4;
-  private static final int MIN_FULL_SCAN_THRESHOLD_KB = 10;
-  private static final int MIN_VACUUM_VECTORS = 100;
-  private static final int MAX_PERCENT = 100;
-  private static final Map<Collections.Datatype, String> TURBO =
-      Map.of(
-          Collections.Datatype.Turbo4,
-          "turbo4",
-          Collections.Datatype.Turbo8,
-          "turbo8",
-          Collections.Datatype.Turbo16,
-          "turbo16");
 
   private CollectionRules() {}
 
@@ -41,7 +29,7 @@ public final class CollectionRules {
     sparse(v, create.getSparseVectorsConfig());
     strictMode(v, create.getStrictModeConfig());
     if (create.getPayload().getMemory() == Collections.Memory.Pinned) {
-      v.add("payload.memory", "`pinned` memory placement is not supported for payload storage");
+      RequestLimits.PAYLOAD_MEMORY.check(v, "payload.memory", Memory.PINNED);
     }
     Rules.enforce(v);
   }
@@ -75,9 +63,7 @@ public final class CollectionRules {
     v.collectionName("collection_name", create.getCollectionName());
     var params = create.getFieldIndexParams().getIntegerIndexParams();
     if (params.hasLookup() && !params.getLookup() && params.hasRange() && !params.getRange()) {
-      v.custom(
-          "field_index_params.index_params.lookup",
-          "the 'lookup' and 'range' capabilities can't be both disabled");
+      v.custom("field_index_params.index_params.lookup", RequestLimits.NO_LOOKUP_OR_RANGE);
     }
     Rules.enforce(v);
   }
@@ -86,11 +72,8 @@ public final class CollectionRules {
     var v = new Violations();
     v.collectionName("collection_name", create.getCollectionName());
     if (create.hasDenseConfig()) {
-      v.between(
-          "vector_config.dense_config.size",
-          create.getDenseConfig().getSize(),
-          1,
-          VectorParams.MAX_SIZE);
+      RequestLimits.VECTOR_SIZE.check(
+          v, "vector_config.dense_config.size", create.getDenseConfig().getSize());
     }
     Rules.enforce(v);
   }
@@ -117,33 +100,31 @@ public final class CollectionRules {
   }
 
   private static void vector(Violations v, String path, Collections.VectorParams params) {
-    v.between(path + ".size", params.getSize(), 1, VectorParams.MAX_SIZE);
+    RequestLimits.VECTOR_SIZE.check(v, path + ".size", params.getSize());
     hnsw(v, path + ".hnsw_config", params.getHnswConfig());
     quantization(v, path + ".quantization_config.quantization", params.getQuantizationConfig());
     if (params.getMemory() == Collections.Memory.Pinned) {
-      v.add(
-          path + ".memory", "`pinned` memory placement is not supported for dense vector storage");
+      RequestLimits.DENSE_VECTOR_MEMORY.check(v, path + ".memory", Memory.PINNED);
     }
   }
 
   private static void sparse(Violations v, Collections.SparseVectorConfig sparse) {
     for (var params : sparse.getMapMap().values()) {
-      var datatype = TURBO.get(params.getIndex().getDatatype());
+      var datatype = VectorConfigs.datatype(params.getIndex().getDatatypeValue());
       if (datatype != null) {
-        v.add(
-            "sparse_vectors_config.map.?.index.datatype",
-            "sparse vectors do not support the `" + datatype + "` datatype");
+        RequestLimits.SPARSE_DATATYPE.check(
+            v, "sparse_vectors_config.map.?.index.datatype", datatype);
       }
     }
   }
 
   private static void hnsw(Violations v, String path, Collections.HnswConfigDiff hnsw) {
     if (hnsw.hasEfConstruct()) {
-      v.atLeast(path + ".ef_construct", hnsw.getEfConstruct(), MIN_EF_CONSTRUCT);
+      RequestLimits.EF_CONSTRUCT.check(v, path + ".ef_construct", hnsw.getEfConstruct());
     }
     if (hnsw.hasFullScanThreshold()) {
-      v.atLeast(
-          path + ".full_scan_threshold", hnsw.getFullScanThreshold(), MIN_FULL_SCAN_THRESHOLD_KB);
+      RequestLimits.FULL_SCAN_THRESHOLD_KB.check(
+          v, path + ".full_scan_threshold", hnsw.getFullScanThreshold());
     }
   }
 
@@ -155,13 +136,12 @@ public final class CollectionRules {
   private static void optimizers(
       Violations v, String path, Collections.OptimizersConfigDiff optimizers) {
     if (optimizers.hasDeletedThreshold()) {
-      v.between(path + ".deleted_threshold", optimizers.getDeletedThreshold(), 0.0, 1.0);
+      RequestLimits.FRACTION.check(
+          v, path + ".deleted_threshold", optimizers.getDeletedThreshold());
     }
     if (optimizers.hasVacuumMinVectorNumber()) {
-      v.atLeast(
-          path + ".vacuum_min_vector_number",
-          optimizers.getVacuumMinVectorNumber(),
-          MIN_VACUUM_VECTORS);
+      RequestLimits.VACUUM_MIN_VECTORS.check(
+          v, path + ".vacuum_min_vector_number", optimizers.getVacuumMinVectorNumber());
     }
     positive(
         v,
@@ -173,7 +153,8 @@ public final class CollectionRules {
   private static void quantization(
       Violations v, String path, Collections.QuantizationConfig quantization) {
     if (quantization.getScalar().hasQuantile()) {
-      v.between(path + ".quantile", (double) quantization.getScalar().getQuantile(), 0.5, 1.0);
+      RequestLimits.QUANTILE.check(
+          v, path + ".quantile", (double) quantization.getScalar().getQuantile());
     }
   }
 
@@ -185,11 +166,10 @@ public final class CollectionRules {
     positive(v, path + "write_rate_limit", strict.hasWriteRateLimit(), strict.getWriteRateLimit());
     positive(v, path + "max_points_count", strict.hasMaxPointsCount(), strict.getMaxPointsCount());
     if (strict.hasMaxResidentMemoryPercent()) {
-      v.between(
+      RequestLimits.PERCENT.check(
+          v,
           path + "max_resident_memory_percent",
-          Integer.toUnsignedLong(strict.getMaxResidentMemoryPercent()),
-          1,
-          MAX_PERCENT);
+          Integer.toUnsignedLong(strict.getMaxResidentMemoryPercent()));
     }
     for (var multi : strict.getMultivectorConfig().getMultivectorConfigMap().values()) {
       positive(

@@ -1,5 +1,6 @@
 package io.sampo.grpc.mapping;
 
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.cluster.collection.api.Violations;
 import io.sampo.proto.Common;
 import io.sampo.proto.Points;
@@ -49,20 +50,20 @@ public final class GatherRules {
       v.atLeast("limit", facet.getLimit(), 1);
     }
     Rules.readTimeout(v, "timeout", facet.hasTimeout(), facet.getTimeout());
-    Rules.filterIf(v, "filter", facet.getFilter());
+    Rules.filter(v, "filter", facet.getFilter());
     Rules.enforce(v);
   }
 
   public static void matrix(Points.SearchMatrixPoints matrix) {
     var v = Rules.of(matrix.getCollectionName());
     if (matrix.hasSample()) {
-      v.atLeast("sample", matrix.getSample(), 2);
+      v.atLeast("sample", matrix.getSample(), RequestLimits.MIN_MATRIX_SAMPLE);
     }
     if (matrix.hasLimit()) {
       v.atLeast("limit", matrix.getLimit(), 1);
     }
     Rules.readTimeout(v, "timeout", matrix.hasTimeout(), matrix.getTimeout());
-    Rules.filterIf(v, "filter", matrix.getFilter());
+    Rules.filter(v, "filter", matrix.getFilter());
     Rules.enforce(v);
   }
 
@@ -114,7 +115,7 @@ public final class GatherRules {
       Common.Filter filter,
       Points.SearchParams params) {
     Rules.readTimeout(v, prefix + "timeout", limited, seconds);
-    Rules.filterIf(v, prefix + "filter", filter);
+    Rules.filter(v, prefix + "filter", filter);
     Rules.params(v, prefix + "params", params);
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.grpc.mapping;
 
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
@@ -16,10 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Groups, counts of values and distance matrices: what is asked, and what is answered. */
 public final class Gathered {
-  private static final int DEFAULT_LIMIT = 10;
-  private static final int DEFAULT_GROUP_SIZE = 3;
-  private static final int DEFAULT_SAMPLE = 10;
-  private static final int DEFAULT_NEIGHBOURS = 3;
 
   private Gathered() {}
 
@@ -51,9 +48,9 @@ public final class Gathered {
     }
     return new GroupRequest(
         Queries.query(query.build())
-            .limitedTo(m.hasLimit() ? Options.count(m.getLimit()) : DEFAULT_LIMIT),
+            .limitedTo(m.hasLimit() ? Options.count(m.getLimit()) : RequestLimits.DEFAULT_LIMIT),
         Paths.path(m.getGroupBy()),
-        m.hasGroupSize() ? Options.count(m.getGroupSize()) : DEFAULT_GROUP_SIZE,
+        m.hasGroupSize() ? Options.count(m.getGroupSize()) : RequestLimits.DEFAULT_GROUP_SIZE,
         lookup(m.hasWithLookup(), m.getWithLookup()));
   }
 
@@ -174,7 +171,7 @@ public final class Gathered {
   public static FacetRequest facet(Points.FacetCounts m) {
     return new FacetRequest(
         Paths.path(m.getKey()),
-        m.hasLimit() ? Options.count(m.getLimit()) : DEFAULT_LIMIT,
+        m.hasLimit() ? Options.count(m.getLimit()) : RequestLimits.DEFAULT_LIMIT,
         Filters.filter(m.hasFilter(), m.getFilter()),
         m.hasShardKeySelector() ? ShardKeys.selector(m.getShardKeySelector()) : null);
   }
@@ -192,8 +189,8 @@ public final class Gathered {
   /** Distances among some points. */
   public static MatrixRequest matrix(Points.SearchMatrixPoints m) {
     return new MatrixRequest(
-        m.hasSample() ? Options.count(m.getSample()) : DEFAULT_SAMPLE,
-        m.hasLimit() ? Options.count(m.getLimit()) : DEFAULT_NEIGHBOURS,
+        m.hasSample() ? Options.count(m.getSample()) : RequestLimits.DEFAULT_MATRIX_SAMPLE,
+        m.hasLimit() ? Options.count(m.getLimit()) : RequestLimits.DEFAULT_MATRIX_LIMIT,
         Filters.filter(m.hasFilter(), m.getFilter()),
         m.getUsing(),
         m.hasShardKeySelector() ? ShardKeys.selector(m.getShardKeySelector()) : null);

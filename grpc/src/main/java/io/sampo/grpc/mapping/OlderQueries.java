@@ -1,5 +1,6 @@
 package io.sampo.grpc.mapping;
 
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.grpc.error.BadCall;
 import io.sampo.proto.Common;
 import io.sampo.proto.Points;
@@ -23,8 +24,7 @@ public final class OlderQueries {
     var negative = examples(m.getNegativeList(), m.getNegativeVectorsList());
     var strategy = Queries.strategy(m.getStrategy(), m.getStrategyValue());
     if (positive.isEmpty() && (strategy == Query.Strategy.AVERAGE_VECTOR || negative.isEmpty())) {
-      throw new RefusedException(
-          new Refusal.BadRequest("At least one positive vector ID required with this strategy"));
+      throw new RefusedException(new Refusal.BadRequest(RequestLimits.NO_POSITIVE_EXAMPLE));
     }
     return new QueryRequest(
         List.of(),
@@ -55,8 +55,7 @@ public final class OlderQueries {
             .map(pair -> new ContextPair(example(pair.getPositive()), example(pair.getNegative())))
             .toList();
     if (!m.hasTarget() && pairs.isEmpty()) {
-      throw new RefusedException(
-          new Refusal.BadRequest("target and/or context_pairs must be specified"));
+      throw new RefusedException(new Refusal.BadRequest(RequestLimits.NO_TARGET_OR_CONTEXT));
     }
     return new QueryRequest(
         List.of(),

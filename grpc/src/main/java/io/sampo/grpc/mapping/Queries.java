@@ -1,5 +1,6 @@
 package io.sampo.grpc.mapping;
 
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.grpc.error.BadCall;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.Filter;
@@ -19,7 +20,6 @@ import java.util.List;
 
 /** Queries. Declared rules have been checked by {@link Rules}. */
 public final class Queries {
-  private static final int DEFAULT_LIMIT = 10;
 
   private Queries() {}
 
@@ -32,7 +32,7 @@ public final class Queries {
         Filters.filter(query.hasFilter(), query.getFilter()),
         params(query.getParams()),
         query.hasScoreThreshold() ? query.getScoreThreshold() : null,
-        query.hasLimit() ? Options.count(query.getLimit()) : DEFAULT_LIMIT,
+        query.hasLimit() ? Options.count(query.getLimit()) : RequestLimits.DEFAULT_LIMIT,
         Options.count(query.getOffset()),
         Selectors.payload(query.hasWithPayload(), query.getWithPayload(), PayloadSelector.NONE),
         Selectors.vectors(query.hasWithVectors(), query.getWithVectors()),
@@ -69,7 +69,7 @@ public final class Queries {
         Filters.filter(prefetch.hasFilter(), prefetch.getFilter()),
         params(prefetch.getParams()),
         prefetch.hasScoreThreshold() ? prefetch.getScoreThreshold() : null,
-        prefetch.hasLimit() ? Options.count(prefetch.getLimit()) : DEFAULT_LIMIT,
+        prefetch.hasLimit() ? Options.count(prefetch.getLimit()) : RequestLimits.DEFAULT_LIMIT,
         prefetch.hasLookupFrom() ? lookup(prefetch.getLookupFrom()) : null);
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.grpc.mapping;
 
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.cluster.collection.api.Violations;
 import io.sampo.grpc.error.BadCall;
 import io.sampo.proto.Common;
@@ -11,10 +12,6 @@ import java.util.List;
  * mapped. Paths are those of the wire.
  */
 public final class Rules {
-  private static final long MAX_MMR_CANDIDATES = 16_384;
-
-  /** Fewest points of a closed ring: a triangle whose first point comes again at the end. */
-  private static final int MIN_RING_POINTS = 4;
 
   private Rules() {}
 
@@ -64,7 +61,7 @@ public final class Rules {
   public static void updateVectors(Points.UpdatePointVectors update) {
     var v = of(update.getCollectionName());
     if (update.getPointsCount() == 0) {
-      v.add("points", "must specify points to update");
+      v.add("points", RequestLimits.NO_POINTS_TO_UPDATE);
     }
     if (update.hasUpdateFilter()) {
       filter(v, "update_filter", update.getUpdateFilter());
@@ -75,7 +72,7 @@ public final class Rules {
   public static void deleteVectors(Points.DeletePointVectors delete) {
     var v = of(delete.getCollectionName());
     if (delete.getVectors().getNamesCount() == 0) {
-      v.add("vectors", "must specify vector names to delete");
+      v.add("vectors", RequestLimits.NO_VECTORS_TO_DELETE);
     }
     selector(v, "points_selector", delete.getPointsSelector());
     enforce(v);
@@ -91,7 +88,7 @@ public final class Rules {
 
   private static void operation(Violations v, String path, Points.PointsUpdateOperation operation) {
     switch (operation.getOperationCase()) {
-      case UPSERT -> filterIf(v, path + ".update_filter", operation.getUpsert().getUpdateFilter());
+      case UPSERT -> filter(v, path + ".update_filter", operation.getUpsert().getUpdateFilter());
       case DELETE_POINTS -> selector(v, path + ".points", operation.getDeletePoints().getPoints());
       case SET_PAYLOAD ->
           selector(v, path + ".points_selector", operation.getSetPayload().getPointsSelector());
@@ -103,13 +100,13 @@ public final class Rules {
       case CLEAR_PAYLOAD -> selector(v, path + ".points", operation.getClearPayload().getPoints());
       case UPDATE_VECTORS -> {
         if (operation.getUpdateVectors().getPointsCount() == 0) {
-          v.add(path + ".points", "must specify points to update");
+          v.add(path + ".points", RequestLimits.NO_POINTS_TO_UPDATE);
         }
-        filterIf(v, path + ".update_filter", operation.getUpdateVectors().getUpdateFilter());
+        filter(v, path + ".update_filter", operation.getUpdateVectors().getUpdateFilter());
       }
       case DELETE_VECTORS -> {
         if (operation.getDeleteVectors().getVectors().getNamesCount() == 0) {
-          v.add(path + ".vectors", "must specify vector names to delete");
+          v.add(path + ".vectors", RequestLimits.NO_VECTORS_TO_DELETE);
         }
         selector(v, path + ".points_selector", operation.getDeleteVectors().getPointsSelector());
       }
@@ -137,14 +134,14 @@ public final class Rules {
       v.atLeast("limit", Integer.toUnsignedLong(scroll.getLimit()), 1);
     }
     readTimeout(v, "timeout", scroll.hasTimeout(), scroll.getTimeout());
-    filterIf(v, "filter", scroll.getFilter());
+    filter(v, "filter", scroll.getFilter());
     enforce(v);
   }
 
   public static void count(Points.CountPoints count) {
     var v = of(count.getCollectionName());
     readTimeout(v, "timeout", count.hasTimeout(), count.getTimeout());
-    filterIf(v, "filter", count.getFilter());
+    filter(v, "filter", count.getFilter());
     enforce(v);
   }
 
@@ -166,7 +163,7 @@ public final class Rules {
   private static void search(Violations v, String prefix, Points.SearchPoints search) {
     v.atLeast(prefix + "limit", search.getLimit(), 1);
     readTimeout(v, prefix + "timeout", search.hasTimeout(), search.getTimeout());
-    filterIf(v, prefix + "filter", search.getFilter());
+    filter(v, prefix + "filter", search.getFilter());
     params(v, prefix + "params", search.getParams());
   }
 
@@ -194,7 +191,7 @@ public final class Rules {
       v.atLeast(prefix + "limit", query.getLimit(), 1);
     }
     readTimeout(v, prefix + "timeout", query.hasTimeout(), query.getTimeout());
-    filterIf(v, prefix + "filter", query.getFilter());
+    filter(v, prefix + "filter", query.getFilter());
     params(v, prefix + "params", query.getParams());
   }
 
@@ -209,7 +206,7 @@ public final class Rules {
       if (prefetch.hasLimit()) {
         v.atLeast(inner + "limit", prefetch.getLimit(), 1);
       }
-      filterIf(v, inner + "filter", prefetch.getFilter());
+      filter(v, inner + "filter", prefetch.getFilter());
       params(v, inner + "params", prefetch.getParams());
     }
   }
@@ -219,13 +216,11 @@ public final class Rules {
       case NEAREST_WITH_MMR -> {
         var mmr = query.getNearestWithMmr().getMmr();
         if (mmr.hasDiversity()) {
-          v.between(path + ".mmr.diversity", (double) mmr.getDiversity(), 0.0, 1.0);
+          RequestLimits.FRACTION.check(v, path + ".mmr.diversity", (double) mmr.getDiversity());
         }
         if (mmr.hasCandidatesLimit()) {
-          v.atMost(
-              path + ".mmr.candidates_limit",
-              Integer.toUnsignedLong(mmr.getCandidatesLimit()),
-              MAX_MMR_CANDIDATES);
+          RequestLimits.MMR_CANDIDATES.check(
+              v, path + ".mmr.candidates_limit", Integer.toUnsignedLong(mmr.getCandidatesLimit()));
         }
       }
       case RRF -> {
@@ -235,7 +230,7 @@ public final class Rules {
       }
       case RELEVANCE_FEEDBACK -> {
         if (query.getRelevanceFeedback().getFeedbackCount() == 0) {
-          v.add(path + ".feedback", "feedback elements must be non-empty");
+          v.add(path + ".feedback", RequestLimits.NO_FEEDBACK);
         }
         v.atLeast(
             path + ".strategy.variant.b",
@@ -262,11 +257,12 @@ public final class Rules {
       v.atLeast(path + ".hnsw_ef", params.getHnswEf(), 1);
     }
     if (params.getQuantization().hasOversampling()) {
-      v.atLeast(
-          path + ".quantization.oversampling", params.getQuantization().getOversampling(), 1.0);
+      RequestLimits.OVERSAMPLING.check(
+          v, path + ".quantization.oversampling", params.getQuantization().getOversampling());
     }
     if (params.getAcorn().hasMaxSelectivity()) {
-      v.between(path + ".acorn.max_selectivity", params.getAcorn().getMaxSelectivity(), 0.0, 1.0);
+      RequestLimits.FRACTION.check(
+          v, path + ".acorn.max_selectivity", params.getAcorn().getMaxSelectivity());
     }
   }
 
@@ -277,19 +273,14 @@ public final class Rules {
     }
   }
 
-  /** An absent filter reads as an empty one, which breaks no rule. */
-  static void filterIf(Violations v, String path, Common.Filter filter) {
-    filter(v, path, filter);
-  }
-
-  private static void filter(Violations v, String path, Common.Filter filter) {
+  /** Validates a filter. An absent filter reads as an empty one, which is valid. */
+  static void filter(Violations v, String path, Common.Filter filter) {
     conditions(v, path + ".should", filter.getShouldList());
     conditions(v, path + ".must", filter.getMustList());
     conditions(v, path + ".must_not", filter.getMustNotList());
     if (filter.hasMinShould()) {
-      if (filter.getMinShould().getMinCount() == 0) {
-        v.add(path + ".min_should.min_count", "min_count must be greater than 0");
-      }
+      RequestLimits.MIN_SHOULD_COUNT.check(
+          v, path + ".min_should.min_count", filter.getMinShould().getMinCount());
       conditions(v, path + ".min_should.conditions", filter.getMinShould().getConditionsList());
     }
   }
@@ -316,7 +307,7 @@ public final class Rules {
     if (slice.getTotal() == 0) {
       v.atLeast(path + ".total", 0L, 1);
     } else if (Integer.compareUnsigned(slice.getIndex(), slice.getTotal()) >= 0) {
-      v.custom(path + ".index", "Slice index must be less than the total number of slices");
+      v.custom(path + ".index", RequestLimits.SLICE_OUT_OF_RANGE);
     }
   }
 
@@ -332,7 +323,7 @@ public final class Rules {
             || field.hasIsEmpty()
             || field.hasIsNull();
     if (!any) {
-      v.custom(path + ".match", "At least one field condition must be specified");
+      v.custom(path + ".match", RequestLimits.NO_FIELD_CONDITION);
     }
     if (field.hasGeoPolygon()) {
       var polygon = field.getGeoPolygon();
@@ -345,11 +336,11 @@ public final class Rules {
   }
 
   private static void ring(Violations v, String path, List<Common.GeoPoint> points) {
-    if (points.size() < MIN_RING_POINTS) {
+    if (points.size() < RequestLimits.MIN_RING_POINTS) {
       v.add(
           path + ".points",
           "value invalid, the size must be at least %d, got %d"
-              .formatted(MIN_RING_POINTS, points.size()));
+              .formatted(RequestLimits.MIN_RING_POINTS, points.size()));
     } else if (!points.getFirst().equals(points.getLast())) {
       v.add(
           path + ".points",

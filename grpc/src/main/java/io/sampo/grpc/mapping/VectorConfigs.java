@@ -71,7 +71,7 @@ public final class VectorConfigs {
   }
 
   /** Maps the number of a datatype; returns {@code null} for the default. */
-  private static @Nullable Datatype datatype(int number) {
+  static @Nullable Datatype datatype(int number) {
     return switch (number) {
       case Collections.Datatype.Default_VALUE -> null;
       case Collections.Datatype.Float32_VALUE -> Datatype.FLOAT32;

@@ -1,5 +1,6 @@
 package io.sampo.grpc.mapping;
 
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.grpc.error.BadCall;
 import io.sampo.proto.Points;
 import io.sampo.proto.Points.DenseVector;
@@ -16,8 +17,6 @@ import java.util.Map;
  * and the flat {@code data} with {@code indices} or {@code vectors_count} of older clients.
  */
 public final class Vectors {
-  /** A multivector has fewer elements than this. */
-  private static final int MAX_MULTI_ELEMENTS = 1_048_576;
 
   private Vectors() {}
 
@@ -134,12 +133,8 @@ public final class Vectors {
     if (indices.length != values.length) {
       throw broken("values", "Validation error: must be the same length as indices [{}]");
     }
-    int[] sorted = indices.clone();
-    java.util.Arrays.sort(sorted);
-    for (int i = 1; i < sorted.length; i++) {
-      if (sorted[i] == sorted[i - 1]) {
-        throw broken("indices", "Validation error: must be unique [{}]");
-      }
+    if (RequestLimits.hasDuplicates(indices)) {
+      throw broken("indices", "Validation error: must be unique [{}]");
     }
     return new VectorValue.Sparse(indices, values);
   }
@@ -149,24 +144,11 @@ public final class Vectors {
     if (rows == 0) {
       throw broken("data", "multi vector must not be empty");
     }
+    var error = RequestLimits.multivectorError(rows, row -> vector.getVectors(row).getDataCount());
+    if (error.isPresent()) {
+      throw broken("data", error.get());
+    }
     int dimension = vector.getVectors(0).getDataCount();
-    for (var row : vector.getVectorsList()) {
-      if (row.getDataCount() == 0) {
-        throw broken("data", "all vectors must be non-empty");
-      }
-      if (row.getDataCount() != dimension) {
-        throw broken(
-            "data",
-            "all vectors must have the same dimension, found vector with dimension "
-                + row.getDataCount());
-      }
-    }
-    if ((long) rows * dimension >= MAX_MULTI_ELEMENTS) {
-      throw broken(
-          "data",
-          "Total size of all vectors (%d) must be less than %d"
-              .formatted((long) rows * dimension, MAX_MULTI_ELEMENTS));
-    }
     float[] flat = new float[rows * dimension];
     int at = 0;
     for (var row : vector.getVectorsList()) {

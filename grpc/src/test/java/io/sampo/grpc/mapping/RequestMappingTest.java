@@ -8,13 +8,17 @@ import io.sampo.grpc.error.BadCall;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.Query;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.QuantizationConfig;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Maps requests that use fields which the official Java client lacks. */
 class RequestMappingTest {
@@ -36,6 +40,49 @@ class RequestMappingTest {
             Filter.must(
                 new Condition.Slice(4, 3),
                 Condition.Field.match("k", new Condition.Match.Prefix("ab"))));
+  }
+
+  @Test
+  void readsTextQueriesAndExtremes() throws Exception {
+    var text =
+        TextFormat.parse("query { text { query: 'a' bm25 { b: 0.5 } } }", Points.QueryPoints.class);
+    assertThat(Queries.query(text).query()).isEqualTo(new Query.Text("a", null, 0.5f));
+
+    var formula =
+        TextFormat.parse(
+            "max { max { acosh { constant: 2 } } max { min { min { constant: 2 } } } }",
+            Points.Expression.class);
+    var two = new Expression.Constant(2);
+    assertThat(Expressions.expression(formula))
+        .isEqualTo(
+            new Expression.Max(
+                List.of(
+                    new Expression.Apply(Expression.Function.ACOSH, two),
+                    new Expression.Min(List.of(two)))));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          hnsw_config { ef_construct: %s }                     | 4     | 3     | 4 or larger
+          hnsw_config { full_scan_threshold: %s }              | 10    | 9     | 10 or larger
+          optimizers_config { vacuum_min_vector_number: %s }   | 100   | 99    | 100 or larger
+          optimizers_config { deleted_threshold: %s }          | 1     | 1.5   | from 0.0 to 1.0
+          quantization_config { scalar { quantile: %s } }      | 0.5   | 0.25  | from 0.5 to 1.0
+          vectors_config { params { size: %s } }               | 65536 | 65537 | from 1 to 65536
+          strict_mode_config { max_resident_memory_percent: %s } | 100 | 101   | from 1 to 100
+          """)
+  void checksTheSharedLimits(String setting, String valid, String invalid, String range)
+      throws Exception {
+    CollectionRules.create(create(setting.replace("%s", valid)));
+    assertThatThrownBy(() -> CollectionRules.create(create(setting.replace("%s", invalid))))
+        .hasMessageEndingWith("value %s invalid, must be %s]", invalid, range);
+  }
+
+  private static Collections.CreateCollection create(String setting) throws Exception {
+    return TextFormat.parse("collection_name: 'c' " + setting, Collections.CreateCollection.class);
   }
 
   @Test
@@ -111,7 +158,8 @@ class RequestMappingTest {
             "text_index_params { tokenizer: Word nested: 'o[]' }",
             "integer_index_params { lookup: false range: true memory: Cold }",
             "float_index_params { is_principal: true memory: Cold }",
-            "geo_index_params { memory: Pinned }",
+            "geo_index_params { memory: Pinned nested: 'o[]' }",
+            "text_index_params { tokenizer: Code scoring { } }",
             "bool_index_params { on_disk: false memory: Pinned }",
             "datetime_index_params { enable_hnsw: false memory: Pinned }",
             "uuid_index_params { memory: Pinned }",

@@ -1,5 +1,6 @@
 package io.sampo.http.json;
 
+import io.sampo.cluster.collection.api.Rule;
 import io.sampo.cluster.collection.api.Violations;
 import io.sampo.storage.model.Refusal;
 import java.util.Optional;
@@ -88,49 +89,5 @@ public final class At {
       path.append('.');
     }
     path.append(step);
-  }
-
-  /** A validation rule for a value. */
-  @FunctionalInterface
-  interface Rule<T> {
-    void check(Violations violations, String path, T value);
-
-    static Rule<Long> atLeast(long min) {
-      return (violations, path, value) -> violations.atLeast(path, value, min);
-    }
-
-    static Rule<Integer> atLeast(int min) {
-      return (violations, path, value) -> violations.atLeast(path, value, min);
-    }
-
-    static Rule<Double> atLeast(double min) {
-      return (violations, path, value) -> violations.atLeast(path, value, min);
-    }
-
-    static Rule<Long> atMost(long max) {
-      return (violations, path, value) -> violations.atMost(path, value, max);
-    }
-
-    static Rule<Long> within(long min, long max) {
-      return (violations, path, value) -> violations.between(path, value, min, max);
-    }
-
-    static Rule<Integer> within(int min, int max) {
-      return (violations, path, value) ->
-          violations.between(path, Integer.toUnsignedLong(value), min, max);
-    }
-
-    static Rule<Double> within(double min, double max) {
-      return (violations, path, value) -> violations.between(path, value, min, max);
-    }
-
-    /** Forbids one value, with a custom message. */
-    static <T> Rule<T> not(T bad, String text) {
-      return (violations, path, value) -> {
-        if (value.equals(bad)) {
-          violations.add(path, text);
-        }
-      };
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.sampo.http.json;
 
-import io.sampo.http.json.At.Rule;
+import io.sampo.cluster.collection.api.RequestLimits;
+import io.sampo.cluster.collection.api.Rule;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.CollectionDiff.ParamsDiff;
@@ -143,8 +144,9 @@ public final class CollectionReader {
             .alias("memmap_threshold", "memmap_threshold_kb")
             .alias("indexing_threshold", "indexing_threshold_kb");
     return new OptimizersConfig(
-        fields.optional("deleted_threshold", Read::f64, at, Rule.within(0.0, 1.0)),
-        fields.optional("vacuum_min_vector_number", Read::count, at, Rule.atLeast(100L)),
+        fields.optional("deleted_threshold", Read::f64, at, RequestLimits.FRACTION),
+        fields.optional(
+            "vacuum_min_vector_number", Read::count, at, RequestLimits.VACUUM_MIN_VECTORS),
         fields.optional("default_segment_number", Read::count),
         fields.optional("max_segment_size", Read::count, at, Rule.atLeast(1L)),
         fields.optional("memmap_threshold", Read::count),
@@ -176,12 +178,7 @@ public final class CollectionReader {
     var payload = fields.optional("payload", json -> Fields.of(json, "PayloadStorageParams"));
     return payload == null
         ? null
-        : payload.optional(
-            "memory",
-            VectorConfigs::memory,
-            at,
-            Rule.not(
-                Memory.PINNED, "`pinned` memory placement is not supported for payload storage"));
+        : payload.optional("memory", VectorConfigs::memory, at, RequestLimits.PAYLOAD_MEMORY);
   }
 
   private static VectorDiff vectorDiff(Json json, At at) {
@@ -243,7 +240,7 @@ public final class CollectionReader {
         fields.optional(
             "sparse_config", limits -> limits(limits, "max_length", at.member("sparse_config"))),
         fields.optional("max_payload_index_count", Read::count),
-        fields.optional("max_resident_memory_percent", Read::count, at, Rule.within(1L, 100L)));
+        fields.optional("max_resident_memory_percent", Read::count, at, RequestLimits.PERCENT));
   }
 
   /** Reads a map from vector name to limit. */

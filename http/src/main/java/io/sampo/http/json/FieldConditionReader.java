@@ -1,5 +1,6 @@
 package io.sampo.http.json;
 
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
@@ -35,7 +36,7 @@ final class FieldConditionReader {
             fields.optional("is_empty", Read::bool),
             fields.optional("is_null", Read::bool));
     if (isBare(condition)) {
-      at.member("__all__").reportCustom("At least one field condition must be specified");
+      at.member("__all__").reportCustom(RequestLimits.NO_FIELD_CONDITION);
     }
     return condition;
   }

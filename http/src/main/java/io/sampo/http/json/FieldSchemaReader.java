@@ -1,5 +1,6 @@
 package io.sampo.http.json;
 
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
@@ -59,8 +60,7 @@ public final class FieldSchemaReader {
     var lookup = optional(integer, fields, "lookup", Read::bool);
     var range = optional(integer, fields, "range", Read::bool);
     if (Objects.equals(lookup, false) && Objects.equals(range, false)) {
-      at.member("lookup")
-          .reportCustom("the 'lookup' and 'range' capabilities can't be both disabled");
+      at.member("lookup").reportCustom(RequestLimits.NO_LOOKUP_OR_RANGE);
     }
     return new FieldSchema(
         type,

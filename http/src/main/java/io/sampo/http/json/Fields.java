@@ -1,5 +1,6 @@
 package io.sampo.http.json;
 
+import io.sampo.cluster.collection.api.Rule;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ final class Fields {
   }
 
   /** Reads and validates a field that may be absent or {@code null}. */
-  <T> @Nullable T optional(String name, Read.As<T> reader, At at, At.Rule<T> rule) {
+  <T> @Nullable T optional(String name, Read.As<T> reader, At at, Rule<T> rule) {
     return at.check(optional(name, reader), name, rule);
   }
 

@@ -1,6 +1,6 @@
 package io.sampo.http.json;
 
-import io.sampo.http.json.At.Rule;
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -41,7 +41,7 @@ public final class FilterReader {
             "conditions",
             list -> Read.list(list, (element, i) -> condition(element, place.element(i))));
     long minCount = fields.required("min_count", Read::count);
-    at.check(minCount, "min_count", Rule.not(0L, "min_count must be greater than 0"));
+    at.check(minCount, "min_count", RequestLimits.MIN_SHOULD_COUNT);
     return new Filter.MinShould(conditions, minCount);
   }
 
@@ -90,7 +90,7 @@ public final class FilterReader {
       throw new FormatException("invalid value: integer `0`, expected a nonzero u64");
     }
     if (Long.compareUnsigned(index, total) >= 0) {
-      at.member("__all__").reportCustom("Slice index must be less than the total number of slices");
+      at.member("__all__").reportCustom(RequestLimits.SLICE_OUT_OF_RANGE);
     }
     return new Condition.Slice(total, index);
   }

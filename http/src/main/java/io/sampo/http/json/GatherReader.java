@@ -1,6 +1,7 @@
 package io.sampo.http.json;
 
-import io.sampo.http.json.At.Rule;
+import io.sampo.cluster.collection.api.RequestLimits;
+import io.sampo.cluster.collection.api.Rule;
 import io.sampo.storage.model.FacetRequest;
 import io.sampo.storage.model.GroupRequest;
 import io.sampo.storage.model.GroupRequest.WithLookup;
@@ -13,9 +14,6 @@ import java.util.Objects;
 
 /** Reads aggregation requests: groups, facets and distance matrices. */
 public final class GatherReader {
-  private static final int DEFAULT_GROUP_SIZE = 3;
-  private static final int DEFAULT_SAMPLE = 10;
-  private static final int DEFAULT_NEIGHBOURS = 3;
 
   private GatherReader() {}
 
@@ -67,9 +65,9 @@ public final class GatherReader {
     var size = fields.optional("group_size", Read::smallCount, at, Rule.atLeast(1));
     var lookup = fields.optional("with_lookup", GatherReader::lookup);
     return new GroupRequest(
-        query.limitedTo(Objects.requireNonNullElse(limit, QueryReader.DEFAULT_LIMIT)),
+        query.limitedTo(Objects.requireNonNullElse(limit, RequestLimits.DEFAULT_LIMIT)),
         groupBy,
-        Objects.requireNonNullElse(size, DEFAULT_GROUP_SIZE),
+        Objects.requireNonNullElse(size, RequestLimits.DEFAULT_GROUP_SIZE),
         lookup);
   }
 
@@ -93,13 +91,15 @@ public final class GatherReader {
   public static MatrixRequest matrix(Json json, At at) {
     var fields = Fields.of(json, "SearchMatrixRequest");
     var place = at.member("search_request");
-    var sample = fields.optional("sample", Read::smallCount, place, Rule.atLeast(2));
+    var sample =
+        fields.optional(
+            "sample", Read::smallCount, place, Rule.atLeast(RequestLimits.MIN_MATRIX_SAMPLE));
     var limit = fields.optional("limit", Read::smallCount, place, Rule.atLeast(1));
     var filter = QueryReader.filter(fields, place);
     QueryReader.params(fields, place);
     return new MatrixRequest(
-        Objects.requireNonNullElse(sample, DEFAULT_SAMPLE),
-        Objects.requireNonNullElse(limit, DEFAULT_NEIGHBOURS),
+        Objects.requireNonNullElse(sample, RequestLimits.DEFAULT_MATRIX_SAMPLE),
+        Objects.requireNonNullElse(limit, RequestLimits.DEFAULT_MATRIX_LIMIT),
         filter,
         QueryReader.using(fields),
         QueryReader.shardKey(fields));

@@ -1,5 +1,6 @@
 package io.sampo.http.json;
 
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.storage.model.Condition.GeoBoundingBox;
 import io.sampo.storage.model.Condition.GeoPolygon;
 import io.sampo.storage.model.Condition.GeoRadius;
@@ -9,7 +10,6 @@ import java.util.Objects;
 
 /** Reads geo points, boxes, circles and polygons. */
 final class GeoReader {
-  private static final int MIN_RING = 4;
 
   private GeoReader() {}
 
@@ -52,10 +52,10 @@ final class GeoReader {
     var points =
         Fields.of(json, "GeoLineString")
             .required("points", list -> Read.list(list, GeoReader::point));
-    if (points.size() < MIN_RING) {
+    if (points.size() < RequestLimits.MIN_RING_POINTS) {
       throw new FormatException(
           "Validation failed: polygon invalid, the size must be at least %d, got %d"
-              .formatted(MIN_RING, points.size()));
+              .formatted(RequestLimits.MIN_RING_POINTS, points.size()));
     }
     if (!points.getFirst().equals(points.getLast())) {
       throw new FormatException(

@@ -1,6 +1,7 @@
 package io.sampo.http.json;
 
-import io.sampo.http.json.At.Rule;
+import io.sampo.cluster.collection.api.RequestLimits;
+import io.sampo.cluster.collection.api.Rule;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Query;
 import io.sampo.storage.model.Query.Strategy;
@@ -45,8 +46,7 @@ public final class LegacyReader {
     var given = fields.optional("strategy", word -> Read.word(word, Strategy.class));
     var strategy = Objects.requireNonNullElse(given, Strategy.AVERAGE_VECTOR);
     if (positive.isEmpty() && (strategy == Strategy.AVERAGE_VECTOR || negative.isEmpty())) {
-      at.refuse(
-          new Refusal.BadRequest("At least one positive vector ID required with this strategy"));
+      at.refuse(new Refusal.BadRequest(RequestLimits.NO_POSITIVE_EXAMPLE));
     }
     return new Query.Recommend(positive, negative, strategy);
   }
@@ -67,7 +67,7 @@ public final class LegacyReader {
                 "context", list -> QueryVariantReader.context(list, place.member("context"))),
             List.<Query.ContextPair>of());
     if (target == null && pairs.isEmpty()) {
-      at.refuse(new Refusal.BadRequest("target and/or context_pairs must be specified"));
+      at.refuse(new Refusal.BadRequest(RequestLimits.NO_TARGET_OR_CONTEXT));
     }
     var query = target == null ? new Query.Context(pairs) : new Query.Discover(target, pairs);
     return request(fields, place, query, QueryReader.using(fields));

@@ -1,6 +1,6 @@
 package io.sampo.http.json;
 
-import io.sampo.http.json.At.Rule;
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.storage.schema.CollectionDiff.QuantizationDiff;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.QuantizationConfig.Binary;
@@ -57,7 +57,7 @@ final class Quantizations {
     fields.required("type", type -> Read.word(type, ScalarType.class));
     var quantile = fields.optional("quantile", Read::f32);
     if (quantile != null) {
-      at.check(quantile.doubleValue(), "quantile", Rule.within(0.5, 1.0));
+      at.check(quantile.doubleValue(), "quantile", RequestLimits.QUANTILE);
     }
     return new Scalar(
         quantile,

@@ -1,6 +1,7 @@
 package io.sampo.http.json;
 
-import io.sampo.http.json.At.Rule;
+import io.sampo.cluster.collection.api.RequestLimits;
+import io.sampo.cluster.collection.api.Rule;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads requests of the universal query API. */
 public final class QueryReader {
-  static final int DEFAULT_LIMIT = 10;
 
   private static final String NO_ORDER =
       "Expected a string, or an object with a key, direction and/or start_from";
@@ -92,7 +92,7 @@ public final class QueryReader {
 
   static int limit(Fields fields, At at) {
     var limit = fields.optional("limit", Read::smallCount, at, Rule.atLeast(1));
-    return Objects.requireNonNullElse(limit, DEFAULT_LIMIT);
+    return Objects.requireNonNullElse(limit, RequestLimits.DEFAULT_LIMIT);
   }
 
   static int offset(Fields fields) {
@@ -136,14 +136,14 @@ public final class QueryReader {
     return new SearchParams.Quantization(
         fields.or("ignore", Read::bool, false),
         fields.optional("rescore", Read::bool),
-        fields.optional("oversampling", Read::f64, at, Rule.atLeast(1.0)));
+        fields.optional("oversampling", Read::f64, at, RequestLimits.OVERSAMPLING));
   }
 
   private static SearchParams.Acorn acorn(Json json, At at) {
     var fields = Fields.of(json, "AcornSearchParams");
     return new SearchParams.Acorn(
         fields.or("enable", Read::bool, false),
-        fields.optional("max_selectivity", Read::f64, at, Rule.within(0.0, 1.0)));
+        fields.optional("max_selectivity", Read::f64, at, RequestLimits.FRACTION));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.sampo.http.json;
 
-import io.sampo.http.json.At.Rule;
+import io.sampo.cluster.collection.api.RequestLimits;
+import io.sampo.cluster.collection.api.Rule;
 import io.sampo.storage.model.Query;
 import io.sampo.storage.model.Query.ContextPair;
 import io.sampo.storage.model.Query.Feedback;
@@ -19,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueryVariantReader {
   private static final String NO_QUERY = "Expected some form of vector, id, or a type of query";
-  private static final long MAX_CANDIDATES = 16_384;
 
   private enum Sampling {
     RANDOM
@@ -99,7 +99,7 @@ final class QueryVariantReader {
     return new Query.Text(
         fields.required("query", Read::text),
         bm25 == null ? null : parameter(bm25, "k", place, Rule.atLeast(0.0)),
-        bm25 == null ? null : parameter(bm25, "b", place, Rule.within(0.0, 1.0)));
+        bm25 == null ? null : parameter(bm25, "b", place, RequestLimits.FRACTION));
   }
 
   private static @Nullable Float parameter(Fields fields, String name, At at, Rule<Double> rule) {
@@ -112,11 +112,11 @@ final class QueryVariantReader {
     var fields = Fields.of(json, "Mmr");
     var diversity = fields.optional("diversity", Read::f32);
     if (diversity != null) {
-      at.check(diversity.doubleValue(), "diversity", Rule.within(0.0, 1.0));
+      at.check(diversity.doubleValue(), "diversity", RequestLimits.FRACTION);
     }
     return new Mmr(
         diversity,
-        fields.optional("candidates_limit", Read::count, at, Rule.atMost(MAX_CANDIDATES)));
+        fields.optional("candidates_limit", Read::count, at, RequestLimits.MMR_CANDIDATES));
   }
 
   private static Query recommend(Json json, At at) {
@@ -177,7 +177,7 @@ final class QueryVariantReader {
         fields.required(
             "feedback", list -> Read.list(list, (item, i) -> feedback(item, place.element(i))));
     if (feedback.isEmpty()) {
-      at.member("__all__").report("feedback elements must be non-empty");
+      at.member("__all__").report(RequestLimits.NO_FEEDBACK);
     }
     var naive =
         fields.required(

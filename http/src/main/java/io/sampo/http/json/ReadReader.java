@@ -1,6 +1,6 @@
 package io.sampo.http.json;
 
-import io.sampo.http.json.At.Rule;
+import io.sampo.cluster.collection.api.Rule;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ReadRequest;
 

@@ -1,5 +1,6 @@
 package io.sampo.http.json;
 
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
@@ -101,7 +102,7 @@ public final class UpdateReader {
     var fields = Fields.of(in.value(), "DeleteVectors").alias("vector", "vectors");
     var names = fields.required("vector", list -> Read.list(list, Read::text));
     if (names.isEmpty()) {
-      at.member("vector").report("must specify vector names to delete");
+      at.member("vector").report(RequestLimits.NO_VECTORS_TO_DELETE);
     }
     var ids = fields.optional("points", Ids::list);
     var filter = filter(fields, at);

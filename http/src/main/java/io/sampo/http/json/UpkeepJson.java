@@ -1,12 +1,13 @@
 package io.sampo.http.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.collection.api.RequestLimits;
+import io.sampo.cluster.collection.api.Rule;
 import io.sampo.cluster.upkeep.Issue;
 import io.sampo.cluster.upkeep.PeerQuotas;
 import io.sampo.cluster.upkeep.QuotaConfig;
 import io.sampo.cluster.upkeep.Quotas;
 import io.sampo.cluster.upkeep.ResourceUsage;
-import io.sampo.http.json.At.Rule;
 import io.sampo.storage.model.PeerId;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -25,8 +26,8 @@ public final class UpkeepJson {
     var fields = Fields.of(json, "QuotaConfig");
     return new QuotaConfig(
         fields.or("enabled", Read::bool, false),
-        percent(fields, "max_resident_memory_percent", at, Rule.within(1L, 100L)),
-        percent(fields, "max_disk_usage_percent", at, Rule.within(1L, 100L)),
+        percent(fields, "max_resident_memory_percent", at, RequestLimits.PERCENT),
+        percent(fields, "max_disk_usage_percent", at, RequestLimits.PERCENT),
         percent(fields, "release_margin_percent", at, Rule.atMost(100L)));
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.http.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
@@ -92,7 +93,7 @@ final class UpsertReader {
       throw new FormatException("missing field `points`");
     }
     if (updates.isEmpty()) {
-      at.member("points").report("must specify points to update");
+      at.member("points").report(RequestLimits.NO_POINTS_TO_UPDATE);
     }
     return new UpdateRequest.UpdateVectors(updates, filter, shardKey);
   }

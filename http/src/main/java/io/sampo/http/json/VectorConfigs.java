@@ -1,6 +1,6 @@
 package io.sampo.http.json;
 
-import io.sampo.http.json.At.Rule;
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.HnswConfig;
@@ -44,7 +44,7 @@ final class VectorConfigs {
   private static VectorParams params(Json json, At at) {
     var fields = Fields.of(json, "VectorParams");
     int size = fields.required("size", VectorConfigs::size);
-    at.check(size, "size", Rule.within(1, VectorParams.MAX_SIZE));
+    at.check(Integer.toUnsignedLong(size), "size", RequestLimits.VECTOR_SIZE);
     return new VectorParams(
         size,
         fields.required("distance", distance -> Read.word(distance, Distance.class)),
@@ -75,12 +75,7 @@ final class VectorConfigs {
   }
 
   static @Nullable Memory denseMemory(Fields fields, At at) {
-    return fields.optional(
-        "memory",
-        VectorConfigs::memory,
-        at,
-        Rule.not(
-            Memory.PINNED, "`pinned` memory placement is not supported for dense vector storage"));
+    return fields.optional("memory", VectorConfigs::memory, at, RequestLimits.DENSE_VECTOR_MEMORY);
   }
 
   static Memory memory(Json json) {
@@ -93,8 +88,9 @@ final class VectorConfigs {
         Fields.of(json, "HnswConfig").alias("full_scan_threshold", "full_scan_threshold_kb");
     return new HnswConfig(
         fields.optional("m", Read::count),
-        fields.optional("ef_construct", Read::count, at, Rule.atLeast(4L)),
-        fields.optional("full_scan_threshold", Read::count, at, Rule.atLeast(10L)),
+        fields.optional("ef_construct", Read::count, at, RequestLimits.EF_CONSTRUCT),
+        fields.optional(
+            "full_scan_threshold", Read::count, at, RequestLimits.FULL_SCAN_THRESHOLD_KB),
         fields.optional("max_indexing_threads", Read::count),
         fields.optional("on_disk", Read::bool),
         fields.optional("payload_m", Read::count),
@@ -127,15 +123,7 @@ final class VectorConfigs {
 
   private static @Nullable Datatype sparseDatatype(Fields fields, At at) {
     return fields.optional(
-        "datatype",
-        type -> Read.word(type, Datatype.class),
-        at,
-        (violations, path, type) -> {
-          if (type.name().startsWith("TURBO")) {
-            violations.add(
-                path, "sparse vectors do not support the `%s` datatype".formatted(Words.of(type)));
-          }
-        });
+        "datatype", type -> Read.word(type, Datatype.class), at, RequestLimits.SPARSE_DATATYPE);
   }
 
   /**
@@ -156,7 +144,7 @@ final class VectorConfigs {
   private static NewVector addedDense(Json json, At at) {
     var fields = Fields.of(json, "DenseVectorNameConfig");
     int size = fields.required("size", Read::smallCount);
-    at.check(size, "size", Rule.within(1, VectorParams.MAX_SIZE));
+    at.check(Integer.toUnsignedLong(size), "size", RequestLimits.VECTOR_SIZE);
     return new NewVector.Dense(
         size,
         fields.required("distance", distance -> Read.word(distance, Distance.class)),

@@ -1,13 +1,11 @@
 package io.sampo.http.json;
 
+import io.sampo.cluster.collection.api.RequestLimits;
 import io.sampo.storage.model.VectorValue;
-import java.util.Arrays;
 import java.util.List;
 
 /** Validates multivectors and sparse vectors. */
 final class VectorRules {
-  /** Limit on the total number of components in a multivector. */
-  private static final int MAX_MULTI_SIZE = 1 << 20;
 
   private VectorRules() {}
 
@@ -24,22 +22,11 @@ final class VectorRules {
     for (var row : rows) {
       total += row.length;
     }
-    boolean empty = rows.stream().anyMatch(row -> row.length == 0);
-    var other = rows.stream().filter(row -> row.length != dimension).findFirst();
-    if (maybeSparse && other.isPresent() && dimension > 0) {
+    if (maybeSparse && dimension > 0 && rows.getLast().length != dimension) {
       at.member("values").reportCustom("must be the same length as indices");
-    } else if (empty) {
-      at.member("data").report("all vectors must be non-empty");
-    } else if (other.isPresent()) {
-      at.member("data")
-          .report(
-              "all vectors must have the same dimension, found vector with dimension "
-                  + other.get().length);
-    } else if (total >= MAX_MULTI_SIZE) {
-      at.member("data")
-          .report(
-              "Total size of all vectors (%d) must be less than %d"
-                  .formatted(total, MAX_MULTI_SIZE));
+    } else {
+      RequestLimits.multivectorError(rows.size(), row -> rows.get(row).length)
+          .ifPresent(error -> at.member("data").report(error));
     }
     var flat = new float[(int) total];
     int end = 0;
@@ -55,13 +42,8 @@ final class VectorRules {
     if (indices.length != values) {
       at.member("values").reportCustom("must be the same length as indices");
     }
-    var sorted = indices.clone();
-    Arrays.sort(sorted);
-    for (int i = 1; i < sorted.length; i++) {
-      if (sorted[i] == sorted[i - 1]) {
-        at.member("indices").reportCustom("must be unique");
-        return;
-      }
+    if (RequestLimits.hasDuplicates(indices)) {
+      at.member("indices").reportCustom("must be unique");
     }
   }
 }
