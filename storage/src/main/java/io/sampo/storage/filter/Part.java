@@ -8,13 +8,12 @@ import org.roaringbitmap.FastAggregation;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * A part of a filter, made ready for one segment. Immutable; its bitmap is shared and never
- * changed.
+ * One clause of a filter, compiled for a segment. Immutable, including its shared bitmap.
  *
- * @param test the truth about a row
- * @param cost of the test, relative to others
- * @param candidates a superset of the matching rows; {@code null} = nothing is known
- * @param exact whether the candidates are exactly the matching rows
+ * @param test evaluates the clause on a row
+ * @param cost relative cost of the test
+ * @param candidates a superset of the matching rows, or {@code null} if unknown
+ * @param exact true if the candidates are exactly the matching rows
  */
 record Part(
     Test test,
@@ -23,7 +22,7 @@ record Part(
     boolean exact,
     Cardinality cardinality) {
 
-  /** A test of the row at hand. */
+  /** A predicate on the current row. */
   @FunctionalInterface
   interface Test {
     boolean test(CurrentRow row);
@@ -31,7 +30,7 @@ record Part(
 
   private static final int BITMAP_COST = 1;
 
-  /** Exactly these rows. */
+  /** Returns a clause that matches exactly these rows. */
   static Part exactly(RoaringBitmap rows) {
     return new Part(
         row -> rows.contains(row.number()),
@@ -45,12 +44,12 @@ record Part(
     return exactly(RoaringBitmap.bitmapOfRange(0, rows));
   }
 
-  /** Rows that only the test knows. */
+  /** Returns a clause without candidates, which must be tested on every row. */
   static Part tested(Test test, int cost, Cardinality cardinality) {
     return new Part(test, cost, null, false, cardinality);
   }
 
-  /** The same, if no other rows can pass than these. */
+  /** Returns this clause restricted to the given candidate rows. */
   Part among(RoaringBitmap rows) {
     long most = rows.getCardinality();
     return new Part(
@@ -61,7 +60,7 @@ record Part(
         new Cardinality(0, (most + 1) / 2, most));
   }
 
-  /** All of the parts. */
+  /** Returns the conjunction of the clauses. */
   static Part and(List<Part> parts, int rows) {
     if (parts.isEmpty()) {
       return all(rows);
@@ -95,7 +94,7 @@ record Part(
         cardinalityOfAnd(cheapestFirst, rows));
   }
 
-  /** Any of the parts; none of no parts. */
+  /** Returns the disjunction of the clauses, which matches nothing if there are none. */
   static Part or(List<Part> parts, int rows) {
     if (parts.size() == 1) {
       return parts.getFirst();
@@ -126,7 +125,7 @@ record Part(
         cardinalityOfOr(cheapestFirst, rows));
   }
 
-  /** Clauses that together exclude all parts. Exact parts share one bitmap. */
+  /** Returns clauses whose conjunction excludes all given ones. Exact ones share one bitmap. */
   static List<Part> none(List<Part> parts, int rows) {
     var clauses = new ArrayList<Part>();
     var exact = parts.stream().filter(Part::exact).toList();
@@ -137,7 +136,7 @@ record Part(
     return clauses;
   }
 
-  /** The other rows. */
+  /** Returns the negation of this clause. */
   private Part not(int rows) {
     if (exact && candidates != null) {
       return exactly(RoaringBitmap.flip(candidates, 0L, rows));
@@ -149,7 +148,7 @@ record Part(
             rows - cardinality.max(), rows - cardinality.expected(), rows - cardinality.min()));
   }
 
-  /** At least {@code wanted} of the parts. */
+  /** Returns a clause that holds if at least {@code wanted} of the given ones do. */
   static Part atLeast(List<Part> parts, long wanted, int rows) {
     if (wanted <= 1) {
       return or(parts, rows);
@@ -186,7 +185,7 @@ record Part(
         new Cardinality(0, any.expected() / wanted, any.max()));
   }
 
-  /** Rows that are in at least so many of the bitmaps, by one counter per row. */
+  /** Returns the rows that occur in at least {@code wanted} of the bitmaps. */
   private static RoaringBitmap countedAtLeast(List<RoaringBitmap> bitmaps, int wanted, int rows) {
     int[] counts = new int[rows];
     for (var bitmap : bitmaps) {
@@ -235,7 +234,7 @@ record Part(
     return parts.stream().mapToInt(Part::cost).sum();
   }
 
-  /** As if the parts knew nothing of each other. */
+  /** Estimates the cardinality of a conjunction, assuming independent clauses. */
   private static Cardinality cardinalityOfAnd(List<Part> parts, int rows) {
     long min = rows;
     long max = rows;

@@ -8,13 +8,13 @@ import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
 /**
- * The hash by which points are divided among shards: SipHash-2-4 over an id's kind and bytes, its
- * sign bit flipped so that signed numbers are in the order of the ring. Never changes.
+ * The hash that assigns points to shards: SipHash-2-4 of an id's type and bytes, with the sign bit
+ * flipped so that signed order is ring order. It must never change.
  */
 public final class RingHash {
   private RingHash() {}
 
-  /** The place of a point on the ring. */
+  /** Returns a point's position on the hash ring. */
   public static long of(PointId id) {
     long hash =
         switch (id) {
@@ -25,14 +25,14 @@ public final class RingHash {
     return hash ^ Long.MIN_VALUE;
   }
 
-  /** Whether that place is in one of the ranges. */
+  /** Returns true if a ring position is in one of the ranges. */
   public static boolean isIn(long place, Condition.HashIn ranges) {
     int found = Arrays.binarySearch(ranges.bounds(), place);
     int below = found >= 0 ? found : -found - 1;
     return (below & 1) == 1 != ranges.fromLowest();
   }
 
-  /** The ranges that lie in both. */
+  /** Returns the intersection of two sets of ranges. */
   public static Condition.HashIn both(Condition.HashIn one, Condition.HashIn other) {
     LongPredicate isInside = place -> isIn(place, one) && isIn(place, other);
     var bounds =

@@ -1,6 +1,6 @@
 package io.sampo.storage.filter;
 
-/** The truth about one row; remembers the row it looked at last, so it belongs to one thread. */
+/** A filter predicate on row numbers. It caches the last row, so it is not thread-safe. */
 @FunctionalInterface
 public interface RowTest {
   boolean test(int row);

@@ -7,30 +7,32 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/** A segment as filters see it: rows 0..{@link #rows()}, some of them dead. For any thread. */
+/**
+ * The view of a segment that filters need: rows 0..{@link #rows()}, including deleted ones.
+ * Thread-safe.
+ */
 public interface SegmentRows {
-  /** Rows at or above this number do not exist for this reader. */
+  /** Returns the exclusive upper bound of this view's rows. */
   int rows();
 
   PointId id(int row);
 
-  /** Whether the row has a vector of this name; false for names nobody knows. */
+  /** Returns true if the row has the named vector; false for unknown names. */
   boolean hasVector(int row, String name);
 
-  /** The payload indexes; they hold all rows below {@link #rows()}, and maybe later ones. */
+  /** Returns the payload indexes, which cover at least the rows below {@link #rows()}. */
   FieldIndexes indexes();
 
   /**
-   * The rows of these points, in a bitmap of the caller's own; rows that are dead for this reader
-   * may be left out. {@code null} = the segment cannot tell, and then every row's id is looked at.
+   * Returns a new bitmap of these points' rows, possibly without deleted ones. Returns {@code null}
+   * if lookup is unsupported, and the caller then tests every row's id.
    */
   default @Nullable RoaringBitmap rowsOf(Set<PointId> ids) {
     return null;
   }
 
   /**
-   * The rows in these ranges of the ring, not to be changed; {@code null} = the segment cannot
-   * tell.
+   * Returns a read-only bitmap of the rows in these hash ring ranges, or {@code null} if unknown.
    */
   default @Nullable RoaringBitmap rowsIn(Condition.HashIn ranges) {
     return null;

@@ -4,8 +4,8 @@ import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.PointId;
 
 /**
- * The hash by which points fall into slices: SipHash-2-4 over an id's bytes, numbers as eight bytes
- * little-endian, UUIDs as their sixteen. Clients rely on its values.
+ * The hash of the {@code slice} condition: SipHash-2-4 of an id's bytes (8 little-endian for
+ * integers, 16 for UUIDs). Clients rely on its values.
  */
 final class SliceHash {
   private SliceHash() {}
@@ -18,7 +18,7 @@ final class SliceHash {
     };
   }
 
-  /** Whether the hash, as an unsigned number, falls into this slice. */
+  /** Returns true if the id's unsigned hash modulo {@code total} equals {@code index}. */
   static boolean isIn(PointId id, long total, long index) {
     return Long.remainderUnsigned(of(id), total) == index;
   }

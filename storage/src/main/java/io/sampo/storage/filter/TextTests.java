@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Text without a text index: words in lower case are compared, each value for itself. A text
- * without words is found nowhere.
+ * Text match predicates for fields without a text index. They compare lowercase words, per value. A
+ * query without words matches nothing.
  */
 final class TextTests {
   private static final TextAnalysis ANALYSIS = new TextAnalysis(TextParams.UNSET);

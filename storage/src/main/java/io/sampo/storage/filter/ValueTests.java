@@ -15,11 +15,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** What single values satisfy, without an index. */
+/** Compiles match, range and geo clauses into predicates on single payload values. */
 final class ValueTests {
   private ValueTests() {}
 
-  /** The clauses of a field condition that look at single values, ORed. */
+  /** Returns one predicate per value clause of a field condition. The caller ORs them. */
   static List<ValueTest> of(Condition.Field field) {
     var tests = new ArrayList<ValueTest>();
     if (field.match() != null) {

@@ -1,6 +1,6 @@
 /**
- * Which rows of a segment match a filter: by bitmaps where payload indexes know it, by a look at
- * the row where they do not. Must not know files, segments' inner life, vectors or wire formats.
+ * Filter evaluation on a segment: by bitmaps where payload indexes apply, otherwise row by row.
+ * Must not depend on files, segment internals, vectors or wire formats.
  */
 @NullMarked
 package io.sampo.storage.filter;

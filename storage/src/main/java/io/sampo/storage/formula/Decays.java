@@ -3,7 +3,10 @@ package io.sampo.storage.formula;
 import io.sampo.storage.model.Expression;
 import java.util.Objects;
 
-/** What falls off with a distance: 1 at the target, the midpoint at the scale. */
+/**
+ * Compiles decay functions, which are 1 at the target and equal the midpoint at distance {@code
+ * scale}.
+ */
 final class Decays {
   private static final float DEFAULT_SCALE = 1;
   private static final float DEFAULT_MIDPOINT = 0.5f;

@@ -4,16 +4,16 @@ import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import java.math.BigDecimal;
 
-/** Why a formula has no value, worded as clients know it. */
+/** Creates the errors of formula evaluation, worded as in Qdrant. */
 final class Faults {
   private Faults() {}
 
-  /** It has none for any point. */
+  /** Returns the error for a formula that is invalid for every point. */
   static RefusedException invalid(String what) {
     return new RefusedException(new Refusal.BadInput("Validation failed: " + what));
   }
 
-  /** A value of a point is not there, or is something else. */
+  /** Returns the error for a variable that is missing or has the wrong type. */
   static RefusedException noValue(String type, String variable, String what) {
     return new RefusedException(
         new Refusal.BadInput(
@@ -21,7 +21,7 @@ final class Faults {
                 .formatted(type, variable, what)));
   }
 
-  /** The result itself, if it is a number that can go on. */
+  /** Returns the result if it is finite, and throws otherwise. */
   static double finite(double result, String expression) {
     if (Double.isFinite(result)) {
       return result;
@@ -32,7 +32,7 @@ final class Faults {
                 .formatted(expression, shown(result))));
   }
 
-  /** As short as can be, without an exponent. */
+  /** Formats a number for messages, without exponent or trailing zeros. */
   static String shown(double number) {
     if (Double.isNaN(number)) {
       return "NaN";

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.DoubleBinaryOperator;
 
 /**
- * A formula made ready: names and parameters are checked, paths are taken apart. Constants are f32,
- * everything between them and the result f64.
+ * A compiled score-boosting formula, with validated parameters and parsed paths. Constants and the
+ * result are f32; intermediate values are f64.
  */
 public final class Formula {
   private static final double MICROS_PER_SECOND = 1e6;
@@ -28,24 +28,24 @@ public final class Formula {
   }
 
   /**
-   * Refuses what cannot be computed for any point.
+   * Compiles a formula and rejects it if it is invalid.
    *
-   * @param defaults by the variable's name as it stands in the formula
+   * @param defaults default values by variable name, as written in the formula
    */
   public static Formula of(Expression expression, Payload defaults) {
     return new Formula(expression, defaults);
   }
 
-  /** The conditions in it, by number. */
+  /** Returns the formula's conditions. Points refer to them by index. */
   public List<Condition> conditions() {
     return List.copyOf(conditions);
   }
 
   /**
-   * The point's score.
+   * Evaluates the formula for a point.
    *
-   * @throws io.sampo.storage.model.RefusedException where a value is missing or of another type,
-   *     and where some result is no finite number
+   * @throws io.sampo.storage.model.RefusedException if a value is missing or has the wrong type, or
+   *     a result is not finite
    */
   public float score(FormulaPoint point) {
     double value = term.of(point);
@@ -108,7 +108,7 @@ public final class Formula {
     return _ -> seconds;
   }
 
-  /** What stands behind a zero is not looked at. */
+  /** Returns the product of the factors, which short-circuits at zero. */
   private static Term product(Term[] factors) {
     return point -> {
       double product = 1;

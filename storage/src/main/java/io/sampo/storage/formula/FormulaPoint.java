@@ -4,17 +4,21 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import org.jspecify.annotations.Nullable;
 
-/** What a formula can look at of one point. */
+/** The data of one point that a formula can read. */
 public interface FormulaPoint {
-  /** What the inner stage of that number gave the point; NaN if it has not found it. */
+  /**
+   * Returns the point's score from the given prefetch, or NaN if that prefetch did not return it.
+   */
   float score(int stage);
 
-  /** The encoded payload, read once at most. */
+  /** Returns the encoded payload, which is loaded at most once. */
   byte[] payload();
 
-  /** The type of the payload index at that path, {@code null} if there is none. */
+  /** Returns the type of the payload index at this path, or {@code null}. */
   @Nullable FieldType indexType(JsonPath path);
 
-  /** Whether the condition of that number, in the order of {@link Formula#conditions}, holds. */
+  /**
+   * Returns true if the point matches the condition at this index of {@link Formula#conditions}.
+   */
   boolean holds(int condition);
 }

@@ -1,11 +1,11 @@
 package io.sampo.storage.journal;
 
 /**
- * How far the index has followed the log.
+ * The position up to which the WAL index reflects the log.
  *
- * @param indexed everything before it is in the index
- * @param lastOffset offset of the last record before {@code indexed} in its segment, 0 = none
- * @param lastCrc checksum of that record, by which index and log know that they belong together
- * @param forced everything before it was durable
+ * @param indexed all records before it are in the index
+ * @param lastOffset segment offset of the last record before {@code indexed}, or 0 if none
+ * @param lastCrc that record's checksum, which proves that index and log belong together
+ * @param forced all records before it were durable
  */
 record Checkpoint(LogPosition indexed, int lastOffset, int lastCrc, LogPosition forced) {}

@@ -12,12 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The commit thread: takes everything that waits, appends it, forces the log once for all of it,
- * then updates the index with one batch, then answers.
+ * The WAL's commit thread. It appends all queued requests, fsyncs once, updates the index in one
+ * batch and then completes the requests.
  *
- * <p>A group that fails is taken back from the log before its requests are answered. When the disk
- * is only full, the next group is tried as if nothing had been; after any other error no more is
- * written until the journal is opened anew.
+ * <p>A failed group is rolled back before its requests fail. After a full disk the next group is
+ * tried normally; after any other error writes stop until the journal is reopened.
  */
 final class CommitLoop implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitLoop.class);
@@ -37,7 +36,7 @@ final class CommitLoop implements Runnable {
   private long restoreAgainNanos;
   private boolean rollbackIsDue;
 
-  /** Writes are being refused, and that has been said. */
+  /** True while writes are being rejected and the warning has been logged. */
   private boolean refusing;
 
   private boolean closing;
@@ -68,16 +67,16 @@ final class CommitLoop implements Runnable {
     this.syncedSegment = log.activeSegment();
   }
 
-  /** Under constant load every so many groups make room for a step of the reclaimer. */
+  /** Commits between reclaimer steps under constant load. */
   static final int COMMITS_PER_STEP = 16;
 
-  /** A broken index is not opened more often than this. */
+  /** Minimum interval between attempts to reopen a broken index. */
   private static final long RESTORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** How often an idle journal with history looks whether the disk needs its space. */
+  /** Interval at which an idle journal with history checks for low disk space. */
   private static final long LOOK_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** History given up at once, events; others wait meanwhile, some tens of milliseconds. */
+  /** History events evicted per step, which blocks commits for tens of milliseconds. */
   private static final int GIVEN_UP_AT_ONCE = 16_384;
 
   @Override
@@ -101,7 +100,7 @@ final class CommitLoop implements Runnable {
     }
   }
 
-  /** The next request; {@code null} when there is something better to do than wait for it. */
+  /** Returns the next request, or {@code null} if background work is due first. */
   private @Nullable Request next() throws InterruptedException {
     if (stopped != null) {
       return queue.take();
@@ -186,9 +185,9 @@ final class CommitLoop implements Runnable {
   }
 
   /**
-   * Logs the members of the group and what else waits.
+   * Appends and commits the group, adding any queued requests to it.
    *
-   * @return whether it is settled; if not, the disk was full and now has more room
+   * @return false if the disk was full and history was evicted, so the group should be retried
    */
   private boolean log(CommitGroup group) throws IOException {
     try {
@@ -226,7 +225,7 @@ final class CommitLoop implements Runnable {
     }
   }
 
-  /** Gives up history, oldest first, until the disk has room for the reserve and a group. */
+  /** Evicts history, oldest first, until the disk has room for the reserve and one group. */
   private void makeRoom() throws IOException {
     lookAgainNanos = nanoTime.getAsLong() + LOOK_PAUSE_NANOS;
     long needed = settings.reserveBytes() + settings.groupBytes();
@@ -237,9 +236,9 @@ final class CommitLoop implements Runnable {
   }
 
   /**
-   * Gives up the history of the oldest segment and deletes what then holds nothing.
+   * Evicts the history of the oldest segment and deletes the segments that become empty.
    *
-   * @return whether there was any
+   * @return false if there was no history to evict
    */
   private boolean giveUpOldest() throws IOException {
     int segment = reclaimer.historyInTheWay(indexes.current());
@@ -311,7 +310,7 @@ final class CommitLoop implements Runnable {
     appender.append(request, group);
   }
 
-  /** Makes what was appended as durable as asked, then visible. */
+  /** Flushes the appended records, fsyncs them if requested, and adds them to the index. */
   private void settle(CommitGroup group, boolean force) throws IOException {
     if (log.pendingBytes() == 0 && !(force && log.isDirty())) {
       return;
@@ -356,7 +355,7 @@ final class CommitLoop implements Runnable {
     }
   }
 
-  /** Takes back what the group appended, then answers its requests. */
+  /** Rolls back the group's records and fails its requests. */
   private void abandon(CommitGroup group, StorageException failure) {
     boolean passes = failure.failure() instanceof StorageFailure.DiskFull || indexIsBroken;
     try {
@@ -384,7 +383,7 @@ final class CommitLoop implements Runnable {
     }
   }
 
-  /** After an error of the index: opens it again, or builds it anew from the log. */
+  /** Reopens a broken index, or rebuilds it from the log. */
   private void restoreIndex() throws IOException {
     if (!indexIsBroken) {
       return;
@@ -403,7 +402,7 @@ final class CommitLoop implements Runnable {
         new StorageFailure.DiskFull(files.path(log.activeSegment()), Math.max(freeBytes, 0)));
   }
 
-  /** One line when it begins, not one for every write. */
+  /** Logs a warning for the first rejected write only. */
   private void warnOnce(StorageException failure) {
     if (!refusing) {
       refusing = true;
@@ -431,7 +430,7 @@ final class CommitLoop implements Runnable {
     }
   }
 
-  /** Leaves log and index durable and in step, so that the next start has nothing to follow. */
+  /** Syncs log and index at shutdown, so that the next start has nothing to recover. */
   private void finish() {
     reclaimer.pause();
     try {

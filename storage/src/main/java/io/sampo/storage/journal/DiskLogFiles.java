@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Segment files in a real folder, which is locked against other journals while open. */
+/** WAL segment files in a local directory, which is locked against other journals while open. */
 final class DiskLogFiles implements LogFiles {
   private static final Pattern NAME = Pattern.compile("(\\d{10})\\.log");
 
@@ -32,7 +32,7 @@ final class DiskLogFiles implements LogFiles {
     this.store = store;
   }
 
-  /** Takes the folder, creating it where it is missing. */
+  /** Locks the directory, creating it if needed. */
   static DiskLogFiles open(Path folder) {
     LocalDisk.INSTANCE.createFolder(folder);
     try {

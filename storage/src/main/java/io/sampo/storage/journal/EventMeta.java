@@ -1,13 +1,13 @@
 package io.sampo.storage.journal;
 
 /**
- * What is needed beside the bytes to bring an event back.
+ * The metadata needed to deserialize a logged event.
  *
- * @param serializerId which serializer reads the body
- * @param serializerManifest what that serializer calls the type of the event; empty = nothing
- * @param eventManifest manifest of the event adapter; empty = nothing
+ * @param serializerId the Pekko serializer of the body
+ * @param serializerManifest that serializer's name for the event type; may be empty
+ * @param eventManifest the event adapter's manifest; may be empty
  * @param writerUuid the incarnation of the persistent actor that wrote it
- * @param timestampMillis when it was written, since 1970
+ * @param timestampMillis write time in epoch milliseconds
  */
 record EventMeta(
     int serializerId,

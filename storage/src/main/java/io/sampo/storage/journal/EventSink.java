@@ -2,12 +2,12 @@ package io.sampo.storage.journal;
 
 import java.nio.ByteBuffer;
 
-/** Takes the events of a replay, in the order of their sequence numbers. */
+/** Receives the events of a replay in sequence number order. */
 interface EventSink {
   /**
-   * One event.
+   * Receives one event.
    *
-   * @param body little-endian; stays readable as long as it is referenced
+   * @param body little-endian; valid for as long as it is referenced
    */
   void event(long sequenceNumber, EventMeta meta, ByteBuffer body) throws Exception;
 }

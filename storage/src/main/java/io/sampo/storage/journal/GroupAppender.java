@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Appends what requests of a group want to the log, as far as it fits what is there already. */
+/** Appends a commit group's requests to the WAL, after checking them against its current state. */
 final class GroupAppender {
-  /** The end of a deletion of everything: whoever wrote that is removed and has no history. */
+  /** The deletion bound that removes a persistence id entirely, including its history. */
   private static final long FOR_GOOD = Long.MAX_VALUE;
 
   private final JournalSettings settings;
@@ -20,7 +20,7 @@ final class GroupAppender {
     this.indexes = indexes;
   }
 
-  /** Appends all events of the request, or refuses those that cannot be written. */
+  /** Appends the request's atomic writes, rejecting those that cannot be written. */
   void append(Request.Append request, CommitGroup group) throws IOException {
     var conflict = conflict(request, group);
     if (conflict != null) {
@@ -43,7 +43,7 @@ final class GroupAppender {
   }
 
   /**
-   * A sequence number that is not above all others of its persistence id would replace an
+   * Returns an error if sequence numbers do not strictly ascend, as that would overwrite an
    * acknowledged event.
    */
   private @Nullable IllegalStateException conflict(Request.Append request, CommitGroup group) {
@@ -71,7 +71,7 @@ final class GroupAppender {
     return Math.max(indexes.current().highest(pid), group.highest.getOrDefault(pid, 0L));
   }
 
-  /** Appends the deletion, if it deletes anything. */
+  /** Appends a deletion record, unless it would change nothing. */
   void delete(Request.Delete request, CommitGroup group) throws IOException {
     String pid = request.persistenceId();
     long highest = highest(pid, group);
@@ -92,7 +92,7 @@ final class GroupAppender {
     group.answers.add(() -> request.answer().complete(null));
   }
 
-  /** What is deleted before this group's next request. */
+  /** Returns the latest deletion of a persistence id, including those in this group. */
   private IndexChange.Delete deletion(String pid, CommitGroup group) {
     var added = group.deletions.get(pid);
     if (added != null) {

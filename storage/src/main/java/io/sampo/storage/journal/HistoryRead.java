@@ -1,25 +1,25 @@
 package io.sampo.storage.journal;
 
-/** How the reading of history ended. What was handed over until then is right and has no gap. */
+/** The outcome of reading WAL history. The events delivered until then are correct and gap-free. */
 public sealed interface HistoryRead {
   /**
-   * Everything asked for was handed over, as far as it was written.
+   * All requested events that exist were delivered.
    *
-   * @param last number of the last event, or the one before the range if there was none
+   * @param last sequence number of the last event, or the one before the range if there was none
    */
   record Complete(long last) implements HistoryRead {}
 
   /**
-   * The sink wanted no more.
+   * The sink stopped the read.
    *
-   * @param last number of the last event that it was given
+   * @param last sequence number of the last event delivered
    */
   record Stopped(long last) implements HistoryRead {}
 
   /**
-   * The log does not hold, or no longer holds, what comes next.
+   * The next event is not retained in the WAL.
    *
-   * @param firstKept the lowest sequence number from which on nothing is missing now
+   * @param firstKept the first sequence number from which the log is gap-free
    */
   record NoLongerKept(long firstKept) implements HistoryRead {}
 }

@@ -10,15 +10,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the kept events of one persistence id, history and live ones, on the thread that asks.
- * Holds no file open while the sink works, however long that takes: a segment that is given up
- * meanwhile is free at once, and its loss is noticed before anything wrong is handed over.
+ * Reads the retained events of one persistence id, deleted and live, on the calling thread. It
+ * holds no file open while the sink runs, so a slow sink cannot block eviction; evicted events are
+ * detected before anything wrong is delivered.
  */
 final class HistoryReader {
-  /** Entries taken from the index at once; it is free for others in between. */
+  /** Index entries fetched per lookup, so that the index is not locked for long. */
   private static final int CHUNK = 256;
 
-  /** Neighbouring events are read together up to this size. */
+  /** Maximum size of one read of adjacent events. */
   private static final int WINDOW_BYTES = 1 << 20;
 
   private final IndexHolder indexes;
@@ -32,18 +32,18 @@ final class HistoryReader {
     this.persistenceId = persistenceId;
   }
 
-  /** Takes events of the past, in the order of their sequence numbers. */
+  /** Receives retained events in sequence number order. */
   interface Sink {
     /**
-     * One event.
+     * Receives one event.
      *
-     * @param body little-endian; stays readable as long as it is referenced
-     * @return whether more is wanted
+     * @param body little-endian; valid for as long as it is referenced
+     * @return false to stop reading
      */
     boolean event(long sequenceNumber, EventMeta meta, ByteBuffer body) throws Exception;
   }
 
-  /** A copy of a part of a segment in which nothing changes any more. */
+  /** A copy of an immutable range of a segment. */
   private record Window(int segment, int offset, ByteBuffer bytes) {
     boolean holds(Location location) {
       return location.segment() == segment
@@ -53,9 +53,9 @@ final class HistoryReader {
   }
 
   /**
-   * Hands over the events of a range, both ends included.
+   * Delivers the events of an inclusive range to the sink.
    *
-   * @throws StorageException when an event is damaged or the log is closed
+   * @throws StorageException if an event is corrupt or the log is closed
    */
   HistoryRead run(long from, long to, Sink sink) throws Exception {
     long next = Math.max(1, from);
@@ -84,7 +84,7 @@ final class HistoryReader {
     return new HistoryRead.Complete(next - 1);
   }
 
-  /** The event, or {@code null} when it was given up meanwhile. */
+  /** Reads an event, or returns {@code null} if it has been evicted meanwhile. */
   private @Nullable LogRecord read(List<LogIndex.Entry> chunk, int at) throws IOException {
     var entry = chunk.get(at);
     var location = entry.location();
@@ -109,8 +109,8 @@ final class HistoryReader {
   }
 
   /**
-   * Bytes from this entry to the end of the last one that is worth reading with it. Only what the
-   * index knows: behind that the log may still be taken back and written anew.
+   * Returns the length of one read that covers this entry and adjacent ones. It stays within
+   * indexed records, because later bytes may still be rolled back.
    */
   private static int together(List<LogIndex.Entry> chunk, int at) {
     var first = chunk.get(at).location();

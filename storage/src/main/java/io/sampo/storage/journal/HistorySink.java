@@ -1,12 +1,12 @@
 package io.sampo.storage.journal;
 
-/** Takes events of the past, in the order of their sequence numbers. */
+/** Receives retained WAL events in sequence number order. */
 @FunctionalInterface
 public interface HistorySink {
   /**
-   * One event, as it was persisted.
+   * Receives one deserialized event.
    *
-   * @return whether more is wanted
+   * @return false to stop reading
    */
   boolean event(long sequenceNumber, Object event) throws Exception;
 }

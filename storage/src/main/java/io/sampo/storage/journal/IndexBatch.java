@@ -8,7 +8,7 @@ import org.iq80.leveldb.DBException;
 import org.iq80.leveldb.WriteBatch;
 import org.iq80.leveldb.WriteOptions;
 
-/** Changes on their way to the database of a {@link LogIndex}. */
+/** A write batch for the LevelDB of a {@link LogIndex}. */
 final class IndexBatch implements AutoCloseable {
   private final DB db;
   private final Runnable force;
@@ -17,9 +17,9 @@ final class IndexBatch implements AutoCloseable {
   private boolean empty = true;
 
   /**
-   * Nothing is in it yet.
+   * Creates an empty batch.
    *
-   * @param force makes durable what was written before
+   * @param force makes all earlier writes durable
    */
   IndexBatch(DB db, Runnable force) {
     this.db = db;
@@ -37,12 +37,14 @@ final class IndexBatch implements AutoCloseable {
     empty = false;
   }
 
-  /** The numbers of this persistence id are written at the end. */
+  /** Marks a persistence id's state to be written when the batch finishes. */
   void touch(PidState state) {
     touched.add(state);
   }
 
-  /** Writes what there is, so that it can be read and takes no memory. */
+  /**
+   * Writes the pending changes without syncing, which makes them readable and frees their memory.
+   */
   void flush() {
     if (!empty) {
       db.write(batch);

@@ -1,22 +1,22 @@
 package io.sampo.storage.journal;
 
-/** What a record of the value log says to the index, in the order of the log. */
+/** The index update that one WAL record causes. Updates are applied in log order. */
 sealed interface IndexChange {
   String persistenceId();
 
-  /** An event lies there. */
+  /** An event was appended at {@code location}. */
   record Put(String persistenceId, long sequenceNumber, Location location) implements IndexChange {}
 
-  /** An event that was elsewhere now lies there. */
+  /** An event was copied to a new location by compaction. */
   record Move(String persistenceId, long sequenceNumber, Location from, Location to)
       implements IndexChange {}
 
   /**
    * Events up to {@code upTo} are deleted.
    *
-   * @param highest highest sequence number at that time
-   * @param keptFrom from this one on they are kept as history, {@code upTo + 1} = none is
-   * @param segment where the record that says so lies
+   * @param highest the highest sequence number at that time
+   * @param keptFrom first deleted event retained as history; {@code upTo + 1} if none is
+   * @param segment the segment that holds the deletion record
    */
   record Delete(String persistenceId, long upTo, long highest, long keptFrom, int segment)
       implements IndexChange {}

@@ -2,7 +2,7 @@ package io.sampo.storage.journal;
 
 import java.nio.ByteBuffer;
 
-/** Keys and values of the {@link LogIndex}. */
+/** Encodes the keys and values of the {@link LogIndex}. */
 final class IndexCodec {
   static final byte EVENT = 'e';
   static final byte NAME = 'n';
@@ -71,7 +71,7 @@ final class IndexCodec {
         .array();
   }
 
-  /** What was kept of the persistence id with that number. */
+  /** Decodes the stored state of a persistence id. */
   static PidState state(int number, byte[] saved) {
     var state = new PidState(number);
     var fields = ByteBuffer.wrap(saved);

@@ -7,7 +7,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The index in use; the commit thread replaces it when it broke. */
+/** Holds the current WAL index, which the commit thread replaces if it breaks. */
 final class IndexHolder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IndexHolder.class);
 
@@ -25,7 +25,7 @@ final class IndexHolder implements AutoCloseable {
     return current;
   }
 
-  /** Opens the index again; {@code end} is the end of the log, which is as it should be. */
+  /** Recovers the index and verifies that the log still ends at {@code end}. */
   void reopen(LogPosition end) throws IOException {
     close();
     var recovered = new Recovery(files, settings).recover();

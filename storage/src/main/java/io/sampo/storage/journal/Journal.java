@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replica log of one node: a value log, its index and the thread that commits. Knows nothing of
- * actors; {@link ReplicaJournal} is its face towards them. All methods may be called by any thread.
+ * The WAL shared by a node's replicas: an append-only log, its index and the commit thread.
+ * Independent of actors; {@link ReplicaJournal} adapts it to Pekko Persistence. Thread-safe.
  */
 final class Journal implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
@@ -53,7 +53,7 @@ final class Journal implements AutoCloseable {
                 });
   }
 
-  /** Recovers the log of the folder in the settings and takes it over; blocks. */
+  /** Locks and recovers the WAL in the configured directory. Blocking. */
   static Journal open(JournalSettings settings, JournalListener listener, LongSupplier nanoTime) {
     var files = DiskLogFiles.open(settings.folder());
     try {
@@ -69,10 +69,10 @@ final class Journal implements AutoCloseable {
   }
 
   /**
-   * The same with files from elsewhere, which are closed with the journal.
+   * Opens a WAL on the given files, which are closed with the journal.
    *
    * @param nanoTime a monotonic clock
-   * @throws StorageException when the log is damaged, in use, or cannot be read
+   * @throws StorageException if the log is corrupt, in use or unreadable
    */
   static Journal open(
       LogFiles files, JournalSettings settings, JournalListener listener, LongSupplier nanoTime) {
@@ -99,9 +99,10 @@ final class Journal implements AutoCloseable {
   }
 
   /**
-   * Logs atomic writes of one persistence id. Waits while the queue is full.
+   * Appends atomic writes of one persistence id. Blocks while the queue is full.
    *
-   * @return for each atomic write why it was rejected, if it was; durable as the settings say
+   * @return the error, if any, of each atomic write; completes once they are as durable as
+   *     configured
    */
   CompletableFuture<List<Optional<Exception>>> append(List<List<Storable>> atomicWrites) {
     if (atomicWrites.isEmpty()) {
@@ -113,9 +114,8 @@ final class Journal implements AutoCloseable {
   }
 
   /**
-   * Deletes everything up to a sequence number; the highest one is kept in mind. The events stay
-   * readable as {@link #history} while there is space, unless {@code upTo} is {@link
-   * Long#MAX_VALUE}.
+   * Deletes events up to a sequence number, but remembers the highest one. They stay readable as
+   * {@link #history} while space allows, unless {@code upTo} is {@link Long#MAX_VALUE}.
    */
   CompletableFuture<Void> deleteTo(String persistenceId, long upTo) {
     var answer = new CompletableFuture<Void>();
@@ -123,7 +123,7 @@ final class Journal implements AutoCloseable {
     return answer;
   }
 
-  /** The highest sequence number ever logged, 0 = none; comes after what was asked before. */
+  /** Returns the highest sequence number ever logged, or 0, after all earlier requests complete. */
   CompletableFuture<Long> highest(String persistenceId) {
     var answer = new CompletableFuture<Long>();
     submit(new Request.Highest(persistenceId, answer));
@@ -135,13 +135,13 @@ final class Journal implements AutoCloseable {
     new Replay(indexes, files, persistenceId).run(from, to, max, sink);
   }
 
-  /** Reads kept events on the calling thread; see {@link HistoryReader#run}. */
+  /** Reads retained events on the calling thread; see {@link HistoryReader#run}. */
   HistoryRead history(String persistenceId, long from, long to, HistoryReader.Sink sink)
       throws Exception {
     return new HistoryReader(indexes, files, persistenceId).run(from, to, sink);
   }
 
-  /** The lowest sequence number from which on nothing is missing. */
+  /** Returns the first sequence number from which the log is gap-free. */
   long firstKept(String persistenceId) {
     return indexes.current().firstKept(persistenceId);
   }
@@ -170,7 +170,7 @@ final class Journal implements AutoCloseable {
     }
   }
 
-  /** Settles what waits, makes it durable and releases the files. */
+  /** Commits queued requests, syncs the log and releases the files. */
   @Override
   public void close() {
     submit(new Request.Close(new CompletableFuture<>()));

@@ -1,13 +1,13 @@
 package io.sampo.storage.journal;
 
-/** Is told what the commit thread does; has to return at once and must not throw. */
+/** Callbacks from the WAL's commit thread. They must return quickly and not throw. */
 public interface JournalListener {
-  /** A force of the log took this long. */
+  /** Reports the duration of an fsync. */
   void forced(long nanos);
 
-  /** A group was committed: so many atomic writes, with so many events, in so many bytes. */
+  /** Reports a group commit with its number of atomic writes, events and bytes. */
   void committed(int writes, int events, long bytes);
 
-  /** The log now holds so many bytes of deleted events as history. */
+  /** Reports the current size of the deleted events retained as history. */
   void historyKept(long bytes);
 }

@@ -3,7 +3,7 @@ package io.sampo.storage.journal;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Several listeners as one; more may come at any time, and are told what happens from then on. */
+/** Forwards to several listeners. A listener added later receives only later events. */
 final class JournalListeners implements JournalListener {
   private final List<JournalListener> all = new CopyOnWriteArrayList<>();
 

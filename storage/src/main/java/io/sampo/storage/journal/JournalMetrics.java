@@ -7,7 +7,7 @@ import kamon.metric.MeasurementUnit;
 import kamon.metric.MetricBuilding;
 import kamon.metric.Timer;
 
-/** The instruments of the replica log. Recording takes no lock and makes no objects. */
+/** The WAL's Kamon instruments. Recording is lock-free and allocation-free. */
 public final class JournalMetrics implements JournalListener {
   private final Timer fsync;
   private final Counter commits;
@@ -15,7 +15,7 @@ public final class JournalMetrics implements JournalListener {
   private final Histogram events;
   private final Gauge history;
 
-  /** Enters them in the registry behind {@code kamon}, or finds those that are there. */
+  /** Registers the instruments with {@code kamon}, or reuses existing ones. */
   public JournalMetrics(MetricBuilding kamon) {
     fsync =
         kamon

@@ -4,21 +4,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * How the replica log is kept; the keys and their reasons stand in {@code reference.conf}.
+ * The WAL's settings, which {@code reference.conf} documents.
  *
  * @param folder holds the segments and, in {@code index}, the LevelDB
- * @param fsync when a write counts as done
- * @param fsyncInterval of {@link Fsync#INTERVAL}
- * @param segmentBytes size from which the next record goes to a new segment
- * @param bufferBytes encoded bytes that are written with one call
- * @param groupBytes encoded bytes after which a group is closed although more waits
- * @param maxWriteBytes largest atomic write; a larger one is rejected
- * @param queueLength requests that may wait for the commit thread; a further one waits outside
- * @param reserveBytes free space that events leave untouched
- * @param historyBytes deleted events that are kept at least, as far as the disk has room
- * @param reclaimLag segments behind the active one whose live rest is left where it is
- * @param replayThreads replays that run at once
- * @param nativeIndex whether the native LevelDB is used where there is one
+ * @param fsync when a write is acknowledged
+ * @param fsyncInterval the interval for {@link Fsync#INTERVAL}
+ * @param segmentBytes size at which a new segment starts
+ * @param bufferBytes size of the write buffer
+ * @param groupBytes size at which a commit group stops accepting requests
+ * @param maxWriteBytes maximum size of an atomic write
+ * @param queueLength capacity of the request queue; further callers block
+ * @param reserveBytes free disk space that events must not use
+ * @param historyBytes minimum size of deleted events to retain, if the disk has room
+ * @param reclaimLag number of recent segments that are exempt from compaction
+ * @param replayThreads maximum concurrent replays
+ * @param nativeIndex true to use the native LevelDB where available
  */
 public record JournalSettings(
     Path folder,
@@ -35,13 +35,13 @@ public record JournalSettings(
     int replayThreads,
     boolean nativeIndex) {
 
-  /** When a write counts as done. */
+  /** The durability that a write has when it is acknowledged. */
   public enum Fsync {
-    /** When it is on the disk: survives a crash of the machine. */
+    /** Fsynced, so it survives a machine crash. */
     ALWAYS,
-    /** When the system has it, which is told to write it out at most an interval later. */
+    /** Written to the OS, and fsynced within the configured interval. */
     INTERVAL,
-    /** When the system has it: survives a crash of the process only. */
+    /** Written to the OS, so it survives only a process crash. */
     NEVER
   }
 
@@ -50,7 +50,7 @@ public record JournalSettings(
     within("segment-bytes", segmentBytes, 4096, 1L << 30);
     within("buffer-bytes", bufferBytes, 4096, 1L << 28);
     within("group-bytes", groupBytes, 1, 1L << 30);
-    // Together with a full segment it stays below 2^31, which offsets are made for.
+    // A full segment plus one write must stay below 2^31 bytes, as offsets are ints.
     within("max-write-bytes", maxWriteBytes, bufferBytes, 1L << 29);
     within("queue-length", queueLength, 1, 1 << 20);
     within("reserve-bytes", reserveBytes, 0, 1L << 40);

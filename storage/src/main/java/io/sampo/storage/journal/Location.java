@@ -1,4 +1,4 @@
 package io.sampo.storage.journal;
 
-/** Where one record lies; offset and length in bytes. */
+/** The location of one WAL record, with offset and length in bytes. */
 record Location(int segment, int offset, int length) {}

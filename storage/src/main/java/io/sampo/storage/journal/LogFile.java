@@ -4,15 +4,15 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** One segment file open for writing; used by one thread at a time. */
+/** One WAL segment file, open for writing. Not thread-safe. */
 interface LogFile extends Closeable {
-  /** Writes all bytes of {@code source} from its position at {@code offset} of the file. */
+  /** Writes the remaining bytes of {@code source} at file position {@code offset}. */
   void write(ByteBuffer source, long offset) throws IOException;
 
   /** Makes everything written so far durable. */
   void force() throws IOException;
 
-  /** Cuts the file; not durable before {@link #force}. */
+  /** Truncates the file. The change is not durable until {@link #force}. */
   void truncate(long length) throws IOException;
 
   long size() throws IOException;

@@ -7,36 +7,36 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The folder of segment files, and the only door to them: tests put a faulty disk behind it. All
- * but {@link #map} and {@link #read} is called by one thread at a time.
+ * All access to the WAL's segment files, so that tests can inject disk faults. Only {@link #map}
+ * and {@link #read} are thread-safe.
  */
 interface LogFiles extends AutoCloseable {
-  /** Numbers of the segments there are, ascending. */
+  /** Returns the existing segment numbers in ascending order. */
   List<Integer> segments() throws IOException;
 
-  /** Creates an empty segment that must not exist. */
+  /** Creates an empty segment, which must not exist yet. */
   LogFile create(int segment) throws IOException;
 
   /** Opens an existing segment for writing. */
   LogFile open(int segment) throws IOException;
 
   /**
-   * The bytes of a segment as they are now, little-endian and read-only. They stay readable until
-   * the arena is closed, also when the segment is deleted meanwhile, whose space is free only then.
+   * Maps a segment's current bytes, read-only and little-endian. The mapping is valid until the
+   * arena closes, and delays freeing the space of a deleted segment.
    *
-   * @throws java.nio.file.NoSuchFileException when there is no such segment
+   * @throws java.nio.file.NoSuchFileException if the segment does not exist
    */
   ByteBuffer map(int segment, Arena arena) throws IOException;
 
   /**
-   * A copy of so many bytes of a segment, little-endian.
+   * Reads a range of a segment into a new little-endian buffer.
    *
-   * @throws java.nio.file.NoSuchFileException when there is no such segment
-   * @throws java.io.EOFException when it is shorter
+   * @throws java.nio.file.NoSuchFileException if the segment does not exist
+   * @throws java.io.EOFException if the segment is too short
    */
   ByteBuffer read(int segment, int offset, int length) throws IOException;
 
-  /** Bytes of a segment. */
+  /** Returns the size of a segment in bytes. */
   long size(int segment) throws IOException;
 
   void delete(int segment) throws IOException;
@@ -44,10 +44,10 @@ interface LogFiles extends AutoCloseable {
   /** Makes creations and deletions durable. */
   void forceFolder() throws IOException;
 
-  /** Bytes that may still be written to this file system. */
+  /** Returns the free space of the file system in bytes. */
   long usableBytes() throws IOException;
 
-  /** For messages to the operator. */
+  /** Returns a segment's path, for error messages. */
   Path path(int segment);
 
   @Override

@@ -10,18 +10,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the log from a position to its end and brings the index up to date. What a crash left at
- * the end is told from damage:
+ * Scans the WAL from a position to its end and updates the index. It distinguishes crash leftovers
+ * from corruption:
  *
  * <ul>
- *   <li>a bad record with nothing intact behind it is a torn tail;
- *   <li>so is one with intact records behind it, as long as nothing says that its bytes had ever
- *       been durable: a disk may write the pages of a group in any order;
- *   <li>everything else is damage, and the journal does not start on it.
+ *   <li>A bad record with no intact record after it is a torn tail.
+ *   <li>So is one followed by intact records, unless its bytes are known to have been durable: a
+ *       disk may write a group's pages in any order.
+ *   <li>Anything else is corruption, and the journal does not start.
  * </ul>
  */
 final class LogFollower {
-  /** Records whose changes are applied to the index at once. */
+  /** Records per index batch. */
   private static final int BATCH = 1024;
 
   private final LogFiles files;
@@ -35,9 +35,9 @@ final class LogFollower {
   private @Nullable Tail tail;
 
   /**
-   * Starts with nothing followed.
+   * Creates a scanner.
    *
-   * @param proven everything before it is known to have been durable
+   * @param proven the position before which the log is known to have been durable
    */
   LogFollower(LogFiles files, LogIndex index, LogPosition proven) {
     this.files = files;
@@ -45,15 +45,15 @@ final class LogFollower {
     this.proven = proven;
   }
 
-  /** Bytes at the end of the log that are no whole atomic write. */
+  /** A torn tail: bytes at the end of the log that are not a complete atomic write. */
   record Tail(LogPosition from, int bytes, int badOffset, String problem) {}
 
   /**
-   * Follows these segments, the first from {@code start}.
+   * Scans the segments from {@code start}.
    *
-   * @return the end of the log, behind the last whole atomic write; it counts as forced, which the
-   *     caller has to see to
-   * @throws StorageException when the log is damaged
+   * @return the position after the last complete atomic write; marked as durable, so the caller
+   *     must fsync
+   * @throws StorageException if the log is corrupt
    */
   Checkpoint follow(List<Integer> segments, LogPosition start) throws IOException {
     boundary = start;
@@ -70,7 +70,7 @@ final class LogFollower {
     return new Checkpoint(boundary, lastOffset, lastCrc, boundary);
   }
 
-  /** What has to be cut off, or {@code null}. */
+  /** Returns the torn tail to truncate, or {@code null}. */
   @Nullable Tail tail() {
     return tail;
   }

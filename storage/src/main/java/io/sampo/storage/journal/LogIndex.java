@@ -28,30 +28,28 @@ import org.iq80.leveldb.ReadOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the events of every persistence id lie in the value log, live ones and history: a LevelDB
- * that follows the log and can be built anew from it at any time. Numbers in keys and values are
- * big-endian.
+ * Maps each persistence id's events, live and history, to their locations in the WAL. It is a
+ * LevelDB that can be rebuilt from the log at any time. Numbers in keys and values are big-endian.
  *
  * <pre>
  * e pid-number sequence-number → segment, offset, length    one event
  * n pid-number                 → persistence id
- * s pid-number                 → highest, deleted up to, segment of the deletion record, kept from
+ * s pid-number                 → highest, deleted up to, segment of the deletion record, history start
  * p                            → {@link Checkpoint}, in every batch
  * d                            → position up to which the index itself is durable
  * </pre>
  *
- * Only writes that move {@code d} are synced, when all before them are durable. After a crash of
- * the machine LevelDB may have lost batches after that one, even some from the middle, so the log
- * is followed again from {@code d}; to apply a change twice does no harm.
+ * Only writes that advance {@code d} are synced, after all earlier ones. A machine crash may lose
+ * any later batches, so recovery rescans the log from {@code d}. Changes are idempotent.
  *
- * <p>{@link #entries}, {@link #find}, {@link #kept} and {@link #firstKept} may be called by any
- * thread, everything else by the commit thread.
+ * <p>{@link #entries}, {@link #find}, {@link #kept} and {@link #firstKept} are thread-safe; all
+ * other methods are for the commit thread.
  */
 final class LogIndex implements AutoCloseable {
   private static final byte[] CHECKPOINT = {'p'};
   private static final byte[] DURABLE = {'d'};
 
-  /** Entries read or deleted at once, so that the end of a long history takes no large memory. */
+  /** Entries read or deleted per step, which bounds memory for long histories. */
   private static final int CHUNK = 4096;
 
   private final Path folder;
@@ -73,7 +71,7 @@ final class LogIndex implements AutoCloseable {
   /**
    * Opens or creates the index.
    *
-   * @throws StorageException when the folder is broken
+   * @throws StorageException if the database is corrupt
    */
   static LogIndex open(Path folder, boolean withNative) {
     LocalDisk.INSTANCE.createFolder(folder);
@@ -85,9 +83,9 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * The index in that database, which it closes.
+   * Opens the index on a database and takes ownership of it.
    *
-   * @param force makes durable what was written to the database
+   * @param force makes the database's writes durable
    */
   static LogIndex open(Path folder, DB db, Runnable force) {
     var index = new LogIndex(folder, db, force);
@@ -100,7 +98,7 @@ final class LogIndex implements AutoCloseable {
     return index;
   }
 
-  /** Removes an index that is not open. */
+  /** Deletes an index, which must not be open. */
   static void destroy(Path folder) {
     if (!Files.exists(folder)) {
       return;
@@ -131,7 +129,7 @@ final class LogIndex implements AutoCloseable {
         });
   }
 
-  /** How far the index is; empty for a new one. */
+  /** Returns the index's checkpoint, or empty for a new index. */
   Optional<Checkpoint> checkpoint() {
     return guarded(
         () ->
@@ -140,13 +138,13 @@ final class LogIndex implements AutoCloseable {
                 .map(IndexCodec::checkpoint));
   }
 
-  /** From where the log has to be followed again after a crash. */
+  /** Returns the position from which recovery must rescan the log. */
   Optional<LogPosition> durable() {
     return guarded(
         () -> Optional.ofNullable(db.get(DURABLE)).map(ByteBuffer::wrap).map(IndexCodec::position));
   }
 
-  /** What is known of a persistence id, or {@code null} when it never wrote. */
+  /** Returns the state of a persistence id, or {@code null} if it has never written. */
   @Nullable PidState state(String persistenceId) {
     return pids.get(persistenceId);
   }
@@ -160,24 +158,23 @@ final class LogIndex implements AutoCloseable {
     return pids;
   }
 
-  /** The lowest sequence number from which on nothing is missing. */
+  /** Returns the first sequence number from which the log is gap-free. */
   long firstKept(String persistenceId) {
     var state = pids.get(persistenceId);
     return state == null ? 1 : state.keptFrom;
   }
 
-  /** What the events take of each segment. */
+  /** Returns the space accounting per segment. */
   LogSpace space() {
     return space;
   }
 
   /**
-   * Counts bytes from scratch and drops entries that should be gone, as there are after a crash of
-   * the machine. History begins anew behind everything that is missing in it: what was given up is
-   * known by that, however little the index and the log tell of it. Reads, and so verifies, the
-   * whole index, which has to have followed the log to its end.
+   * Recomputes space usage and drops stale entries that a machine crash may leave. History restarts
+   * after its last gap, which reveals evictions that were not recorded. Reads, and thereby
+   * verifies, the whole index, which must be up to date with the log.
    *
-   * @param segments those that there are
+   * @param segments the existing segments
    */
   void recount(Collection<Integer> segments) {
     run(
@@ -195,11 +192,10 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Applies changes in their order; they and the checkpoint become visible as a whole, except that
-   * deletions are seen early.
+   * Applies changes in order, atomically with the checkpoint, except that deletions are visible
+   * early.
    *
-   * @param sync whether the index, and what it says up to {@code next.forced()}, is durable on
-   *     return
+   * @param sync true to make the index durable up to {@code next.forced()}
    */
   void apply(List<IndexChange> changes, Checkpoint next, boolean sync) {
     run(
@@ -286,9 +282,10 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Gives up the history in a segment, and all older history of the same persistence ids.
+   * Evicts the history in a segment, and all older history of the same persistence ids.
    *
-   * @param maxEvents about this many at once; whether there are more says {@link LogSpace#history}
+   * @param maxEvents approximate limit per call; {@link LogSpace#history} shows whether more
+   *     remains
    */
   void giveUp(int segment, int maxEvents) {
     run(
@@ -308,8 +305,8 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Readers see the new beginning before the first entry is gone: who has read entries and then
-   * still finds its place kept has missed none.
+   * Evicts events below {@code keptFrom}. The new start is published first, so a reader that checks
+   * it after reading entries detects any gap.
    */
   private int giveUpBelow(IndexBatch pending, PidState state, long keptFrom, int maxEvents) {
     if (keptFrom > state.keptFrom) {
@@ -335,10 +332,10 @@ final class LogIndex implements AutoCloseable {
     return events;
   }
 
-  /** An event and where it lies. */
+  /** An event's sequence number and location. */
   record Entry(long sequenceNumber, Location location) {}
 
-  /** The first live events of a range, both ends included. */
+  /** Returns the first {@code max} live events of an inclusive range. */
   List<Entry> entries(String persistenceId, long from, long to, int max) {
     return guarded(
         () -> {
@@ -350,8 +347,8 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * The first events of a range, history and live ones. Some may be missing when {@link #firstKept}
-   * is above {@code from} afterwards.
+   * Returns the first {@code max} retained events of a range, including history. Some may be
+   * missing if {@link #firstKept} exceeds {@code from} afterwards.
    */
   List<Entry> kept(String persistenceId, long from, long to, int max) {
     return guarded(
@@ -361,7 +358,7 @@ final class LogIndex implements AutoCloseable {
         });
   }
 
-  /** Where one live event lies. */
+  /** Returns the location of a live event. */
   Optional<Location> find(String persistenceId, long sequenceNumber) {
     return entries(persistenceId, sequenceNumber, sequenceNumber, 1).stream()
         .findFirst()
@@ -404,7 +401,7 @@ final class LogIndex implements AutoCloseable {
     }
   }
 
-  /** Waits for readers, then closes; readers that come later get a failure. */
+  /** Waits for running readers and closes the index. Later calls fail. */
   @Override
   public void close() {
     guard.writeLock().lock();
@@ -428,7 +425,7 @@ final class LogIndex implements AutoCloseable {
         });
   }
 
-  /** Keeps the native library from being closed under a call, and makes its failures ours. */
+  /** Runs a database call under a lock that prevents closing, and wraps its exceptions. */
   private <T> T guarded(Supplier<T> call) {
     guard.readLock().lock();
     try {

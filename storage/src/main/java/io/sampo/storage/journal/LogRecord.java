@@ -6,26 +6,26 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of the value log, seen in the bytes of its segment; numbers are little-endian.
+ * A view of one WAL record within its segment's bytes. Numbers are little-endian.
  *
  * <pre>
  *  0  CRC32C of all that follows               32  serializer id
- *  4  magic                                    36  forced: offset in this segment below which
- *  8  length of the whole record                   everything was durable before this was written
+ *  4  magic                                    36  offset in this segment below which the log
+ *  8  length of the whole record                   was durable when this record was written
  * 12  kind: 1 event, 2 deletion                40  timestamp, or highest sequence number at the
  * 13  flags: 1 = the next record belongs to        time of a deletion
  *     the same atomic write                    48  lengths of persistence id, serializer
  * 14  zero                                         manifest, event manifest, writer (2 each)
- * 16  sequence number, or deleted up to        56  these four texts in UTF-8, then the body
+ * 16  sequence number, or deleted up to        56  these four strings in UTF-8, then the body
  * 24  number of the segment
  * 28  own offset in it
  * </pre>
  *
- * The body of a deletion is the sequence number (8) from which on deleted events are kept as
- * history; without a body none are.
+ * A deletion's body is the first sequence number (8 bytes) retained as history; without a body
+ * nothing is retained.
  *
- * <p>A record names its own place and the forced offset, so that what a crash leaves behind can be
- * told from damage: bytes below any later record's forced offset had been durable.
+ * <p>The record's own location and durable offset distinguish a torn write from corruption: bytes
+ * below any later record's durable offset had been fsynced.
  */
 final class LogRecord {
   static final int HEADER_BYTES = 56;
@@ -56,17 +56,19 @@ final class LogRecord {
     this.start = start;
   }
 
-  /** The record at this offset, of which {@link #problem} has found nothing to say. */
+  /** Returns the record at this offset, which {@link #problem} must have validated. */
   static LogRecord at(ByteBuffer file, int start) {
     return new LogRecord(file, start);
   }
 
-  /** Why there is no intact record of this segment at this offset, or {@code null}. */
+  /** Validates the record at this offset. Returns the defect, or {@code null} if it is intact. */
   static @Nullable String problem(ByteBuffer file, int segment, int start) {
     return problem(file, segment, start, start);
   }
 
-  /** The same where the bytes at {@code start} come from {@code offset} of the segment. */
+  /**
+   * Validates a record in a buffer whose index {@code start} maps to segment offset {@code offset}.
+   */
   static @Nullable String problem(ByteBuffer file, int segment, int start, int offset) {
     int room = file.limit() - start;
     if (room < HEADER_BYTES) {
@@ -122,18 +124,18 @@ final class LogRecord {
     return file.getLong(start + AT_SEQUENCE);
   }
 
-  /** Of a deletion: the highest sequence number at its time. */
+  /** Returns the highest sequence number at the time of this deletion record. */
   long highest() {
     return file.getLong(start + AT_TIME);
   }
 
-  /** Of a deletion: the sequence number from which on deleted events are kept. */
+  /** Returns the first sequence number that this deletion record retains as history. */
   long keptFrom() {
     var body = body();
     return body.remaining() < Long.BYTES ? sequenceNumber() + 1 : body.getLong(0);
   }
 
-  /** Whether this is the event of that name. */
+  /** Returns true if this record is the given event. */
   boolean isEvent(String pid, long sequenceNumber) {
     return isEvent() && sequenceNumber() == sequenceNumber && persistenceId().equals(pid);
   }
@@ -155,13 +157,13 @@ final class LogRecord {
         file.getLong(start + AT_TIME));
   }
 
-  /** The event's own bytes, little-endian. */
+  /** Returns the serialized event, little-endian. */
   ByteBuffer body() {
     int at = HEADER_BYTES + textOffset(4);
     return file.slice(start + at, length() - at).order(file.order());
   }
 
-  /** All bytes of the record. */
+  /** Returns the whole record, including its header. */
   ByteBuffer bytes() {
     return file.slice(start, length());
   }

@@ -7,13 +7,13 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * What the events in the index take of each segment, in bytes: live ones, and deleted ones that are
- * kept as history. Used by the commit thread.
+ * Tracks the bytes of live events and of history (deleted but retained events) per WAL segment.
+ * Commit thread only.
  */
 final class LogSpace {
   private final Map<Integer, Long> live = new HashMap<>();
 
-  /** By segment, then by the number of the persistence id: one entry per pair, not per event. */
+  /** History size by segment and then by persistence id number. */
   private final NavigableMap<Integer, Map<Integer, Part>> history = new TreeMap<>();
 
   private final Map<Integer, Long> historyOf = new HashMap<>();
@@ -22,7 +22,7 @@ final class LogSpace {
   /**
    * The history of one persistence id in one segment.
    *
-   * @param last highest sequence number of it
+   * @param last its highest sequence number
    */
   private record Part(long bytes, long last) {}
 
@@ -71,44 +71,44 @@ final class LogSpace {
     bytes.merge(segment, more, (now, change) -> now + change == 0 ? null : now + change);
   }
 
-  /** Bytes of live events in a segment. */
+  /** Returns the bytes of live events in a segment. */
   long live(int segment) {
     return live.getOrDefault(segment, 0L);
   }
 
-  /** The segments that hold live events. */
+  /** Returns the segments that hold live events. */
   Iterable<Integer> liveSegments() {
     return live.keySet();
   }
 
-  /** Bytes of history in a segment. */
+  /** Returns the bytes of history in a segment. */
   long history(int segment) {
     return historyOf.getOrDefault(segment, 0L);
   }
 
-  /** Bytes of history in all segments. */
+  /** Returns the bytes of history in all segments. */
   long historyBytes() {
     return historyBytes;
   }
 
-  /** The segments that hold history, oldest first. */
+  /** Returns the segments that hold history, oldest first. */
   Iterable<Integer> historySegments() {
     return history.keySet();
   }
 
-  /** The oldest segment that holds history, 0 = none does. */
+  /** Returns the oldest segment that holds history, or 0. */
   int oldestHistory() {
     return history.isEmpty() ? 0 : history.firstKey();
   }
 
   /**
-   * The history of one persistence id in a segment.
+   * The end of one persistence id's history in a segment.
    *
-   * @param last highest sequence number of it
+   * @param last its highest sequence number there
    */
   record Last(int pidNumber, long last) {}
 
-  /** Where the history of every persistence id that has some in a segment ends there. */
+  /** Returns the last history event of each persistence id in a segment. */
   List<Last> lastOf(int segment) {
     return history.getOrDefault(segment, Map.of()).entrySet().stream()
         .map(part -> new Last(part.getKey(), part.getValue().last))

@@ -12,8 +12,8 @@ import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event of a persistent actor on its way to the log. It is serialized by the commit thread, into
- * its buffer where the serializer knows how to, so events must not change once persisted.
+ * A persistent actor's event, queued for the WAL. The commit thread serializes it later, directly
+ * into its buffer if possible, so events must be immutable.
  */
 final class PersistentEvent implements Storable {
   private final ExtendedActorSystem system;
@@ -86,7 +86,7 @@ final class PersistentEvent implements Storable {
     out.put(array);
   }
 
-  /** Lets the serializer write references to actors with the address of this system. */
+  /** Runs a serializer with this system's address set, as actor references require. */
   private <T> T inTransport(scala.Function0<T> call) {
     return Serialization$.MODULE$.withTransportInformation(system, call);
   }

@@ -1,11 +1,11 @@
 package io.sampo.storage.journal;
 
 /**
- * What the index knows of one persistence id. Changed by the commit thread only; the volatile
- * numbers are read by whoever reads events.
+ * The index state of one persistence id. Written only by the commit thread; any thread may read the
+ * volatile fields.
  */
 final class PidState {
-  /** Stands for the persistence id in the keys of this index; the log does not know it. */
+  /** The id's compact number in index keys. The log itself does not store it. */
   final int number;
 
   /** Highest sequence number ever written; survives deletion. */
@@ -14,15 +14,13 @@ final class PidState {
   /** Events up to this one are deleted. */
   volatile long deletedTo;
 
-  /**
-   * Events from this one on are kept: those up to {@link #deletedTo} as history, the others live.
-   */
+  /** First retained event. Those up to {@link #deletedTo} are history, and later ones are live. */
   volatile long keptFrom = 1;
 
-  /** The index has no entry of an event up to this one. */
+  /** Sequence number up to which index entries have been removed. */
   long trimmedTo;
 
-  /** Segment of the latest deletion record, 0 = nothing was ever deleted. */
+  /** Segment of the latest deletion record, or 0 if there is none. */
   int deletionSegment;
 
   PidState(int number) {

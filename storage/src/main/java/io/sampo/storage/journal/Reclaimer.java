@@ -12,29 +12,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives back the space of deleted events, one bounded step at a time, on the commit thread. A
- * closed segment without live events and history is deleted; deletion records that are the latest
- * of their persistence id are first written anew, because the log without its index has to tell the
- * same. Of an old segment that is mostly not alive, the live rest is copied forward, so that one
- * idle persistence id does not pin the segments of all others. History is never copied: it waits in
- * its segment until that is the oldest and its space is needed.
+ * Reclaims WAL space in bounded steps on the commit thread. A closed segment without live events or
+ * history is deleted, after its still-current deletion records are rewritten so that the index
+ * stays rebuildable. A mostly dead old segment is compacted by copying its live events forward, so
+ * one idle persistence id cannot pin it. History is never copied; it is evicted oldest first.
  */
 final class Reclaimer {
   private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);
 
-  /** A rest above this share of its segment is not worth copying. */
+  /** Live fraction of a segment above which compaction is not worthwhile. */
   private static final double COPIED_SHARE = 0.5;
 
   private final LogFiles files;
   private final JournalSettings settings;
   private final ValueLog log;
 
-  /** Segments that cannot be read or deleted and so are left as they are. */
+  /** Segments that are skipped because they cannot be read or deleted. */
   private final Set<Integer> kept = new HashSet<>();
 
   /**
-   * Between history there may be events that are not kept, of removed replicas. Together they take
-   * at most this many times the space that history may take, and a segment.
+   * Limit on the space that history pins, including dead events in its segments, as a multiple of
+   * the history size. One more segment may be pinned.
    */
   private static final int HELD_SPACE = 2;
 
@@ -48,13 +46,13 @@ final class Reclaimer {
     this.log = log;
   }
 
-  /** A segment whose live rest is being copied; its mapping ends with {@link #close}. */
+  /** A segment under compaction. {@link #close} releases its mapping. */
   private static final class Copying implements AutoCloseable {
     private final Arena arena = Arena.ofConfined();
     final int segment;
     final ByteBuffer file;
 
-    /** Everything before it is copied. */
+    /** Offset of the next record to examine. */
     int offset = SegmentHeader.BYTES;
 
     Copying(LogFiles files, int segment) throws IOException {
@@ -68,19 +66,19 @@ final class Reclaimer {
     }
   }
 
-  /** Something was written or deleted since: there may be work again. */
+  /** Signals that a write or deletion may have created work. */
   void wake() {
     awake = true;
   }
 
-  /** No work until the next {@link #wake}. */
+  /** Suspends reclamation until the next {@link #wake}. */
   void pause() {
     awake = false;
     endDrop();
     endCopying();
   }
 
-  /** No segment is deleted, unless another step begins to. */
+  /** Cancels the pending segment deletion. */
   void endDrop() {
     dropping = 0;
   }
@@ -96,14 +94,12 @@ final class Reclaimer {
     return awake;
   }
 
-  /**
-   * Whether a segment is deleted at the end of this step: log and index have to be durable then.
-   */
+  /** Returns true if this step deletes a segment, which requires log and index to be durable. */
   boolean isDropping() {
     return dropping != 0;
   }
 
-  /** Appends what the next step needs; {@link #settled} ends the step. */
+  /** Appends the records of the next step; {@link #settled} completes it. */
   void step(LogIndex index, List<IndexChange> changes) throws IOException {
     if (copying == null) {
       if (drop(index, changes)) {
@@ -119,7 +115,7 @@ final class Reclaimer {
     copy(index, copying, changes);
   }
 
-  /** Begins a step that deletes a segment, if there is one to be deleted. */
+  /** Starts a step that deletes a dead segment. Returns false if there is none. */
   boolean drop(LogIndex index, List<IndexChange> changes) throws IOException {
     dropping = deadSegment(index);
     if (dropping == 0) {
@@ -130,8 +126,8 @@ final class Reclaimer {
   }
 
   /**
-   * The segment whose history is to be given up because there is enough without it, 0 = none: the
-   * oldest one. So at least the history asked for is kept, and at most a segment more.
+   * Returns the oldest segment with history if enough history remains without it, otherwise 0. This
+   * retains at least the configured size and at most one segment more.
    */
   int historyToGiveUp(LogIndex index) {
     var space = index.space();
@@ -149,19 +145,19 @@ final class Reclaimer {
     return enough ? oldest : 0;
   }
 
-  /** What would be free if this segment's history were not kept. */
+  /** Returns the bytes that evicting this segment's history would make reclaimable. */
   private long held(int segment, LogSpace space) {
     var size = log.closedSegments().get(segment);
     return size == null ? 0 : size - space.live(segment);
   }
 
-  /** The oldest segment whose history could make room on the disk, 0 = none. */
+  /** Returns the oldest segment with history if it is closed and so can be evicted, otherwise 0. */
   int historyInTheWay(LogIndex index) {
     int oldest = index.space().oldestHistory();
     return log.closedSegments().containsKey(oldest) ? oldest : 0;
   }
 
-  /** To be called when what the step appended is in the index. */
+  /** Completes a step. Call it once the step's records are in the index. */
   void settled(LogIndex index) {
     if (dropping == 0) {
       return;

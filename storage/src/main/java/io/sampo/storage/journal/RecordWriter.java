@@ -6,21 +6,21 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes records into a buffer, each at the buffer's position. Throws {@link
- * BufferOverflowException} when one does not fit; the caller then puts the position back.
+ * Encodes WAL records at a buffer's position. Throws {@link BufferOverflowException} if a record
+ * does not fit; the caller then restores the position.
  */
 final class RecordWriter {
   private RecordWriter() {}
 
-  /** The longest text that a record can hold, bytes of UTF-8. */
+  /** Maximum UTF-8 length of a string in a record. */
   private static final int MAX_TEXT_BYTES = 0xFFFF;
 
   /**
-   * Where a record is written.
+   * The destination of a record.
    *
-   * @param segment the segment
-   * @param bufferOffset offset in the segment of the buffer's first byte
-   * @param forcedOffset offset in the segment below which everything is durable
+   * @param segment the segment number
+   * @param bufferOffset segment offset of the buffer's first byte
+   * @param forcedOffset segment offset below which the log is durable
    */
   record Place(int segment, int bufferOffset, int forcedOffset) {}
 
@@ -47,8 +47,8 @@ final class RecordWriter {
   }
 
   /**
-   * Everything up to {@code upTo} is deleted, and kept from {@code keptFrom} on; {@code highest}
-   * was written at that time.
+   * Writes a record that deletes events up to {@code upTo}, retains history from {@code keptFrom},
+   * and remembers the {@code highest} sequence number.
    */
   static Location deletion(
       ByteBuffer out, Place place, String persistenceId, long upTo, long highest, long keptFrom) {
@@ -63,7 +63,7 @@ final class RecordWriter {
     return seal(out, place, start);
   }
 
-  /** An intact record from elsewhere; a copy is its own atomic write. */
+  /** Copies an intact record, as an atomic write of its own. */
   static Location copy(ByteBuffer out, Place place, LogRecord original) {
     int start = out.position();
     out.put(original.bytes());

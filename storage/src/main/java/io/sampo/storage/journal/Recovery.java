@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes log and index agree after a start. The log is the truth, the index can be built anew. */
+/**
+ * Reconciles the WAL and its index at startup. The log is authoritative; the index can be rebuilt.
+ */
 final class Recovery {
   private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
@@ -28,23 +30,23 @@ final class Recovery {
     this.indexFolder = folder(nativeIndex);
   }
 
-  /** The two kinds of LevelDB do not read each other's files. */
+  /** Returns the index directory. Native and Java LevelDB cannot read each other's files. */
   private Path folder(boolean ofNative) {
     return settings.folder().resolve(ofNative ? "index" : "index-java");
   }
 
   /**
-   * A log and the index that has followed it to its end.
+   * A recovered log with its up-to-date index.
    *
-   * @param closedSegments the segments before the last one and their sizes in bytes
+   * @param closedSegments the sizes in bytes of all segments but the last
    */
   record Recovered(LogIndex index, NavigableMap<Integer, Long> closedSegments, Checkpoint end) {}
 
   /**
-   * Finds the end of the log. The file is not cut yet: what lies behind the end has to go before
-   * something is appended.
+   * Finds the end of the log and updates the index. The caller must truncate any torn tail before
+   * appending.
    *
-   * @throws StorageException when the log is damaged, with the place
+   * @throws StorageException with the location, if the log is corrupt
    */
   Recovered recover() throws IOException {
     var segments = usableSegments();
@@ -60,7 +62,7 @@ final class Recovery {
     }
   }
 
-  /** The index is broken, or not one of this log; the message goes on after its name. */
+  /** The index is corrupt or belongs to another log. The message completes "the index ...". */
   private static final class UnusableIndexException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -73,7 +75,7 @@ final class Recovery {
     }
   }
 
-  /** Segments with an intact header; one whose creation was cut short is made anew. */
+  /** Returns the segments after validating their headers. Recreates a half-created last segment. */
   private List<Integer> usableSegments() throws IOException {
     var segments = files.segments();
     for (int segment : segments) {
@@ -137,7 +139,9 @@ final class Recovery {
     return LogIndex.open(indexFolder, nativeIndex);
   }
 
-  /** The native library must not meet a full disk: see {@link LevelDb}. */
+  /**
+   * Returns true if the native LevelDB is usable. It must not hit a full disk; see {@link LevelDb}.
+   */
   private boolean nativeIndex() {
     try {
       return settings.nativeIndex()
@@ -148,7 +152,10 @@ final class Recovery {
     }
   }
 
-  /** Why this index is not one of this log, empty where there is nothing to warn of. */
+  /**
+   * Returns why the index does not match the log, "" if both are new, or {@code null} if it
+   * matches.
+   */
   private @Nullable String mismatch(LogIndex index, List<Integer> segments) throws IOException {
     var checkpoint = index.checkpoint();
     var durable = index.durable();
@@ -182,7 +189,7 @@ final class Recovery {
     return segments.size() == 1 && files.size(segments.getFirst()) == SegmentHeader.BYTES;
   }
 
-  /** Owns the index as long as it does not return it. */
+  /** Brings the index up to date with the log. Closes the index on failure. */
   private Recovered follow(LogIndex index, List<Integer> segments)
       throws IOException, UnusableIndexException {
     try {
@@ -214,7 +221,7 @@ final class Recovery {
     }
   }
 
-  /** The next position there is: segments before it hold nothing that lives. */
+  /** Returns the first existing position at or after {@code start}, skipping deleted segments. */
   private static LogPosition existing(LogPosition start, List<Integer> segments) {
     return segments.stream()
         .filter(segment -> segment >= start.segment())

@@ -1,6 +1,6 @@
 package io.sampo.storage.journal;
 
-/** This atomic write cannot be logged, whatever the state of the disk; others are untouched. */
+/** An atomic write is invalid, regardless of the disk's state. Other writes are unaffected. */
 final class RejectedWriteException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -9,11 +9,11 @@ import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the live events of one persistence id, on the thread that asks. Takes a few entries from
- * the index at a time and reads events from mapped segments, one by one; commits go on meanwhile.
+ * Replays the live events of one persistence id from mapped segments, on the calling thread.
+ * Commits continue meanwhile.
  */
 final class Replay {
-  /** Entries taken from the index at once; it is free for others in between. */
+  /** Index entries fetched per lookup, so that the index is not locked for long. */
   private static final int CHUNK = 256;
 
   private final IndexHolder indexes;
@@ -29,9 +29,9 @@ final class Replay {
   }
 
   /**
-   * Hands over the first {@code max} events of a range, both ends included.
+   * Delivers the first {@code max} events of an inclusive range to the sink.
    *
-   * @throws StorageException when an event is damaged
+   * @throws StorageException if an event is corrupt
    */
   void run(long from, long to, long max, EventSink sink) throws Exception {
     long next = from;
@@ -52,7 +52,7 @@ final class Replay {
     }
   }
 
-  /** The event, or {@code null} when it was deleted meanwhile. */
+  /** Reads an event, or returns {@code null} if it has been deleted meanwhile. */
   private @Nullable LogRecord read(LogIndex.Entry entry) throws IOException {
     var location = entry.location();
     while (true) {

@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
  * in its event adapter instead.
  */
 public final class ReplayedEvent {
-  /** Marks a serializer whose events are replayed in this form. */
+  /** Marks a serializer whose events are decoded lazily after replay. */
   public interface Deferring {}
 
   private final Callable<Object> decoder;
@@ -17,7 +17,7 @@ public final class ReplayedEvent {
     this.decoder = decoder;
   }
 
-  /** To be called once. */
+  /** Deserializes the event. Call it only once. */
   public Object decode() {
     try {
       return decoder.call();

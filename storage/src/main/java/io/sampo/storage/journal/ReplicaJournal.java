@@ -26,11 +26,11 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * The Pekko Persistence journal plug-in: one log for all persistence ids of a node, configured in
- * {@code sampo.journal}. Made by Pekko; see {@link ReplicaLog} for what it tells others.
+ * The Pekko Persistence journal plug-in: one WAL for all persistence ids of a node, configured in
+ * {@code sampo.journal}. Pekko instantiates it; other code uses {@link ReplicaLog}.
  *
- * <p>A log that cannot be recovered makes every request fail with the reason, so that persistent
- * actors fail at once and not by a timeout.
+ * <p>If recovery fails, every request fails with the reason, so that persistent actors fail
+ * immediately rather than by timeout.
  */
 public final class ReplicaJournal extends AsyncWriteJournal {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaJournal.class);
@@ -40,12 +40,12 @@ public final class ReplicaJournal extends AsyncWriteJournal {
   private final Started started;
   private final ExecutorService replays;
 
-  /** How the start went. */
+  /** The outcome of opening the WAL. */
   private sealed interface Started {
     /** The log is open. */
     record Open(Journal journal) implements Started {}
 
-    /** The log cannot be used. */
+    /** Recovery failed, so the log is unusable. */
     record Failed(StorageException failure) implements Started {}
   }
 

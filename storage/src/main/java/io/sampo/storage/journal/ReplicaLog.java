@@ -18,14 +18,14 @@ import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 
 /**
- * What an actor system's replica log tells the rest of the node: whether it started, figures, and
- * the events that it still holds, also deleted ones.
+ * The Pekko extension through which the node accesses its WAL: startup, statistics and retained
+ * events, including deleted ones.
  */
 public final class ReplicaLog implements Extension {
-  /** Finds the replica log of an actor system. */
+  /** The extension id. */
   public static final Id ID = new Id();
 
-  /** Where the journal is configured. */
+  /** The configuration path of the journal plug-in. */
   public static final String PLUGIN = "sampo.journal";
 
   private final JournalListeners listeners = new JournalListeners();
@@ -36,12 +36,12 @@ public final class ReplicaLog implements Extension {
     this.system = system;
   }
 
-  /** The extension of this system; does not start the journal. */
+  /** Returns the extension of this system, without starting the journal. */
   public static ReplicaLog get(ClassicActorSystemProvider system) {
     return ID.get(system);
   }
 
-  /** Has that one told what the journal does from now on. */
+  /** Adds a listener for future journal activity. */
   public void listen(JournalListener listener) {
     listeners.add(listener);
   }
@@ -51,10 +51,10 @@ public final class ReplicaLog implements Extension {
   }
 
   /**
-   * Starts the journal of {@code sampo.journal}, unless it runs already.
+   * Starts the {@code sampo.journal} plug-in unless it is already running.
    *
-   * @return completed when the log is recovered, or with a {@link
-   *     io.sampo.storage.io.StorageException} that says where it is damaged
+   * @return a stage that completes after recovery, or fails with a {@link
+   *     io.sampo.storage.io.StorageException} that locates the corruption
    */
   public static CompletionStage<Void> start(ClassicActorSystemProvider system) {
     Persistence.get(system).journalFor(PLUGIN, ConfigFactory.empty());
@@ -62,16 +62,15 @@ public final class ReplicaLog implements Extension {
   }
 
   /**
-   * Reads events on the calling thread, those that were deleted and are kept as history and the
-   * others alike, in the order of their sequence numbers, both ends of the range included. Other
-   * reads, writes and deletions go on meanwhile; what is written behind the last event before this
-   * returns may be read or not.
+   * Reads an inclusive range of retained events, deleted or live, in order and on the calling
+   * thread. Other operations continue meanwhile; events appended during the call may or may not be
+   * included.
    *
-   * @throws StorageException when an event is damaged, or the log did not start or is closed
-   * @throws IllegalStateException when the log has not started yet, or an event cannot be
+   * @throws StorageException if an event is corrupt, or the log failed to start or is closed
+   * @throws IllegalStateException if the log has not started yet, or an event cannot be
    *     deserialized
-   * @throws java.io.IOException when a segment cannot be read
-   * @throws Exception what the sink throws
+   * @throws java.io.IOException if a segment cannot be read
+   * @throws Exception if the sink throws
    */
   public HistoryRead history(
       String persistenceId, long fromSequenceNumber, long toSequenceNumber, HistorySink sink)
@@ -98,11 +97,11 @@ public final class ReplicaLog implements Extension {
   }
 
   /**
-   * The lowest sequence number from which on {@link #history} misses nothing now: one above the
-   * highest ever written when the log holds nothing. It may have grown as soon as this returns.
+   * Returns the first sequence number from which {@link #history} is gap-free, or the highest plus
+   * one if nothing is retained. It may grow at any time.
    *
-   * @throws StorageException when the log did not start
-   * @throws IllegalStateException when the log has not started yet
+   * @throws StorageException if the log failed to start
+   * @throws IllegalStateException if the log has not started yet
    */
   public long firstKept(String persistenceId) {
     return journal().firstKept(persistenceId);
@@ -128,7 +127,7 @@ public final class ReplicaLog implements Extension {
     started.completeExceptionally(failure);
   }
 
-  /** See {@link #ID}. */
+  /** The extension id; use {@link #ID}. */
   public static final class Id extends AbstractExtensionId<ReplicaLog>
       implements ExtensionIdProvider {
     private Id() {}

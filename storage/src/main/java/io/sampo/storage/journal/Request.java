@@ -4,25 +4,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What waits for the commit thread. Each future is completed by that thread, exactly once. */
+/** A request to the WAL's commit thread, which completes its future exactly once. */
 sealed interface Request {
   CompletableFuture<?> answer();
 
-  /**
-   * Log these atomic writes, all of one persistence id. Answered with why one of them was rejected,
-   * if it was, in their order.
-   */
+  /** Appends atomic writes of one persistence id. Completes with each write's error, if any. */
   record Append(
       List<List<Storable>> atomicWrites, CompletableFuture<List<Optional<Exception>>> answer)
       implements Request {}
 
-  /** Delete everything up to this sequence number. */
+  /** Deletes events up to a sequence number. */
   record Delete(String persistenceId, long upTo, CompletableFuture<Void> answer)
       implements Request {}
 
-  /** Tell the highest sequence number, once all that was asked before is settled. */
+  /** Reads the highest sequence number, after all earlier requests are committed. */
   record Highest(String persistenceId, CompletableFuture<Long> answer) implements Request {}
 
-  /** Make everything durable and end the thread. */
+  /** Syncs the log and stops the thread. */
   record Close(CompletableFuture<Void> answer) implements Request {}
 }

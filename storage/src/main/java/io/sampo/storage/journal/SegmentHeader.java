@@ -6,8 +6,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first bytes of a segment file, little-endian: CRC32C of the rest (4), "SAMPOLOG" (8), format
- * version (4), number of the segment (4), zeros.
+ * The header of a WAL segment file, little-endian: CRC32C of the rest (4 bytes), "SAMPOLOG" (8),
+ * format version (4), segment number (4), zero padding.
  */
 final class SegmentHeader {
   private SegmentHeader() {}
@@ -22,7 +22,7 @@ final class SegmentHeader {
     return header.putInt(0, checksum(header));
   }
 
-  /** What is wrong with the header of this file, or {@code null}. */
+  /** Validates the header. Returns the defect, or {@code null} if it is intact. */
   static @Nullable String problem(ByteBuffer file, int segment) {
     if (file.limit() < BYTES) {
       return "no room for the header of a log segment";

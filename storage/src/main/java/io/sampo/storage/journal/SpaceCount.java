@@ -5,9 +5,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Counts what all events in an index take, and finds out from where on none is missing. */
+/**
+ * Recomputes space usage from a scan of the WAL index, and finds where each gap-free history
+ * starts.
+ */
 final class SpaceCount {
-  /** Entries deleted at once. */
+  /** Entries deleted per batch. */
   private static final int CHUNK = 4096;
 
   private final Set<Integer> segments;
@@ -16,12 +19,11 @@ final class SpaceCount {
   private final Map<Integer, PidState> byNumber;
   private final Map<PidState, Long> keptFrom = new HashMap<>();
 
-  /** The number that has to follow in the history, where none is missing. */
+  /** The next expected sequence number per persistence id, for detecting gaps. */
   private final Map<PidState, Long> expected = new HashMap<>();
 
   private int deletes;
 
-  /** Begins with the first event. */
   SpaceCount(
       Set<Integer> segments, IndexBatch pending, LogSpace space, Map<Integer, PidState> byNumber) {
     this.space = space;
@@ -30,7 +32,7 @@ final class SpaceCount {
     this.pending = pending;
   }
 
-  /** The next event, in the order of the index. */
+  /** Processes the next index entry, in key order. */
   void read(byte[] key, byte[] value) {
     var fields = ByteBuffer.wrap(key);
     var state = byNumber.get(fields.getInt(1));
@@ -57,7 +59,7 @@ final class SpaceCount {
     expected.put(state, number + 1);
   }
 
-  /** Where the history of that persistence id begins that lacks nothing. */
+  /** Returns the first sequence number of the persistence id's gap-free history. */
   long keptFrom(PidState state) {
     boolean reachesTheEnd = expected.getOrDefault(state, state.keptFrom) == state.deletedTo + 1;
     return reachesTheEnd ? keptFrom.getOrDefault(state, state.keptFrom) : state.deletedTo + 1;

@@ -3,22 +3,22 @@ package io.sampo.storage.journal;
 import java.nio.ByteBuffer;
 
 /**
- * One event on its way to the log. Both methods are called by the commit thread, and again when the
- * buffer was too small; whatever they throw rejects the atomic write the event belongs to.
+ * An event that can serialize itself into the WAL. The commit thread calls its methods, repeatedly
+ * if the buffer is too small. Any exception rejects the event's atomic write.
  */
 interface Storable {
   String persistenceId();
 
-  /** Larger than every earlier one of the same persistence id. */
+  /** Returns the sequence number, which must exceed all earlier ones of the persistence id. */
   long sequenceNumber();
 
-  /** Everything but the body. */
+  /** Returns the metadata for deserializing the body. */
   EventMeta meta() throws Exception;
 
   /**
-   * Writes the body from the position of {@code out}, which is little-endian.
+   * Writes the body at the position of the little-endian buffer {@code out}.
    *
-   * @throws java.nio.BufferOverflowException when there is too little room
+   * @throws java.nio.BufferOverflowException if it does not fit
    */
   void writeBody(ByteBuffer out) throws Exception;
 }

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * The write side of the value log: records are encoded once into a reused direct buffer and written
- * from there. Used by the commit thread only.
+ * The append side of the WAL: encodes records into a reused direct buffer and writes them from
+ * there. Commit thread only.
  *
- * <p>What is appended after the last {@link #commit} goes away with {@link #rollback}.
+ * <p>{@link #rollback} discards everything appended since the last {@link #commit}.
  */
 final class ValueLog implements AutoCloseable {
   private final LogFiles files;
@@ -24,17 +24,17 @@ final class ValueLog implements AutoCloseable {
   private final JournalListener listener;
   private final LongSupplier nanoTime;
 
-  /** Sizes of the segments that take no more records. */
+  /** Sizes of the closed segments, by number. */
   private final NavigableMap<Integer, Long> closedSegments;
 
   private ByteBuffer buffer;
   private LogFile file;
   private int segment;
 
-  /** Offset in the segment of the buffer's first byte: everything before it is written. */
+  /** Segment offset of the buffer's first byte. All earlier bytes are written. */
   private int writtenOffset;
 
-  /** Offset in the segment below which everything is durable. */
+  /** Segment offset below which the log is durable. */
   private int forcedOffset;
 
   private LogPosition committed;
@@ -43,10 +43,10 @@ final class ValueLog implements AutoCloseable {
   private long bytesSinceCommit;
 
   /**
-   * Continues a log.
+   * Reopens a log for appending.
    *
-   * @param closedSegments the segments before the last one and their sizes
-   * @param end end of the last segment, which is cut there and forced
+   * @param closedSegments the sizes of all segments but the last
+   * @param end the end of the last segment, which is truncated there and fsynced
    */
   ValueLog(
       LogFiles files,
@@ -68,7 +68,7 @@ final class ValueLog implements AutoCloseable {
     cutAt(end);
   }
 
-  /** Creates a segment with nothing but its header, durably. */
+  /** Durably creates a segment that holds only its header. */
   static void createSegment(LogFiles files, int segment) throws IOException {
     try (var file = files.create(segment)) {
       file.write(SegmentHeader.of(segment), 0);
@@ -78,10 +78,10 @@ final class ValueLog implements AutoCloseable {
   }
 
   /**
-   * Appends one atomic write: all of it or nothing.
+   * Appends the events as one atomic write.
    *
-   * @throws RejectedWriteException when it cannot be encoded; the log is then as before
-   * @throws IOException when the disk failed
+   * @throws RejectedWriteException if they cannot be encoded; the log is unchanged
+   * @throws IOException on a disk error
    */
   void append(List<? extends Storable> events, List<IndexChange> changes)
       throws IOException, RejectedWriteException {
@@ -113,9 +113,9 @@ final class ValueLog implements AutoCloseable {
   }
 
   /**
-   * Appends that everything up to {@code upTo} is deleted.
+   * Appends a record that deletes events up to {@code upTo}.
    *
-   * @return the change that says so to the index
+   * @return the corresponding index update
    */
   IndexChange.Delete appendDeletion(String persistenceId, long upTo, long highest, long keptFrom)
       throws IOException, RejectedWriteException {
@@ -151,7 +151,7 @@ final class ValueLog implements AutoCloseable {
     return new RecordWriter.Place(segment, writtenOffset, forcedOffset);
   }
 
-  /** Writes out what is buffered, or takes a larger buffer where that does not help. */
+  /** Flushes the buffer, or grows it if it is already empty. */
   private void makeRoom() throws IOException, RejectedWriteException {
     if (buffer.position() > 0) {
       flush();
@@ -191,7 +191,7 @@ final class ValueLog implements AutoCloseable {
     lastRecordCrc = 0;
   }
 
-  /** Hands everything appended to the operating system. */
+  /** Writes the buffered records to the OS, without an fsync. */
   void flush() throws IOException {
     int length = buffer.position();
     if (length == 0) {
@@ -230,22 +230,22 @@ final class ValueLog implements AutoCloseable {
     forcedOffset = writtenOffset;
   }
 
-  /** Whether something flushed is not durable yet. */
+  /** Returns true if flushed bytes have not been fsynced yet. */
   boolean isDirty() {
     return forcedOffset < writtenOffset;
   }
 
-  /** Bytes appended since the last commit. */
+  /** Returns the bytes appended since the last commit. */
   long pendingBytes() {
     return bytesSinceCommit + buffer.position();
   }
 
-  /** The end of all that was appended. */
+  /** Returns the end position of the log, including buffered records. */
   LogPosition end() {
     return new LogPosition(segment, writtenOffset + buffer.position());
   }
 
-  /** How far the index is when it has followed everything flushed. */
+  /** Returns the checkpoint that covers all flushed records. */
   Checkpoint checkpoint() {
     return new Checkpoint(
         new LogPosition(segment, writtenOffset),
@@ -254,13 +254,13 @@ final class ValueLog implements AutoCloseable {
         new LogPosition(segment, forcedOffset));
   }
 
-  /** Keeps what was flushed, whatever happens to what comes later. */
+  /** Commits the flushed records, so that a later rollback retains them. */
   void commit() {
     committed = new LogPosition(segment, writtenOffset);
     bytesSinceCommit = 0;
   }
 
-  /** Takes back, durably, everything since the last commit. */
+  /** Durably discards everything since the last commit. */
   void rollback() throws IOException {
     buffer.clear();
     file.close();
@@ -293,20 +293,20 @@ final class ValueLog implements AutoCloseable {
     return segment;
   }
 
-  /** Segments that take no more records, and their sizes in bytes. */
+  /** Returns the sizes in bytes of the closed segments, by number. */
   NavigableMap<Integer, Long> closedSegments() {
     return closedSegments;
   }
 
-  /** Deletes a segment in which nothing lives. */
+  /** Deletes a closed segment that has no retained events. */
   void drop(int closedSegment) throws IOException {
     files.delete(closedSegment);
     closedSegments.remove(closedSegment);
   }
 
   /**
-   * After this nobody knows what of the unforced bytes is on the disk, and a second force that
-   * succeeds says nothing: the system has forgotten them.
+   * A failed fsync. The state of the unsynced bytes is unknown, and a retry would falsely succeed
+   * because the OS has dropped the dirty pages.
    */
   private static final class ForceFailedException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -316,7 +316,7 @@ final class ValueLog implements AutoCloseable {
     }
   }
 
-  /** What this error of the disk means; only a full disk is one that passes. */
+  /** Classifies an I/O error. Only a full disk is transient. */
   StorageException failure(IOException e) {
     var path = files.path(segment);
     long free = -1;

@@ -1,6 +1,6 @@
 /**
- * The replica log of a node: a Pekko Persistence journal on append-only files with a LevelDB index.
- * Knows bytes, sequence numbers and files, and must not know what they mean to a shard.
+ * The WAL of a node: a Pekko Persistence journal on append-only files with a LevelDB index. It
+ * treats events as opaque bytes and must not depend on shards.
  */
 @NullMarked
 package io.sampo.storage.journal;

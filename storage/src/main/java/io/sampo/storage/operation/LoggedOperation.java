@@ -4,8 +4,8 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 
 /**
- * A change to a shard with its place in the history of the replica.
+ * A shard operation with its stamp and WAL position.
  *
- * @param number operation number, ascending within one replica
+ * @param number the operation number, ascending within one replica
  */
 public record LoggedOperation(long number, Stamp stamp, UpdateOperation operation) {}

@@ -8,16 +8,15 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * The binary form of logged operations: a version byte, an operation code, the place in history,
- * then the operation; little-endian. Vectors are raw runs of floats and payloads are stored as they
- * are, so that writing is copying. Lengths and counts are unsigned LEB128.
+ * The binary format of logged operations, little-endian: a version byte, an operation code, the
+ * number and stamp, then the body. Vectors and payloads are copied raw, and lengths and counts are
+ * unsigned LEB128.
  *
- * <p>Names of vectors are written once per operation and then referred to by their number. All
- * methods may be called by any thread; the byte order of the buffers given is neither used nor
- * changed.
+ * <p>Each vector name is written once per operation and then referenced by number. Thread-safe; the
+ * byte order of the given buffers is ignored and unchanged.
  */
 public final class OperationCodec {
-  /** Beyond a guess: an eighth of it, and so much. */
+  /** Buffer headroom above the size estimate: one eighth of it, plus a fixed minimum. */
   private static final int SPARE_SHARE = 8;
 
   private static final int LEAST_SPARE_BYTES = 256;
@@ -25,17 +24,17 @@ public final class OperationCodec {
   private OperationCodec() {}
 
   /**
-   * Writes at the buffer's position and moves it behind the operation.
+   * Writes an operation at the buffer's position and advances it.
    *
-   * @throws BufferOverflowException when it does not fit; the position is then what it was
-   * @throws IllegalArgumentException when a text cannot be written as UTF-8
+   * @throws BufferOverflowException if it does not fit; the position is then unchanged
+   * @throws IllegalArgumentException if a string cannot be encoded as UTF-8
    */
   public static void write(
       UpdateOperation operation, Stamp stamp, long operationNumber, ByteBuffer out) {
     OperationWriter.write(new LoggedOperation(operationNumber, stamp, operation), out);
   }
 
-  /** The same in an array of its own. */
+  /** Encodes an operation into a new array. */
   public static byte[] toBytes(UpdateOperation operation, Stamp stamp, long operationNumber) {
     return bytes(
         OperationSize.estimateBytes(operation),
@@ -43,10 +42,9 @@ public final class OperationCodec {
   }
 
   /**
-   * What {@code write} puts into a buffer. It begins anew with a larger one as long as it fails for
-   * want of room.
+   * Returns the bytes that {@code write} produces, retrying with a larger buffer on overflow.
    *
-   * @param guess how many bytes that may be
+   * @param guess the estimated size
    */
   public static byte[] bytes(long guess, Consumer<ByteBuffer> write) {
     int size = Math.toIntExact(guess + guess / SPARE_SHARE + LEAST_SPARE_BYTES);
@@ -62,10 +60,10 @@ public final class OperationCodec {
   }
 
   /**
-   * Reads one operation that fills the buffer from its position to its limit. Nothing of the buffer
-   * is kept.
+   * Decodes one operation that spans the buffer's remaining bytes. The result does not reference
+   * the buffer.
    *
-   * @throws OperationFormatException when the bytes are not an operation that this build knows
+   * @throws OperationFormatException if the bytes are malformed or of an unknown format
    */
   public static LoggedOperation read(ByteBuffer in) {
     return new OperationReader(in).read();

@@ -1,6 +1,6 @@
 package io.sampo.storage.operation;
 
-/** Bytes that are no logged operation, or not one that this build knows. */
+/** Thrown when a logged operation is malformed or in a format that this release does not know. */
 public final class OperationFormatException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -15,24 +15,24 @@ public final class OperationFormatException extends RuntimeException {
     return problem;
   }
 
-  /** What is wrong with the bytes. */
+  /** The reason why decoding failed. */
   public sealed interface Problem {
-    /** Written by a build with another format. */
+    /** The format version is unknown. */
     record UnknownVersion(int version) implements Problem {}
 
-    /** A code that stands for nothing here. */
+    /** A type or enum code is unknown. */
     record UnknownCode(String what, int code) implements Problem {}
 
-    /** The bytes end before the operation does, or a length in them cannot be. */
+    /** The input ends early, or contains an impossible length. */
     record Truncated(String what) implements Problem {}
 
     /** Bytes are left over after the operation. */
     record TrailingBytes(int count) implements Problem {}
 
-    /** Text that is not UTF-8. */
+    /** A string is not valid UTF-8. */
     record NotText() implements Problem {}
 
-    /** One line for the log. */
+    /** Returns a one-line description for logs. */
     default String describe() {
       return switch (this) {
         case UnknownVersion(var version) ->

@@ -6,16 +6,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Cuts an operation on many points into several on fewer, which do the same one after the other: a
- * filter may match more points than one record of the log, or one message to a peer, can name.
+ * Splits an operation on many points into an equivalent sequence of smaller ones. A filter may
+ * match more points than fit in one WAL record or peer message.
  */
 public final class OperationPieces {
   private OperationPieces() {}
 
   /**
-   * The pieces in their order.
+   * Returns the smaller operations in order.
    *
-   * @param mostBytes of each, by estimate; only what is about a single point may take more
+   * @param mostBytes the estimated size limit; only a single-point operation may exceed it
    */
   public static List<UpdateOperation> of(UpdateOperation operation, long mostBytes) {
     return pieces(operation, mostBytes).toList();

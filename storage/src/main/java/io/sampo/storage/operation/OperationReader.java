@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one operation; see {@link OperationCodec} for the form. Every length is checked against the
- * bytes that are left before memory is taken for it.
+ * Decodes one operation in the format of {@link OperationCodec}. Every length is checked against
+ * the remaining bytes before memory is allocated.
  */
 final class OperationReader {
   private final ByteBuffer in;
@@ -137,7 +137,7 @@ final class OperationReader {
     };
   }
 
-  /** In the order written; the common case of one vector takes a map of one. */
+  /** Reads named vectors in their written order. A single vector gets a compact map. */
   private Map<String, VectorValue> vectors() {
     int size = count("vectors");
     if (size == 0) {
@@ -247,7 +247,7 @@ final class OperationReader {
             nested));
   }
 
-  /** Whether the next byte is this one, which is then read. */
+  /** Consumes the next byte and returns true if it equals {@code code}. */
   private boolean skip(int code) {
     boolean isNext = in.hasRemaining() && in.get(in.position()) == code;
     if (isNext) {
@@ -322,7 +322,9 @@ final class OperationReader {
     return Collections.unmodifiableList(items);
   }
 
-  /** A number of things that take at least one byte each. */
+  /**
+   * Reads a count of items that take at least one byte each, and checks it against the input size.
+   */
   private int count(String what) {
     int count = lengthOf(what);
     if (count > in.remaining()) {

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** About how many bytes an operation takes in memory and in the log; for bounds, not for books. */
+/** Estimates the size of an operation in memory and in the WAL, for enforcing limits. */
 public final class OperationSize {
-  /** What every operation takes, whatever it does. */
+  /** The fixed overhead of every operation. */
   public static final long FIXED_BYTES = 64;
 
   private static final long BYTES_PER_ID = 24;
@@ -22,7 +22,7 @@ public final class OperationSize {
 
   private OperationSize() {}
 
-  /** The estimate; names of vectors are not counted. */
+  /** Estimates the encoded size, excluding vector names. */
   public static long estimateBytes(UpdateOperation update) {
     return FIXED_BYTES
         + switch (update) {
@@ -73,7 +73,7 @@ public final class OperationSize {
         };
   }
 
-  /** What its objects take on the heap beyond {@link #estimateBytes}. */
+  /** Estimates the heap overhead of the operation's objects beyond {@link #estimateBytes}. */
   public static long objectBytes(UpdateOperation update) {
     return switch (update) {
       case UpdateOperation.Upsert(var points) -> objectBytes(points, Point::vectors);
@@ -104,7 +104,7 @@ public final class OperationSize {
     return sum;
   }
 
-  /** The bytes of a payload that is logged once and then stored with each of its points. */
+  /** Returns the total size of a payload that is logged once but stored with each point. */
   public static long repeatedBytes(UpdateOperation update) {
     if (update instanceof UpdateOperation.SetPayload(var ids, var payload, _)) {
       return (long) ids.size() * payload.cbor().length;

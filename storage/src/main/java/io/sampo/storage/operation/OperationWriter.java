@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one operation; see {@link OperationCodec} for the form. */
+/** Encodes one operation in the format of {@link OperationCodec}. */
 final class OperationWriter {
   private final ByteBuffer out;
   private final Map<String, Integer> names = new HashMap<>();
@@ -179,7 +179,7 @@ final class OperationWriter {
     }
   }
 
-  /** A number for a name seen before, or the next number and the name itself. */
+  /** Writes a vector name's number, followed by the name itself on first use. */
   private void vectorName(String name) {
     Integer known = names.putIfAbsent(name, names.size());
     if (known != null) {
@@ -232,7 +232,7 @@ final class OperationWriter {
     out.put(payload.cbor());
   }
 
-  /** Text and steps: the steps need no parsing, the text is what is echoed. */
+  /** Writes a path as text, for clients, and as steps, which avoids parsing it again. */
   private void path(JsonPath path) {
     text(path.text());
     list(path.steps(), this::step);
@@ -254,7 +254,7 @@ final class OperationWriter {
 
   private void schema(FieldSchema schema) {
     code(WireCodes.FIELD_TYPE, schema.type());
-    // Forms of their own, since peers of earlier builds know no such indexes.
+    // Nested and scored indexes use extra codes, so others stay readable by older peers.
     var nested = schema.params().nested();
     if (nested != null) {
       out.put((byte) WireCodes.NESTED);

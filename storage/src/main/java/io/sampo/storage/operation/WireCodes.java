@@ -9,8 +9,7 @@ import io.sampo.storage.schema.Modifier;
 import java.util.List;
 
 /**
- * The numbers that stand for things in the log. A code is never given to another thing; new things
- * are added at the end.
+ * The type and enum codes of the operation format. Codes are never reused; new ones are appended.
  */
 final class WireCodes {
   private WireCodes() {}
@@ -44,16 +43,16 @@ final class WireCodes {
   static final int STEP_INDEX = 1;
   static final int STEP_EACH = 2;
 
-  /** In place of the flag that says whether an index was given parameters. */
+  /** Replaces the has-parameters flag of an index to mark it as BM25-scored. */
   static final int SCORED = 2;
 
-  /** Before that flag: the index lies within an array, whose path follows. */
+  /** Precedes the has-parameters flag to mark a nested index; the array's path follows. */
   static final int NESTED = 3;
 
   static final int NEW_DENSE = 0;
   static final int NEW_SPARSE = 1;
 
-  /** An enum's constants in the order of their codes. */
+  /** An enum's constants, indexed by their codes. */
   record Codes<E extends Enum<E>>(String what, List<E> constants) {}
 
   static final Codes<Distance> DISTANCE =

@@ -1,7 +1,6 @@
 /**
- * The binary form of logged operations, which the journal, the manifests of shards and messages
- * between peers share, and how those that are too large for it are cut. Must not know where the
- * bytes are kept.
+ * The binary format of operations, shared by the WAL, shard manifests and peer messages, and the
+ * splitting of oversized ones. Must not depend on where the bytes are stored.
  */
 @NullMarked
 package io.sampo.storage.operation;

@@ -2,11 +2,11 @@ package io.sampo.storage.payload;
 
 import java.util.Arrays;
 
-/** Searches in UTF-8, where a part of the characters is a part of the bytes. */
+/** Substring search on UTF-8 bytes, where a byte match is also a character match. */
 public final class Bytes {
   private Bytes() {}
 
-  /** Whether the part lies somewhere in {@code bytes[from..to)}. */
+  /** Returns true if {@code bytes[from..to)} contains {@code part}. */
   public static boolean contain(byte[] bytes, int from, int to, byte[] part) {
     for (int start = from; start <= to - part.length; start++) {
       if (part.length == 0

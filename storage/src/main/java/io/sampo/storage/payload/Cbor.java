@@ -6,14 +6,13 @@ import static io.sampo.storage.payload.CborWriter.MAX_INLINE;
 import static io.sampo.storage.payload.CborWriter.SHORT_AT;
 
 /**
- * Looks at encoded values where they lie: a value is a byte array and the offset of its head.
- * Nothing is decoded that is not asked for. For tests of rows and for indexing, where a cursor or a
- * tree would cost more than the test.
+ * Zero-copy accessors for CBOR values, each given as a byte array and an offset. Filters and
+ * indexes use them because a cursor or a tree would cost more than the test itself.
  */
 public final class Cbor {
   private Cbor() {}
 
-  /** What the value is. */
+  /** Returns the type of the value. */
   public static CborReader.Type type(byte[] bytes, int at) {
     int head = bytes[at] & 0xFF;
     return switch (head >>> 5) {
@@ -53,29 +52,29 @@ public final class Cbor {
     return (bytes[at] & 0xE0) == CborWriter.MAP;
   }
 
-  /** Members of an object, elements of an array, bytes of a string. */
+  /** Returns the number of object members, array elements or string bytes. */
   public static int count(byte[] bytes, int at) {
     return (int) argument(bytes, at);
   }
 
-  /** Where the content of an object, an array or a string starts. */
+  /** Returns the offset of the content of an object, array or string. */
   public static int content(byte[] bytes, int at) {
     int low = bytes[at] & 0x1F;
     return at + 1 + (low <= MAX_INLINE ? 0 : 1 << (low - 24));
   }
 
-  /** An integer, or the 64 bits of an unsigned one. */
+  /** Reads an integer, or the raw 64 bits of an unsigned one. */
   public static long integer(byte[] bytes, int at) {
     long argument = argument(bytes, at);
     return bytes[at] >= CborWriter.NEGATIVE ? ~argument : argument;
   }
 
-  /** A float. */
+  /** Reads a float. */
   public static double real(byte[] bytes, int at) {
     return Double.longBitsToDouble((long) LONG_AT.get(bytes, at + 1));
   }
 
-  /** A JSON number as a double; NaN for anything else. */
+  /** Reads any number as a double, or returns NaN for other types. */
   public static double number(byte[] bytes, int at) {
     return switch (type(bytes, at)) {
       case INTEGER -> integer(bytes, at);
@@ -85,17 +84,17 @@ public final class Cbor {
     };
   }
 
-  /** The nearest double: the lowest bit is kept for rounding while the value is halved. */
+  /** Converts an unsigned long to the nearest double, retaining the lowest bit for rounding. */
   private static double unsigned(long value) {
     return value >= 0 ? value : (double) ((value >>> 1) | (value & 1)) * 2;
   }
 
-  /** A string. */
+  /** Reads a string. */
   public static String string(byte[] bytes, int at) {
     return new CborReader(bytes, at).string();
   }
 
-  /** The offset behind the value. */
+  /** Returns the offset after the value. */
   public static int skip(byte[] bytes, int at) {
     long values = 1;
     while (values > 0) {

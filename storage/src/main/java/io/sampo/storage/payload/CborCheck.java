@@ -8,7 +8,9 @@ public final class CborCheck {
 
   private CborCheck() {}
 
-  /** The offset behind the object at the start of {@code bytes}, or -1 if it is malformed. */
+  /**
+   * Returns the end offset of the object at the start of {@code bytes}, or -1 if it is malformed.
+   */
   public static int objectEnd(byte[] bytes) {
     try {
       return Cbor.isMap(bytes, 0) ? end(bytes) : MALFORMED;
@@ -17,7 +19,7 @@ public final class CborCheck {
     }
   }
 
-  /** Iterates, because the depth of a payload is not bounded by the stack. */
+  /** Finds the end without recursion, as a deep payload could overflow the stack. */
   private static int end(byte[] bytes) {
     // For each open container: the values that remain, and whether every other one is a key.
     var remaining = new long[] {1, 0, 0, 0};

@@ -9,17 +9,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor over what {@link CborWriter} wrote: look at {@link #type}, then take the value by the
- * method of that type, or {@link #skip} it. Used by one thread.
+ * A cursor over the output of {@link CborWriter}. Check {@link #type}, then read the value with the
+ * matching method or {@link #skip} it. Not thread-safe.
  */
 public final class CborReader {
-  /** What stands at the cursor. */
+  /** The type of the value at the cursor. */
   public enum Type {
     NULL,
     BOOL,
-    /** An integer within 64 signed bits. */
+    /** An integer in the signed 64-bit range. */
     INTEGER,
-    /** An integer above them, within 64 unsigned bits. */
+    /** An integer above the signed, but within the unsigned 64-bit range. */
     UNSIGNED,
     REAL,
     STRING,
@@ -39,7 +39,7 @@ public final class CborReader {
     this.at = at;
   }
 
-  /** Another cursor at the same value. */
+  /** Returns an independent cursor at the same position. */
   public CborReader copy() {
     return new CborReader(bytes, at);
   }
@@ -56,12 +56,12 @@ public final class CborReader {
     return Cbor.type(bytes, at);
   }
 
-  /** Enters an object; then come that many pairs of {@link #string} and a value. */
+  /** Enters an object and returns its size. Each member is a {@link #string} and a value. */
   public int beginMap() {
     return enter();
   }
 
-  /** Enters an array of that many values. */
+  /** Enters an array and returns its size. */
   public int beginArray() {
     return enter();
   }
@@ -74,7 +74,7 @@ public final class CborReader {
     return Cbor.isTrue(bytes, at++);
   }
 
-  /** An {@link Type#INTEGER}, or the 64 bits of an {@link Type#UNSIGNED}. */
+  /** Reads an {@link Type#INTEGER}, or the raw 64 bits of an {@link Type#UNSIGNED}. */
   public long integer() {
     long value = Cbor.integer(bytes, at);
     at = Cbor.content(bytes, at);
@@ -87,7 +87,7 @@ public final class CborReader {
     return value;
   }
 
-  /** A string, also the name of an object's member. */
+  /** Reads a string or a member name. */
   public String string() {
     int length = enter();
     var text = new String(bytes, at, length, StandardCharsets.UTF_8);
@@ -95,7 +95,7 @@ public final class CborReader {
     return text;
   }
 
-  /** Enters a string: the length of its UTF-8, which starts at {@link #position}. */
+  /** Enters a string and returns its UTF-8 length. The bytes start at {@link #position}. */
   int beginString() {
     return enter();
   }
@@ -104,12 +104,12 @@ public final class CborReader {
     at += octets;
   }
 
-  /** Goes behind the value at the cursor. */
+  /** Skips the value at the cursor. */
   public void skip() {
     at = Cbor.skip(bytes, at);
   }
 
-  /** The Java value of the JSON value at the cursor: see {@link Payloads}. */
+  /** Reads the value at the cursor as a Java object; see {@link Payloads}. */
   public @Nullable Object value() {
     return switch (type()) {
       case NULL -> {

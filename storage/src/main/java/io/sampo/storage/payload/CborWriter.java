@@ -11,11 +11,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one JSON value as CBOR (RFC 8949): definite lengths only, shortest integers, floats always
- * as doubles, text in UTF-8, no tags. {@link CborReader} reads exactly this. Used by one thread.
+ * Writes one JSON value as CBOR (RFC 8949): definite lengths, shortest integers, floats as doubles,
+ * UTF-8 text, no tags. {@link CborReader} reads exactly this subset. Not thread-safe.
  *
- * <p>The size of a map or an array need not be known: the head is one byte until the end, and the
- * content is moved where the count turns out to need more.
+ * <p>Container sizes need not be known in advance: one header byte is reserved, and the content is
+ * shifted if the final count needs more.
  */
 public final class CborWriter {
   /** Major types, already shifted into the upper three bits. */
@@ -30,7 +30,7 @@ public final class CborWriter {
   static final int NULL = 0xF6;
   static final int DOUBLE = 0xFB;
 
-  /** Counts and lengths up to this stand in the head byte itself. */
+  /** Largest count or length that fits in the header byte. */
   static final int MAX_INLINE = 23;
 
   static final VarHandle SHORT_AT =
@@ -45,7 +45,7 @@ public final class CborWriter {
   private byte[] bytes;
   private int size;
 
-  /** Per open container: where its head stands, and how many entries it has. */
+  /** The header offset and entry count of each open container. */
   private int[] heads = new int[8];
 
   private int[] counts = new int[8];
@@ -59,7 +59,7 @@ public final class CborWriter {
     bytes = new byte[Math.max(expectedBytes, 16)];
   }
 
-  /** Opens an object; then come pairs of {@link #key} and a value. */
+  /** Opens an object. Each member is a {@link #key} and a value. */
   public void beginMap() {
     begin(MAP);
   }
@@ -91,7 +91,7 @@ public final class CborWriter {
     size = end;
   }
 
-  /** The name of the next value of an object. */
+  /** Writes the name of the next object member. */
   public void key(String name) {
     text(name);
   }
@@ -116,14 +116,14 @@ public final class CborWriter {
     }
   }
 
-  /** An integer of 64 unsigned bits. */
+  /** Writes an unsigned 64-bit integer. */
   public void unsigned(long value) {
     count();
     reserve(HEAD_BYTES);
     head(UNSIGNED, value);
   }
 
-  /** A finite number. */
+  /** Writes a float, which must be finite. */
   public void real(double value) {
     if (!Double.isFinite(value)) {
       throw new IllegalArgumentException("not a JSON number: " + value);
@@ -140,7 +140,7 @@ public final class CborWriter {
     text(value);
   }
 
-  /** Characters of a parser's buffer. */
+  /** Writes a string from a parser's character buffer. */
   void string(char[] chars, int from, int length) {
     count();
     int start = textHead(length);
@@ -157,20 +157,20 @@ public final class CborWriter {
     }
   }
 
-  /** A value that is already encoded. */
+  /** Writes an already encoded value. */
   void raw(byte[] from, int start, int length) {
     count();
     rawKey(from, start, length);
   }
 
-  /** A name that is already encoded. */
+  /** Writes an already encoded member name. */
   void rawKey(byte[] from, int start, int length) {
     reserve(length);
     System.arraycopy(from, start, bytes, size, length);
     size += length;
   }
 
-  /** A Java value of a JSON value: see {@link Payloads}. */
+  /** Writes a Java object as a JSON value; see {@link Payloads}. */
   public void value(@Nullable Object value) {
     switch (value) {
       case null -> nothing();
@@ -200,7 +200,7 @@ public final class CborWriter {
     }
   }
 
-  /** An integer, or the nearest double where it has more than 64 bits. */
+  /** Writes an integer, or the nearest double if it exceeds 64 bits. */
   void big(BigInteger number) {
     if (number.bitLength() < Long.SIZE) {
       integer(number.longValue());
@@ -211,12 +211,12 @@ public final class CborWriter {
     }
   }
 
-  /** The bytes written so far. */
+  /** Returns the number of bytes written. */
   int size() {
     return size;
   }
 
-  /** What was written, which must be one object. */
+  /** Returns the output as a payload. It must be one complete object. */
   public Payload toPayload() {
     if ((bytes[0] & 0xE0) != MAP) {
       throw new IllegalStateException("a payload is an object");
@@ -273,7 +273,7 @@ public final class CborWriter {
     }
   }
 
-  /** Writes the head of a text that is hoped to be ASCII and makes room for it. */
+  /** Writes a string header and reserves space, optimistically assuming ASCII. */
   private int textHead(int length) {
     reserve(HEAD_BYTES + length);
     head(TEXT, length);
@@ -335,7 +335,7 @@ public final class CborWriter {
     return count <= MAX_INLINE ? 1 : count <= 0xFF ? 2 : count <= 0xFFFF ? 3 : 5;
   }
 
-  /** Writes a head; room for nine bytes is there. */
+  /** Writes a header. The caller has reserved nine bytes. */
   private void head(int type, long value) {
     if (value >= 0 && value <= MAX_INLINE) {
       bytes[size++] = (byte) (type | (int) value);

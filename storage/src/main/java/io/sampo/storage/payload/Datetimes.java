@@ -5,26 +5,25 @@ import java.time.LocalDate;
 import java.util.OptionalLong;
 
 /**
- * Moments as people and programs write them: {@code 2024-01-01T10:00:00.5Z}, with a space instead
- * of the {@code T}, without seconds, or the date alone. Numbers may lack their leading zeros and
- * have blanks before them. The offset may lack its colon and its minutes, stand behind blanks and
- * be {@code UTC}; without one it is UTC. Second 60, which a minute may have, is the first of the
- * next minute. Inside the server a moment is the number of microseconds since 1970 UTC.
+ * Parses datetimes leniently into epoch microseconds. Accepts {@code 2024-01-01T10:00:00.5Z}, a
+ * space instead of the {@code T}, no seconds, or only the date. Numbers may omit leading zeros and
+ * follow blanks. The offset may omit its colon and minutes, follow blanks or be {@code UTC}, which
+ * is the default. A leap second rolls over to the next minute.
  */
 public final class Datetimes {
   private static final long MICROS_PER_SECOND = 1_000_000;
 
-  /** Farther from now than any calendar goes, and still within 64 bits of microseconds. */
+  /** Largest accepted year, which still fits in 64 bits of microseconds. */
   private static final int MAX_YEAR = 262_142;
 
   private Datetimes() {}
 
-  /** Microseconds since 1970 UTC, finer digits cut off; empty where the text is no moment. */
+  /** Returns epoch microseconds, truncating finer digits, or empty if the text is invalid. */
   public static OptionalLong parseMicros(String text) {
     return new Scanner(text).moment();
   }
 
-  /** One pass over a text; a field that cannot be read makes {@link #failed} true for good. */
+  /** A single-pass parser. Any unreadable field sets {@link #failed} permanently. */
   private static final class Scanner {
     private final String text;
     private int at;
@@ -64,7 +63,7 @@ public final class Datetimes {
       }
     }
 
-    /** Only behind a sign may it have more than four digits. */
+    /** Reads the year, which may exceed four digits only if it is signed. */
     private int year() {
       blanks();
       boolean negative = take('-');
@@ -92,7 +91,7 @@ public final class Datetimes {
       }
       int hours = pair(23);
       while (take(':') || blanks()) {
-        // Any of them may stand between hours and minutes.
+        // Skip any colons and blanks between hours and minutes.
       }
       int minutes = at < text.length() ? pair(59) : 0;
       return sign * (hours * 3600 + minutes * 60);
@@ -108,7 +107,7 @@ public final class Datetimes {
       return micros;
     }
 
-    /** Exactly two digits. */
+    /** Reads exactly two digits. */
     private int pair(int max) {
       int start = at;
       int value = digits(2);
@@ -116,7 +115,7 @@ public final class Datetimes {
       return value;
     }
 
-    /** One or two digits. */
+    /** Reads one or two digits. */
     private int number(int max) {
       blanks();
       int value = digits(2);
@@ -124,7 +123,7 @@ public final class Datetimes {
       return value;
     }
 
-    /** At least one digit. */
+    /** Reads from one to {@code most} digits. */
     private int digits(int most) {
       int value = 0;
       int start = at;
@@ -139,7 +138,7 @@ public final class Datetimes {
       return at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9';
     }
 
-    /** Steps over blanks; whether there were any. */
+    /** Skips blanks and returns true if there were any. */
     private boolean blanks() {
       int start = at;
       while (at < text.length()

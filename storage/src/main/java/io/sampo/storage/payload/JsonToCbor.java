@@ -8,18 +8,18 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;
 
-/** One pass of a parser over an object, token by token into a {@link CborWriter}. */
+/** Streams one JSON object from a parser into a {@link CborWriter}. */
 final class JsonToCbor {
-  /** Up to this many names of an object are compared by their hashes, one by one. */
+  /** Member count up to which duplicate names are detected by a linear scan of their hashes. */
   private static final int LINEAR_NAMES = 32;
 
   private final JsonParser parser;
   private final CborWriter writer = new CborWriter();
 
-  /** Hashes of the names seen, a stack over all open objects. */
+  /** Hashes of the member names seen, as a stack over all open objects. */
   private int[] nameHashes = new int[32];
 
-  /** Whether two names of an object may be the same. */
+  /** True if some object may have duplicate member names. */
   private boolean doubled;
 
   JsonToCbor(JsonParser parser) {
@@ -110,7 +110,7 @@ final class JsonToCbor {
     }
   }
 
-  /** {@code -0} has no integer; the reference keeps it as a float. */
+  /** Returns true for {@code -0}, which has no integer form. Qdrant stores it as a float. */
   static boolean isNegativeZero(JsonParser parser) throws IOException {
     return parser.getTextLength() > 1 && parser.getTextCharacters()[parser.getTextOffset()] == '-';
   }

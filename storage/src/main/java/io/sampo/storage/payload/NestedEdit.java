@@ -9,23 +9,23 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What an edit inside the values of a payload comes to as a change of whole top-level keys. The
- * edit depends on what was there, its outcome does not: it can be given to others.
+ * The result of a nested payload edit, expressed as whole top-level keys. Unlike the edit, it does
+ * not depend on the previous payload, so it can be replicated.
  *
- * @param set keys with their new values
- * @param removed keys that go
+ * @param set the keys to set, with their new values
+ * @param removed the keys to remove
  */
 public record NestedEdit(Payload set, List<String> removed) {
   public NestedEdit {
     removed = List.copyOf(removed);
   }
 
-  /** Of {@link PayloadEdit#set} at a key; nothing where the edit leaves the payload as it is. */
+  /** Resolves {@link PayloadEdit#set} at a nested key. The result is empty if nothing changes. */
   public static NestedEdit set(Payload payload, Payload changes, JsonPath key) {
     return of(payload, PayloadEdit.set(payload, changes, key), Set.of(key.root()), Set.of());
   }
 
-  /** Of {@link PayloadEdit#delete}; whole keys are removed also where they are not there. */
+  /** Resolves {@link PayloadEdit#delete}. Top-level keys are listed as removed even if absent. */
   public static NestedEdit delete(Payload payload, List<JsonPath> keys) {
     var roots = new LinkedHashSet<String>();
     var whole = new LinkedHashSet<String>();
@@ -57,7 +57,7 @@ public record NestedEdit(Payload set, List<String> removed) {
     return Arrays.equals(one, at, Cbor.skip(one, at), other, otherAt, Cbor.skip(other, otherAt));
   }
 
-  /** All keys that are written. */
+  /** Returns all keys that are set or removed. */
   public Set<String> names() {
     var names = new LinkedHashSet<>(removed);
     names.addAll(PayloadEdit.names(set));

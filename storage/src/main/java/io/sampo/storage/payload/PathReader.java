@@ -7,31 +7,31 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the values at a path in an encoded object: keys enter objects only, {@code [i]} and {@code
- * []} arrays only. Immutable.
+ * Finds the values at a path in a CBOR object. Keys descend only into objects, and {@code [i]} and
+ * {@code []} only into arrays. Immutable.
  */
 public final class PathReader {
-  /** Looks at one value. */
+  /** Receives each value at the path. */
   @FunctionalInterface
   public interface Visitor {
-    /** Whether this value is enough and no other need be looked at. */
+    /** Visits one value. Returns true to stop the traversal. */
     boolean visit(byte[] bytes, int at);
   }
 
-  /** How a visit ended. */
+  /** The result of a traversal. */
   public enum Outcome {
     /** There is no value at the path. */
     NOTHING,
-    /** There were values, and the visitor wanted more. */
+    /** Values exist, and the visitor saw all of them without stopping. */
     SEEN,
-    /** The visitor had enough. */
+    /** The visitor stopped the traversal. */
     STOPPED
   }
 
-  /** A step's key in UTF-8; null for steps into arrays. */
+  /** The UTF-8 key of each step, or {@code null} for an array step. */
   private final byte[] @Nullable [] keys;
 
-  /** A step's index; -1 for all elements. */
+  /** The array index of each step, or -1 for all elements. */
   private final int[] indexes;
 
   public PathReader(JsonPath path) {
@@ -47,12 +47,12 @@ public final class PathReader {
     }
   }
 
-  /** Shows all values at the path inside the value at {@code at} to the visitor, in order. */
+  /** Visits, in order, all values at the path within the value at offset {@code at}. */
   public Outcome visit(byte[] bytes, int at, Visitor visitor) {
     return visit(bytes, at, 0, visitor);
   }
 
-  /** Where the only value of a path without {@code []} starts; -1 = there is none. */
+  /** Returns the offset of the value at a path without {@code []}, or -1. */
   public int first(byte[] bytes, int at) {
     for (int step = 0; step < keys.length && at >= 0; step++) {
       at = descend(bytes, at, step);
@@ -73,7 +73,7 @@ public final class PathReader {
     return visitor.visit(bytes, at) ? Outcome.STOPPED : Outcome.SEEN;
   }
 
-  /** One step to one value; -1 = there is none. */
+  /** Follows one step and returns the offset of the value, or -1. */
   private int descend(byte[] bytes, int at, int step) {
     byte[] key = keys[step];
     if (key != null) {
@@ -99,7 +99,7 @@ public final class PathReader {
     return outcome;
   }
 
-  /** Where the value of a member starts; -1 = there is none. */
+  /** Returns the offset of a member's value, or -1. */
   private static int member(byte[] bytes, int map, byte[] key) {
     int count = Cbor.count(bytes, map);
     int at = Cbor.content(bytes, map);

@@ -12,16 +12,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of a payload; each gives a new one. Overwriting needs no method: the new payload is
- * stored as it is, nulls included.
+ * Payload edits, each of which returns a new payload. Overwriting needs no method: the new payload
+ * is stored unchanged, including nulls.
  */
 public final class PayloadEdit {
   private PayloadEdit() {}
 
   /**
-   * Merges the changes into the payload, or into the object at {@code key}: members replace whole
-   * members of the same name, and null removes them. What is in the way of the key is replaced;
-   * elements of arrays are never made.
+   * Merges the changes into the payload, or into the object at {@code key}. A member replaces the
+   * one of the same name, and null removes it. Values of the wrong type along the key are replaced;
+   * array elements are never created.
    */
   public static Payload set(Payload payload, Payload changes, @Nullable JsonPath key) {
     return new PayloadMerge(payload, changes, key == null ? List.of() : key.steps()).result();
@@ -55,14 +55,14 @@ public final class PayloadEdit {
     return 1 + deepest;
   }
 
-  /** Removes the values at the paths; single elements of arrays stay. */
+  /** Removes the values at the paths. A path that ends in an array index removes nothing. */
   public static Payload delete(Payload payload, List<JsonPath> keys) {
     return PayloadRemoval.apply(payload, keys);
   }
 
   /**
-   * The payload with members of another one in the place of its own: those that {@code taken} says
-   * are as they are in {@code other}, there or not. Values are copied as they are encoded.
+   * Returns the payload with each top-level key that {@code taken} accepts replaced by its value in
+   * {@code other}, or removed if absent there. Values are copied without decoding.
    */
   public static Payload join(Payload payload, Payload other, Predicate<String> taken) {
     var bytes = payload.cbor();
@@ -95,7 +95,7 @@ public final class PayloadEdit {
     return writer.toPayload();
   }
 
-  /** Where the values of the accepted members begin. */
+  /** Returns the value offsets of the accepted top-level members. */
   static Map<String, Integer> valuesByName(Payload payload, Predicate<String> accepted) {
     var bytes = payload.cbor();
     var values = new LinkedHashMap<String, Integer>();
@@ -112,7 +112,7 @@ public final class PayloadEdit {
     return values;
   }
 
-  /** The names of the top-level members. */
+  /** Returns the names of the top-level members. */
   public static Set<String> names(Payload payload) {
     return valuesByName(payload, _ -> true).keySet();
   }

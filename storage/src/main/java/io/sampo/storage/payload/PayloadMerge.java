@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One {@link PayloadEdit#set}. Copies everything beside the path as it is encoded, so it recurses
- * only as deep as the path, however deep the payload is.
+ * Implements one {@link PayloadEdit#set}. Values off the path are copied without decoding, so
+ * recursion is only as deep as the path.
  */
 final class PayloadMerge {
-  /** A path with {@code []} copies the changes into every element, which multiplies their size. */
+  /**
+   * Limit on the growth caused by a path with {@code []}, which copies the changes into every
+   * element.
+   */
   private static final int MAX_REPEATED_BYTES = 16 << 20;
 
   private static final int ABSENT = -1;
@@ -42,7 +45,9 @@ final class PayloadMerge {
     return writer.toPayload();
   }
 
-  /** Writes what becomes of the value at that offset, to which so many steps have led. */
+  /**
+   * Writes the edited version of the value at offset {@code at}, reached after {@code step} steps.
+   */
   private void write(int at, int step) {
     if (writer.size() > maxBytes) {
       throw new RefusedException(

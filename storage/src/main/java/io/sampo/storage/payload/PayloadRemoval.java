@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The paths of one {@link PayloadEdit#delete}, as a tree. Copies everything beside the paths as it
- * is encoded, so it recurses only as deep as they are.
+ * Implements one {@link PayloadEdit#delete} with a trie of the paths. Values off the paths are
+ * copied without decoding, so recursion is only as deep as the paths.
  */
 final class PayloadRemoval {
   private final Map<Step, PayloadRemoval> below = new HashMap<>();
 
-  /** Whether a path ends here. */
+  /** True if a path ends at this node. */
   private boolean removes;
 
   private PayloadRemoval() {}
@@ -34,7 +34,7 @@ final class PayloadRemoval {
     return writer.toPayload();
   }
 
-  /** Writes what the nodes, whose paths all lead to this value, leave of it. */
+  /** Copies the value without the parts that the given trie nodes remove. */
   private static void write(byte[] bytes, int at, List<PayloadRemoval> nodes, CborWriter writer) {
     boolean isArray = Cbor.isArray(bytes, at);
     if (nodes.isEmpty() || !(isArray || Cbor.isMap(bytes, at))) {

@@ -11,15 +11,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A selection of payload parts, made ready once for many payloads. The payload is walked top-down;
- * an array extends the path of its elements by {@code []}, so a pattern with a number matches no
- * element. Copies encoded parts as they are. Immutable.
+ * A compiled payload selector, reusable for many payloads. It walks a payload top-down and copies
+ * parts without decoding. Array elements match only {@code []}, never a numeric index. Immutable.
  */
 public final class PayloadSelect {
   private final PayloadSelector selector;
   private final List<Pattern> patterns;
 
-  /** The steps of a path that are not yet walked, and the name of the first if it is a key. */
+  /** The remaining steps of a path, with the UTF-8 name of the first if it is a key. */
   private record Pattern(List<Step> steps, byte @Nullable [] name) {
     Pattern(List<Step> steps) {
       this(
@@ -55,12 +54,12 @@ public final class PayloadSelect {
     };
   }
 
-  /** Whether payloads are not answered at all and need not be fetched. */
+  /** Returns true if no payload is selected, so none needs to be loaded. */
   public boolean isNone() {
     return selector instanceof PayloadSelector.None;
   }
 
-  /** The selected part; {@code null} = payloads are not answered. */
+  /** Returns the selected part, or {@code null} if no payload is selected. */
   public @Nullable Payload apply(Payload payload) {
     return switch (selector) {
       case PayloadSelector.All _ -> payload;
@@ -80,7 +79,9 @@ public final class PayloadSelect {
     return writer.toPayload();
   }
 
-  /** Writes what the patterns, which agree with the way to here, keep of the value. */
+  /**
+   * Writes the parts of the value that the patterns include. Returns the offset after the value.
+   */
   private static int include(byte[] bytes, int at, List<Pattern> patterns, CborWriter writer) {
     boolean isArray = Cbor.isArray(bytes, at);
     if ((!isArray && !Cbor.isMap(bytes, at)) || patterns.stream().anyMatch(Pattern::isWalked)) {
@@ -103,7 +104,7 @@ public final class PayloadSelect {
     return next;
   }
 
-  /** Writes what the patterns, which agree with the way to here, leave of the value. */
+  /** Writes the value without the parts that the patterns exclude. Returns the offset after it. */
   private static int exclude(byte[] bytes, int at, List<Pattern> patterns, CborWriter writer) {
     boolean isArray = Cbor.isArray(bytes, at);
     if ((!isArray && !Cbor.isMap(bytes, at)) || patterns.isEmpty()) {

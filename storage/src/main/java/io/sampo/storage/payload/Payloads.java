@@ -25,26 +25,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Payloads from and to JSON and Java values. The Java values of JSON are {@code null}, {@link
- * Boolean}, {@link Long}, {@link BigInteger} (only above {@code Long.MAX_VALUE}, up to 64 unsigned
- * bits), {@link Double}, {@link String}, {@link List} and {@link Map}; integers beyond 64 bits
- * become doubles, of members with the same name the last wins.
+ * Converts payloads to and from JSON and Java values. JSON maps to {@code null}, {@link Boolean},
+ * {@link Long}, {@link BigInteger} (only above {@code Long.MAX_VALUE}, up to 64 unsigned bits),
+ * {@link Double}, {@link String}, {@link List} and {@link Map}. Larger integers become doubles, and
+ * the last duplicate member wins.
  */
 public final class Payloads {
   /**
-   * How deep a request may nest objects and arrays. Stored payloads can be thousands of levels
-   * deep, as earlier builds did not limit the key of an edit: code that reads them must not
-   * recurse.
+   * Maximum nesting depth of a request. Payloads stored by older releases can be thousands of
+   * levels deep, so code that reads them must not recurse.
    */
   public static final int MAX_DEPTH = 128;
 
-  /** Digits of a number that are worth reading: past 10^308 it is out of range anyway. */
+  /** Maximum length of a JSON number. Values above 10^308 are out of range anyway. */
   private static final int MAX_NUMBER_CHARS = 10_000;
 
   /**
-   * Parsers and generators for JSON from and to clients: fast numbers, names not interned (clients
-   * choose them), strings and names of any length, whole characters outside the basic plane, and
-   * the reference's depth of nesting.
+   * The JSON factory for client traffic: fast numbers, no interning of client-chosen names,
+   * unlimited string and name length, UTF-8 for supplementary characters, and Qdrant's nesting
+   * limit.
    */
   public static final JsonFactory JSON =
       JsonFactory.builder()
@@ -68,10 +67,10 @@ public final class Payloads {
   private Payloads() {}
 
   /**
-   * The object at which the parser stands ({@code START_OBJECT}), leaving it at its end. Nothing
-   * but the bytes of the payload is built.
+   * Reads the object at the parser's {@code START_OBJECT} directly into a payload, and leaves the
+   * parser at its end.
    *
-   * @throws JsonParseException for a float out of range and half a surrogate pair
+   * @throws JsonParseException for an out-of-range float or a lone surrogate
    */
   public static Payload fromJson(JsonParser parser) throws IOException {
     if (!parser.hasToken(JsonToken.START_OBJECT)) {
@@ -85,7 +84,7 @@ public final class Payloads {
     copy(new CborReader(payload), generator, generator instanceof UTF8JsonGenerator);
   }
 
-  /** The value at the cursor as JSON text; moves the cursor behind it. */
+  /** Returns the value at the cursor as JSON text, and advances the cursor. */
   public static String toJsonText(CborReader from) {
     var text = new StringWriter();
     try (var generator = JSON.createGenerator(text)) {
@@ -96,7 +95,7 @@ public final class Payloads {
     return text.toString();
   }
 
-  /** A payload of Java values. */
+  /** Encodes Java values as a payload. */
   public static Payload encode(Map<String, @Nullable Object> values) {
     if (values.isEmpty()) {
       return Payload.EMPTY;
@@ -106,12 +105,12 @@ public final class Payloads {
     return writer.toPayload();
   }
 
-  /** The members of a payload, in a map of the caller's own. */
+  /** Decodes a payload into a new map. */
   public static Map<String, @Nullable Object> decode(Payload payload) {
     return new CborReader(payload).map();
   }
 
-  /** The value at which the parser stands, leaving it at its end. */
+  /** Reads the parser's current value as a Java object, and leaves the parser at its end. */
   public static @Nullable Object valueFromJson(JsonParser parser) throws IOException {
     return switch (parser.currentToken()) {
       case VALUE_NULL -> null;
@@ -186,7 +185,7 @@ public final class Payloads {
   }
 
   private static void copy(CborReader from, JsonGenerator to, boolean utf8) throws IOException {
-    var outer = new int[8]; // what is left of each enclosing container
+    var outer = new int[8]; // remaining values of each enclosing container
     int depth = 0;
     int left = copyHead(from, to, utf8);
     while (left >= 0) {
@@ -218,7 +217,7 @@ public final class Payloads {
 
   private static void copyName(String name, JsonGenerator to, boolean utf8) throws IOException {
     if (utf8) {
-      // Written as a plain string, a name outside the basic plane comes out as two halves.
+      // As a plain string, a supplementary character in a name would be written as two surrogates.
       to.writeFieldName(new SerializedString(name));
     } else {
       to.writeFieldName(name);

@@ -7,7 +7,7 @@ import io.sampo.storage.model.GeoPoint;
 import io.sampo.storage.model.JsonPath;
 import java.util.List;
 
-/** Places, {@code {"lon", "lat"}} in degrees, and where they lie; every boundary is outside. */
+/** Geo predicates on {@code {"lon", "lat"}} points in degrees. Boundaries count as outside. */
 public final class Places {
   /** Mean radius of the Earth in metres. */
   private static final double EARTH_RADIUS_METRES = 6_371_008.8;
@@ -19,7 +19,7 @@ public final class Places {
 
   private Places() {}
 
-  /** A test of a place in degrees. */
+  /** A predicate on a geo point in degrees. */
   @FunctionalInterface
   public interface PlaceTest {
     boolean test(double lon, double lat);
@@ -40,20 +40,19 @@ public final class Places {
   public static PlaceTest radius(GeoRadius radius) {
     var center = radius.center();
     double metres = radius.radiusMetres();
-    // Nothing nearer than this in latitude alone can be within the circle: spares most of the
-    // sines.
+    // Points outside this latitude band cannot be in the circle, which saves most trigonometry.
     double band = Math.toDegrees(metres / EARTH_RADIUS_METRES) * (1 + 1e-9);
     return (lon, lat) ->
         Math.abs(lat - center.lat()) <= band
             && metres(center.lon(), center.lat(), lon, lat) < metres;
   }
 
-  /** Whether one test against the polygon costs more than reading a payload. */
+  /** Returns true if testing a point against the polygon costs more than reading a payload. */
   public static boolean isLarge(GeoPolygon polygon) {
     return polygon.vertices() > MAX_SMALL_POLYGON_VERTICES;
   }
 
-  /** The smallest box that contains the polygon. */
+  /** Returns the bounding box of the polygon. */
   public static GeoBoundingBox bounds(GeoPolygon polygon) {
     var lons = polygon.exterior().stream().mapToDouble(GeoPoint::lon).summaryStatistics();
     var lats = polygon.exterior().stream().mapToDouble(GeoPoint::lat).summaryStatistics();
@@ -77,7 +76,7 @@ public final class Places {
     };
   }
 
-  /** Great-circle distance in metres (haversine). */
+  /** Returns the great-circle distance in metres (haversine). */
   public static double metres(double lon1, double lat1, double lon2, double lat2) {
     double dLat = Math.toRadians(lat2 - lat1);
     double dLon = Math.toRadians(lon2 - lon1);
@@ -89,7 +88,7 @@ public final class Places {
     return 2 * EARTH_RADIUS_METRES * Math.asin(Math.min(1, Math.sqrt(a)));
   }
 
-  /** Whether the value is a place that passes; places out of range are none. */
+  /** Returns true if the value is a valid geo point that passes the test. */
   public static boolean test(byte[] bytes, int at, PlaceTest test) {
     if (!Cbor.isMap(bytes, at)) {
       return false;
@@ -110,7 +109,7 @@ public final class Places {
     OUTSIDE
   }
 
-  /** A closed line in the plane of degrees. */
+  /** A closed polygon ring, treated as planar in degrees. */
   private static final class Ring {
     private final double[] lons;
     private final double[] lats;
@@ -120,7 +119,7 @@ public final class Places {
       lats = points.stream().mapToDouble(GeoPoint::lat).toArray();
     }
 
-    /** By the number of edges that a ray to the east crosses. */
+    /** Locates a point by ray casting: counts the edges that a ray to the east crosses. */
     Side side(double lon, double lat) {
       boolean inside = false;
       for (int i = 1; i < lons.length; i++) {

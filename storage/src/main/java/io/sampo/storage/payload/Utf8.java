@@ -8,19 +8,19 @@ import java.util.Arrays;
 import java.util.OptionalInt;
 
 /**
- * Texts that users bring, as UTF-8. Editors and shells also write UTF-16 and UTF-32, and marks of
- * the byte order before each of them. What has no mark shows what it is by its zero bytes, since
- * JSON and YAML begin with a character of ASCII.
+ * Normalizes user-supplied text to UTF-8. Editors and shells also write UTF-16 and UTF-32, with or
+ * without a byte order mark. Without one, zero bytes reveal the encoding, since JSON and YAML start
+ * with ASCII.
  */
 public final class Utf8 {
   private Utf8() {}
 
-  /** True if the text begins with two ASCII characters, so that {@link #of} does not copy it. */
+  /** Returns true if the text starts with two ASCII characters, so {@link #of} will not copy it. */
   public static boolean isPlain(byte[] text) {
     return text.length > 1 && text[0] > 0 && text[1] > 0;
   }
 
-  /** The text without a mark; the array itself where it is that already, and of no other form. */
+  /** Returns the text as UTF-8 without a byte order mark, or the same array if it already is. */
   public static byte[] of(byte[] text) {
     int a = at(text, 0);
     int b = at(text, 1);
@@ -53,11 +53,12 @@ public final class Utf8 {
     return text;
   }
 
-  /** The line, from 1, of the first byte that no UTF-8 has there; empty where all is well. */
+  /** Returns the 1-based line of the first invalid UTF-8 byte, or empty if the text is valid. */
   public static OptionalInt brokenLine(byte[] text) {
     var in = ByteBuffer.wrap(text);
     var out = CharBuffer.allocate(1 << 12);
-    var decoder = StandardCharsets.UTF_8.newDecoder(); // stops at what is malformed
+    // reports malformed input instead of replacing it
+    var decoder = StandardCharsets.UTF_8.newDecoder();
     for (var result = decoder.decode(in, out, true); ; result = decoder.decode(in, out, true)) {
       if (result.isError()) {
         int line = 1;

@@ -1,7 +1,6 @@
 /**
- * Payloads: their encoding, conversion from and to JSON, reading by path, edits, selection and the
- * text forms of moments. Works on values and bytes; must not know filters, indexes, segments, files
- * or wire formats other than JSON.
+ * Payloads: CBOR encoding, JSON conversion, path lookup, edits, selection and datetime parsing.
+ * Must not depend on filters, indexes, segments, files or wire formats other than JSON.
  */
 @NullMarked
 package io.sampo.storage.payload;

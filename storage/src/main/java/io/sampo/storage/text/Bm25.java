@@ -10,12 +10,12 @@ import org.apache.lucene.util.StringHelper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sparse vectors of texts, whose dot product ranks documents as BM25 does, once terms are weighted
- * by how rare they are. Immutable; any thread.
+ * Embeds texts as sparse vectors whose dot product is the BM25 score, once IDF is applied.
+ * Immutable.
  *
- * @param k how soon more of a term counts less
- * @param b how much long documents are held against them, 0 to 1
- * @param usualLength of a document, in tokens
+ * @param k term frequency saturation (k1)
+ * @param b document length normalization, 0 to 1
+ * @param usualLength the average document length in tokens
  */
 public record Bm25(TextAnalysis analysis, double k, double b, double usualLength) {
   public Bm25 {
@@ -32,7 +32,7 @@ public record Bm25(TextAnalysis analysis, double k, double b, double usualLength
     }
   }
 
-  /** Weights of the terms of a document. */
+  /** Returns a document's vector of BM25 term weights. */
   public VectorValue.Sparse document(String text) {
     var counts = new TreeMap<Integer, Integer>(Integer::compareUnsigned);
     analysis.document(text, (token, _) -> counts.merge(number(token), 1, Integer::sum));
@@ -41,7 +41,7 @@ public record Bm25(TextAnalysis analysis, double k, double b, double usualLength
     return vector(counts, count -> count * (k + 1) / (count + norm));
   }
 
-  /** The terms that are looked for, each once. */
+  /** Returns a query's vector, with weight 1 for each distinct term. */
   public VectorValue.Sparse query(String text) {
     var terms = new TreeMap<Integer, Integer>(Integer::compareUnsigned);
     analysis.query(text).forEach(token -> terms.put(number(token), 1));
@@ -63,13 +63,13 @@ public record Bm25(TextAnalysis analysis, double k, double b, double usualLength
     return new VectorValue.Sparse(indices, values);
   }
 
-  /** The number by which clients know a token, too. */
+  /** Returns a token's sparse dimension: its MurmurHash3, which clients compute too. */
   private static int number(String token) {
     byte[] utf8 = token.getBytes(StandardCharsets.UTF_8);
     return Math.abs(StringHelper.murmurhash3_x86_32(utf8, 0, utf8.length, 0));
   }
 
-  /** As options say; those that are missing have their usual values. */
+  /** Creates a model from client options, with defaults for missing ones. */
   public static Bm25 of(Map<String, @Nullable Object> options) {
     return new Bm25Options(options).read();
   }

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a client may say of BM25, as plain values of JSON. */
+/** Parses a client's BM25 options from their JSON values. */
 record Bm25Options(Map<String, @Nullable Object> options) {
   private static final String ENGLISH = "english";
   private static final String SNOWBALL = "snowball";
@@ -35,7 +35,7 @@ record Bm25Options(Map<String, @Nullable Object> options) {
         new TextAnalysis(params), number("k", 1.2), number("b", 0.75), number("avg_len", 256));
   }
 
-  /** One that is not known has neither stopwords nor a stemmer. */
+  /** Returns the language, English by default. An unknown one has no stopwords or stemmer. */
   private String language() {
     var name = option("language", String.class);
     return name == null ? ENGLISH : name.toLowerCase(Locale.ROOT);

@@ -4,15 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Words of program code: identifiers in their parts, so that all styles of naming find each other.
+ * The {@code code} tokenizer. It splits identifiers into parts, so that camelCase and snake_case
+ * spellings match each other.
  */
 final class CodeWords {
   private CodeWords() {}
 
-  /** Told the words of a document. */
+  /** Receives the tokens of a document. */
   interface Document {
     /**
-     * @param isPart {@code false} for all parts of a word in camel case together
+     * Receives one token.
+     *
+     * @param isPart false for the whole camelCase word, which is emitted after its parts
      */
     void take(String word, boolean isPart);
   }
@@ -37,7 +40,7 @@ final class CodeWords {
                     }));
   }
 
-  /** Runs of letters, digits and underscores. */
+  /** Emits each run of letters, digits and underscores. */
   private static void identifiers(String text, Words.Sink identifiers) {
     int start = -1;
     for (int at = 0; at <= text.length(); ) {
@@ -52,7 +55,7 @@ final class CodeWords {
     }
   }
 
-  /** What lies between underscores; a number keeps together whatever is in it. */
+  /** Splits an identifier at underscores. A number stays whole, without its underscores. */
   private static List<String> words(String identifier) {
     if (Character.isDigit(identifier.codePointAt(0))) {
       return List.of(identifier.replace("_", ""));
@@ -66,7 +69,7 @@ final class CodeWords {
     return words;
   }
 
-  /** Cut before capitals that begin a part: {@code XMLHttpRequest2} is XML, Http, Request2. */
+  /** Splits camelCase: {@code XMLHttpRequest2} becomes XML, Http, Request2. */
   private static List<String> parts(String word) {
     if (Character.isDigit(word.codePointAt(0))) {
       return List.of(word);

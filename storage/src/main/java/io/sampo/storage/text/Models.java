@@ -8,23 +8,26 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The models that clients may name in place of a vector: BM25 is the one that works here. */
+/**
+ * Inference for clients that send a model name and input instead of a vector. Only BM25 is
+ * supported.
+ */
 public final class Models {
   private static final Set<String> BM25 = Set.of("bm25", "qdrant/bm25");
 
   private Models() {}
 
-  /** What the vector is for. */
+  /** Whether the input is embedded as a document or as a query. */
   public enum Use {
     POINT,
     QUERY
   }
 
   /**
-   * The vector of something.
+   * Computes the vector of an input.
    *
-   * @param text {@code null} if it is no text
-   * @throws RefusedException for other models and wrong options
+   * @param text the input, or {@code null} if it is not text
+   * @throws RefusedException for unsupported models and invalid options
    */
   public static VectorValue infer(
       String model, @Nullable String text, Map<String, @Nullable Object> options, Use use) {

@@ -11,7 +11,9 @@ import java.text.Normalizer;
  * WordNormalizer}. As in Qdrant, a word without any letter is not a token.
  */
 final class Multilingual {
-  /** To be raised whenever a text gets other tokens, so that stored indexes are rebuilt. */
+  /**
+   * Tokenizer version. Increment it whenever the tokens change, so that stored indexes are rebuilt.
+   */
   static final int VERSION = 2;
 
   private static final int ZERO_WIDTH_JOINER = 0x200D;
@@ -48,7 +50,7 @@ final class Multilingual {
     cutRun(text.substring(start), script, words);
   }
 
-  /** Letters, digits, marks, and symbols that stand for letters, such as the numero sign. */
+  /** Returns true for letters, digits, marks, and letter-like symbols such as the numero sign. */
   private static boolean isPart(int character) {
     return Words.isPart(character)
         || switch (Character.getType(character)) {
@@ -59,7 +61,9 @@ final class Multilingual {
         };
   }
 
-  /** {@code COMMON} for characters that continue a word of any script; kana count as Han. */
+  /**
+   * Returns a character's script, or {@code COMMON} if it continues any word. Kana count as Han.
+   */
   private static int script(int character) {
     int script = UScript.getScript(character);
     return switch (script) {

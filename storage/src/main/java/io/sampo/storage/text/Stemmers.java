@@ -24,7 +24,7 @@ import org.tartarus.snowball.ext.SwedishStemmer;
 import org.tartarus.snowball.ext.TamilStemmer;
 import org.tartarus.snowball.ext.TurkishStemmer;
 
-/** Snowball's stemmers by the English name of their language. Each made one serves one thread. */
+/** The Snowball stemmers by English language name. A stemmer instance is not thread-safe. */
 final class Stemmers {
   private static final Map<String, Supplier<SnowballStemmer>> MAKERS =
       Map.ofEntries(
@@ -50,7 +50,7 @@ final class Stemmers {
 
   private Stemmers() {}
 
-  /** Empty for a language without a stemmer. */
+  /** Returns a stemmer factory, or empty if the language has none. */
   static Optional<Supplier<SnowballStemmer>> of(String language) {
     return Optional.ofNullable(MAKERS.get(language));
   }

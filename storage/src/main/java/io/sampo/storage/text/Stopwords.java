@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Words that say little, by the English name of their language; read when first asked for. */
+/** The stopword lists by English language name, loaded on first use. */
 final class Stopwords {
   private static final String FILE = "stopwords.txt";
 
@@ -22,7 +22,7 @@ final class Stopwords {
     private static final Map<String, Set<String>> WORDS = read();
   }
 
-  /** Empty for a language without a list. */
+  /** Returns a language's stopwords, or an empty set if it has no list. */
   static Set<String> of(String language) {
     return Holder.WORDS.getOrDefault(language, Set.of());
   }

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 import org.tartarus.snowball.SnowballStemmer;
 
 /**
- * The way from text to tokens: cut, fold, lower, leave out stopwords, stem, look at the length.
- * Documents and queries go the same way, but some tokenizers give documents more tokens. Immutable;
- * any thread.
+ * The text analyzer: tokenizes, folds to ASCII, lowercases, removes stopwords, stems and filters by
+ * length. Documents and queries share the pipeline, but some tokenizers emit extra tokens for
+ * documents. Immutable.
  */
 public final class TextAnalysis {
   /**
-   * In characters. A word has as many beginnings, which together take memory by the square of this:
-   * all those of 100,000 characters without a blank would be gigabytes.
+   * Maximum prefix length in characters. A word's prefixes take quadratic memory: gigabytes for
+   * 100,000 characters.
    */
   static final int LONGEST_PREFIX = 256;
 
@@ -49,8 +49,8 @@ public final class TextAnalysis {
   }
 
   /**
-   * Identifies the tokens that these parameters give in this build. A stored index with another
-   * fingerprint has to be rebuilt.
+   * Returns an identifier of the tokens that these parameters produce in this release. A stored
+   * index with another fingerprint must be rebuilt.
    */
   public static String fingerprint(TextParams params) {
     return params.tokenizer() == Tokenizer.MULTILINGUAL
@@ -58,10 +58,12 @@ public final class TextAnalysis {
         : params.toString();
   }
 
-  /** Told the tokens of a document. */
+  /** Receives the tokens of a document. */
   public interface Document {
     /**
-     * @param hasPlace whether phrases go by it
+     * Receives one token.
+     *
+     * @param hasPlace true if the token has a position for phrase matching
      */
     void take(String token, boolean hasPlace);
   }
@@ -72,7 +74,7 @@ public final class TextAnalysis {
         : Stemmers.of(stemmer.language()).orElse(null);
   }
 
-  /** The tokens of a text that is to be found, in order. */
+  /** Emits the tokens of a document, in order. */
   public void document(String text, Document tokens) {
     var chain = new Chain();
     switch (tokenizer) {
@@ -84,7 +86,7 @@ public final class TextAnalysis {
     }
   }
 
-  /** The tokens that a text asks for, in order. */
+  /** Returns the tokens of a query, in order. */
   public List<String> query(String text) {
     var tokens = new ArrayList<String>();
     var chain = new Chain();
@@ -96,7 +98,10 @@ public final class TextAnalysis {
     return tokens;
   }
 
-  /** The tokens that texts are ranked by: of code also joined words, so that equal names win. */
+  /**
+   * Returns the query tokens for BM25. The code tokenizer adds whole identifiers to favor exact
+   * names.
+   */
   public List<String> ranked(String text) {
     if (tokenizer != Tokenizer.CODE) {
       return query(text);
@@ -120,7 +125,7 @@ public final class TextAnalysis {
     }
   }
 
-  /** Every beginning of a word, from the shortest length to the longest. */
+  /** Emits each prefix of a word within the token length limits. */
   private void prefixes(String word, Chain chain, Document tokens) {
     chain.passWhole(
         word,
@@ -135,7 +140,10 @@ public final class TextAnalysis {
         });
   }
 
-  /** A word of a query is looked for as far as prefixes go; stopwords may begin another word. */
+  /**
+   * Adds a query word, truncated to the longest prefix. Stopwords stay, as they may start another
+   * word.
+   */
   private void addPrefix(String word, List<String> tokens) {
     var whole = lowered(folded(word));
     int length = whole.codePointCount(0, whole.length());
@@ -161,11 +169,11 @@ public final class TextAnalysis {
     return lowers ? word.toLowerCase(Locale.ROOT) : word;
   }
 
-  /** What words go through behind the tokenizer. One thread. */
+  /** The token filters that follow the tokenizer. Not thread-safe. */
   private final class Chain {
     private final @Nullable SnowballStemmer stemming = stemmer == null ? null : stemmer.get();
 
-    /** Passes a word on as a token, if it is one. */
+    /** Runs a word through the filters and emits it unless they drop it. */
     void pass(String word, Words.Sink tokens) {
       passWhole(
           word,

@@ -12,9 +12,10 @@ final class WordNormalizer {
   private WordNormalizer() {}
 
   /**
-   * The normal form of a word, in lower case whatever the {@code lowercase} option says.
+   * Returns the normal form of a word, always in lower case regardless of the {@code lowercase}
+   * option.
    *
-   * @param script of the word, a {@link UScript} code
+   * @param script the word's {@link UScript} code
    */
   static String normalize(String word, int script) {
     if (word.chars().allMatch(character -> character < 0x80)) {
@@ -32,7 +33,9 @@ final class WordNormalizer {
     return normal.toString();
   }
 
-  /** In other scripts a mark makes a different letter or syllable, as in Cyrillic and Hindi. */
+  /**
+   * Returns true if the script's marks can be dropped. In Cyrillic or Hindi they change the letter.
+   */
   private static boolean hasOptionalMarks(int script) {
     return switch (script) {
       case UScript.COMMON,

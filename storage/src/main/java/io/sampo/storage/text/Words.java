@@ -2,18 +2,18 @@ package io.sampo.storage.text;
 
 import java.util.regex.Pattern;
 
-/** The plain ways to cut a text. */
+/** The {@code word} and {@code whitespace} tokenizers. */
 final class Words {
   private static final Pattern BLANKS = Pattern.compile("\\p{IsWhite_Space}+");
 
   private Words() {}
 
-  /** Told the words, one after the other. */
+  /** Receives the words of a text in order. */
   interface Sink {
     void take(String word);
   }
 
-  /** Whether a character belongs to a word, whatever the script. */
+  /** Returns true if a character is a letter or digit in any script. */
   static boolean isPart(int character) {
     return Character.isAlphabetic(character)
         || switch (Character.getType(character)) {
@@ -23,7 +23,7 @@ final class Words {
         };
   }
 
-  /** At every character that is neither letter nor digit. */
+  /** Splits at every character that is neither a letter nor a digit. */
   static void cut(String text, Sink words) {
     int start = -1;
     for (int at = 0; at < text.length(); ) {
@@ -41,7 +41,7 @@ final class Words {
     }
   }
 
-  /** At blanks of any kind. */
+  /** Splits at Unicode whitespace. */
   static void cutAtBlanks(String text, Sink words) {
     for (var word : BLANKS.split(text)) {
       if (!word.isEmpty()) {

@@ -1,7 +1,4 @@
-/**
- * How text becomes tokens: cut into words, folded, without stopwords, stemmed. The same way serves
- * text indexes and BM25.
- */
+/** Text analysis for text indexes and BM25: tokenizers, folding, stopwords and stemming. */
 @NullMarked
 package io.sampo.storage.text;
 
