@@ -18,19 +18,24 @@ import java.util.Optional;
  * removed.
  */
 final class ChangeLimits {
-  /** A command fits a frame between actor systems, with room for what stands around it. */
+  /** Maximum command size, so that it fits in a Pekko remoting frame with its envelope. */
   static final int LARGEST_COMMAND_BYTES = 900 << 10;
 
   private static final int LARGEST_PACKED_BYTES =
       RaftGroup.MAX_OPERATION_BYTES - LogCodec.ROUND_CHANGE_BYTES;
 
-  /** Repeated updates grow a collection's metadata, and each change contains all of it. */
+  /**
+   * Maximum uncompressed change size. Repeated updates grow a collection's metadata, and each
+   * change contains all of it.
+   */
   private static final int MAX_CHANGE_BYTES = 4 << 20;
 
-  /** Every peer holds all metadata on its heap; see {@link UserMetadataSize}. */
+  /** Limit on user metadata, which every peer holds on its heap; see {@link UserMetadataSize}. */
   private static final long MAX_USER_METADATA_BYTES = 32L << 20;
 
-  /** The catalog stores the latest errors, and an error may quote the request. */
+  /**
+   * Limit on error text, because the catalog stores recent errors and they may quote the request.
+   */
   private static final int MAX_ERROR_CHARS = 4096;
 
   private ChangeLimits() {}
@@ -44,7 +49,7 @@ final class ChangeLimits {
     return unreadableValues(command, json, readers);
   }
 
-  /** Why the log does not take what follows from the command. */
+  /** Returns the error if the command's resulting change must not enter the Raft log. */
   static Optional<Refusal> refusal(
       CatalogState state, CatalogCommand command, CatalogChange change, LogReaders readers) {
     var error = change.outcome().refusal();

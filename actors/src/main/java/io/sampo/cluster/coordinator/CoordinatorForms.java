@@ -10,13 +10,16 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.UUID;
 
-/** JSON of what peers and their coordinator tell each other; a later version only adds members. */
+/**
+ * The JSON codec for messages between peers and the coordinator. Newer releases may only add
+ * fields.
+ */
 final class CoordinatorForms {
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
   private CoordinatorForms() {}
 
-  /** A {@link CoordinatorRequest} as it travels. */
+  /** The wire format of a {@link CoordinatorRequest}. */
   record RequestForm(UUID id, CatalogCommand command, long origin, long deadlineMillis) {
     static RequestForm of(CoordinatorRequest request) {
       return new RequestForm(

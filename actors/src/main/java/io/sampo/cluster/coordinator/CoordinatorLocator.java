@@ -4,8 +4,8 @@ import io.sampo.cluster.coordinator.Coordinator.Answer;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The way to the coordinator, wherever it is now. */
+/** Sends requests to the coordinator, wherever it currently runs. */
 public interface CoordinatorLocator {
-  /** Asks it once; fails when no answer has come in that time. */
+  /** Sends a request once, and fails if no response arrives within the timeout. */
   CompletionStage<Answer> ask(CoordinatorRequest request, Duration limit);
 }

@@ -11,13 +11,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Asks the coordinator from inside the control cluster or, while this peer is on its way there or
- * its own way leads nowhere, through another peer that is in it: a peer that was just restarted can
- * change metadata as soon as it serves. A question that was not answered is asked the other way the
- * next time, which is safe because it keeps its id. Any thread.
+ * Reaches the coordinator directly through the control cluster, or else by relaying through a peer
+ * that is a member. A restarted peer can thus change metadata as soon as it serves. After a failure
+ * the next attempt takes the other route, which is safe because requests are deduplicated by id.
+ * Thread-safe.
  */
 public final class CoordinatorRelay implements CoordinatorLocator {
-  /** What others ask here is given up with their own patience. */
+  /** Timeout of a relayed request, equal to that of the sender's attempt. */
   private static final Duration LONGEST_PASSED_ON = Duration.ofMillis(400);
 
   private final PeerNetwork network;
@@ -38,11 +38,11 @@ public final class CoordinatorRelay implements CoordinatorLocator {
   }
 
   /**
-   * Begins to pass on what other peers ask.
+   * Creates the relay and starts relaying other peers' requests.
    *
-   * @param inside the way within the control cluster
-   * @param isIn whether this peer is a member of it
-   * @param through another peer that is, if one is known
+   * @param inside the direct route within the control cluster
+   * @param isIn true while this peer is a member of the control cluster
+   * @param through supplies the address of another member, if one is known
    */
   public static CoordinatorRelay start(
       PeerNetwork network,

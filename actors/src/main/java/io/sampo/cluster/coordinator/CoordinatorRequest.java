@@ -13,17 +13,17 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
- * What a peer wants the coordinator to do.
+ * A catalog command addressed to the coordinator.
  *
- * @param id chosen by who asks first, kept when it asks again
- * @param origin the peer on whose clock the deadline is
- * @param deadline until when it may be begun
+ * @param id an idempotency key, equal in all retries
+ * @param origin the peer whose clock defines the deadline
+ * @param deadline the latest time at which execution may start
  */
 public record CoordinatorRequest(UUID id, CatalogCommand command, PeerId origin, Instant deadline) {
 
   /**
-   * Asks an actor: the coordinator itself or one that passes it on. Fails when no answer has come
-   * in that time, also if the actor system ends meanwhile.
+   * Sends the request to the coordinator or its proxy. Fails after the timeout, even if the actor
+   * system terminates meanwhile.
    */
   public CompletionStage<Coordinator.Answer> ask(
       ActorRef<Coordinator.Command> coordinator, ActorSystem<?> system, Duration limit) {
@@ -35,7 +35,7 @@ public record CoordinatorRequest(UUID id, CatalogCommand command, PeerId origin,
               system.scheduler())
           .toCompletableFuture()
           .orTimeout(limit.toMillis() + 1, TimeUnit.MILLISECONDS);
-    } catch (IllegalStateException e) { // it has just ended
+    } catch (IllegalStateException e) { // the actor system has just terminated
       return CompletableFuture.failedFuture(e);
     }
   }

@@ -2,17 +2,16 @@ package io.sampo.cluster.coordinator;
 
 import java.util.Optional;
 
-/** What the peers that read the log understand of it. */
+/** Reports whether all peers can read log entries of a given protocol version. */
 @FunctionalInterface
 public interface LogReaders {
   /**
-   * A peer, and where it is, that understands less than that {@linkplain
-   * io.sampo.cluster.wire.Protocol version}, or has not said yet what it does; empty where all do.
-   * Any thread.
+   * Returns the id and address of a peer whose {@linkplain io.sampo.cluster.wire.Protocol version}
+   * is lower or not known yet, or empty if there is none. Thread-safe.
    */
   Optional<String> lacks(int protocol);
 
-  /** Nobody but this peer reads the log. */
+  /** Returns the check for a standalone node, which always passes. */
   static LogReaders alone() {
     return _ -> Optional.empty();
   }

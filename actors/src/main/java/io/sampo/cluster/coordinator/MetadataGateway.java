@@ -21,18 +21,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This peer's way to change the metadata. Waits for a leader, asks the coordinator again and again
- * with the same id until the deadline, and answers when the change is in this peer's own catalog.
- * Any thread.
+ * The entry point for metadata changes on this peer. It waits for a leader, retries the command
+ * under one id until the deadline, and completes once the local catalog has the change.
+ * Thread-safe.
  */
 public final class MetadataGateway {
-  /** What a caller gets who says nothing. */
+  /** The timeout for callers that specify none. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Several fit into the shortest time-out a client can ask for. */
+  /** Timeout of one attempt. Several fit into the shortest timeout that a client can set. */
   private static final Duration LONGEST_ASK = Duration.ofMillis(400);
 
-  /** Without it an actor that is gone would be asked a million times. */
+  /** The pause between attempts, which prevents a busy loop while the coordinator is down. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   private static final Duration LEADER_POLL = Duration.ofMillis(25);
@@ -69,11 +69,11 @@ public final class MetadataGateway {
   }
 
   /**
-   * Has the command done. Fails with a {@code RefusedException}: a time-out says whether the
-   * command can still take effect, which it can only while its outcome is unknown, and not for
-   * longer than a round of the log.
+   * Executes a catalog command, or fails with a {@code RefusedException}. A timeout error says
+   * whether the outcome is unknown, in which case the command may still commit within one Raft
+   * round.
    *
-   * @param timeout null = {@link #DEFAULT_TIMEOUT}
+   * @param timeout null means {@link #DEFAULT_TIMEOUT}
    */
   public CompletionStage<Boolean> execute(CatalogCommand command, @Nullable Duration timeout) {
     var tooLarge = ChangeLimits.refusal(command, readers);
@@ -86,7 +86,7 @@ public final class MetadataGateway {
     return call.result;
   }
 
-  /** Has all agree that the replica is Dead, if it is still in that state. */
+  /** Commits that a replica is Dead, if it is still in state {@code from}. */
   public CompletionStage<Boolean> declareDead(
       ReplicaId replica, PeerId peer, ReplicaState from, PeerId claimant, Duration limit) {
     return execute(
@@ -94,7 +94,7 @@ public final class MetadataGateway {
         limit);
   }
 
-  /** One command on its way. */
+  /** One command in flight, with its retries. */
   private final class Call {
     private final UUID id;
     private final CatalogCommand command;

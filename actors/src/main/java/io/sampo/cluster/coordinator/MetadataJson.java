@@ -9,12 +9,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Checks of the JSON of a command or a change, before it is proposed to Raft. */
+/** Validates the JSON of a command or change before it is proposed to Raft. */
 final class MetadataJson {
-  /** The deepest value of a request, and room for the records around it. */
+  /** A request's maximum nesting depth, plus room for the enclosing records. */
   private static final int MAX_DEPTH = Payloads.MAX_DEPTH + 16;
 
-  /** Has the limits with which earlier builds read the log. */
+  /** A parser factory with the limits under which older releases read the log. */
   private static final JsonFactory EARLIER = new JsonFactory();
 
   private static final JsonFactory CURRENT =
@@ -27,8 +27,8 @@ final class MetadataJson {
   private MetadataJson() {}
 
   /**
-   * What the JSON contains that cannot be stored or sent to clients. REST and gRPC reject such
-   * values themselves; the settings in an uploaded snapshot may contain them.
+   * Describes any value in the JSON that cannot be stored or sent to clients. REST and gRPC reject
+   * such values themselves, but an uploaded snapshot's settings may contain them.
    */
   static Optional<String> fault(byte[] json) {
     try (var parser = CURRENT.createParser(new String(json, StandardCharsets.UTF_8))) {
@@ -64,7 +64,10 @@ final class MetadataJson {
     }
   }
 
-  /** Large numbers elsewhere are shard keys, which all builds read. */
+  /**
+   * Returns true inside a {@code metadata} object. Large numbers elsewhere are shard keys, which
+   * all releases can read.
+   */
   private static boolean isInMetadata(JsonStreamContext context) {
     for (var at = context; at != null; at = at.getParent()) {
       if ("metadata".equals(at.getCurrentName())) {

@@ -13,7 +13,7 @@ import kamon.metric.Counter;
 import kamon.metric.MetricBuilding;
 import kamon.tag.TagSet;
 
-/** The instruments of transfers; those of the peer count that hosted the coordinator meanwhile. */
+/** Counts ended transfers by method and outcome, on the peer that hosts the coordinator. */
 public final class TransferMetrics {
   private final Map<TransferMethod, Map<Outcome, Counter>> ended =
       new EnumMap<>(TransferMethod.class);
@@ -22,11 +22,11 @@ public final class TransferMetrics {
   private enum Outcome {
     FINISHED,
     ABORTED,
-    /** Given up for one by another method, between the same peers. */
+    /** Restarted with another method between the same peers. */
     REPLACED
   }
 
-  /** Enters them in the registry behind {@code kamon}, or finds those that are there. */
+  /** Registers the instruments with {@code kamon}, or reuses existing ones. */
   public TransferMetrics(MetricBuilding kamon) {
     var all =
         kamon.counter(
@@ -44,7 +44,7 @@ public final class TransferMetrics {
     }
   }
 
-  /** Counts the transfers that these events end; the coordinator calls when they are persisted. */
+  /** Counts the transfers that the events end. Called once the events are persisted. */
   void count(CatalogState before, List<CatalogEvent> events) {
     for (var event : events) {
       if (event instanceof CatalogEvent.TransferFinished(_, var collection, var number)) {

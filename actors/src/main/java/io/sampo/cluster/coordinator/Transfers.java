@@ -67,7 +67,10 @@ final class Transfers<T> {
         context.spawn(behavior, "transfer-" + transfer.number() + "-" + ++spawned));
   }
 
-  /** The child cannot log its end, because clients and replica failures abort transfers too. */
+  /**
+   * Logs how a transfer ended. The child cannot, because clients and replica failures abort
+   * transfers too.
+   */
   private static void logEnd(Child child, CollectionEntry collection) {
     var to = child.transfer().to();
     if (collection.stateAt(to, child.target()).filter(ReplicaState.ACTIVE::equals).isPresent()) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap that aliases, cluster metadata keys and collection metadata take. */
 final class UserMetadataSize {
-  /** An object and its slot in a list or map. */
+  /** Estimated heap for one object and its slot in a list or map. */
   private static final int VALUE_BYTES = 40;
 
   private UserMetadataSize() {}

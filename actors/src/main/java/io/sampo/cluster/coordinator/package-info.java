@@ -1,4 +1,7 @@
-/** The one writer of the catalog. Knows the rules of the catalog, and must not know data. */
+/**
+ * The cluster coordinator, the single writer of the catalog. It applies the catalog's rules and
+ * never touches point data.
+ */
 @NullMarked
 package io.sampo.cluster.coordinator;
 

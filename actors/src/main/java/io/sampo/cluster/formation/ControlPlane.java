@@ -35,11 +35,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This peer's part in the control cluster: an actor system that is begun anew whenever the cluster
- * has dropped it. One thread acts on what {@link FormationMachine} and {@link DowningRule} decide,
- * ten times a second; every wait of it has an end.
+ * Manages this peer's membership in the control cluster, the Pekko cluster that hosts the
+ * coordinator. It restarts the actor system whenever the peer is downed. One thread carries out the
+ * decisions of {@link FormationMachine} and {@link DowningRule} ten times per second, and every
+ * wait has a timeout.
  *
- * @param <T> messages of the singleton that the cluster hosts
+ * @param <T> the message type of the cluster singleton
  */
 public final class ControlPlane<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
@@ -48,7 +49,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   private static final Duration LONGEST_LEAVE = Duration.ofSeconds(3);
   private static final Duration LONGEST_END = Duration.ofSeconds(15);
 
-  /** A hand-over that fails is not repeated at every tick. */
+  /** The minimum interval between leadership transfer attempts. */
   private static final Duration HAND_OVER_PAUSE = Duration.ofSeconds(1);
 
   private final Dependencies<T> dependencies;
@@ -61,11 +62,11 @@ public final class ControlPlane<T> implements AutoCloseable {
   private String waitingFor = "";
 
   /**
-   * What it works with.
+   * The collaborators of the control plane.
    *
-   * @param systems begins an actor system of the control plane
-   * @param singleton starts the singleton, and its proxy, in one
-   * @param restarted is told of every actor system that takes the place of another
+   * @param systems creates a new actor system
+   * @param singleton starts the singleton and its proxy in an actor system
+   * @param restarted called whenever the actor system is replaced
    */
   public record Dependencies<T>(
       Supplier<ActorSystem<Void>> systems,
@@ -76,10 +77,10 @@ public final class ControlPlane<T> implements AutoCloseable {
       LongSupplier nanoTime,
       Runnable restarted) {}
 
-  /** An actor system of the control plane, and the way to the singleton from there. */
+  /** A control plane actor system and its proxy to the singleton. */
   public record Hosted<T>(ActorSystem<Void> system, ActorRef<T> singleton) {}
 
-  /** One life of this peer in the control cluster. */
+  /** One incarnation of this peer's actor system in the control cluster. */
   private static final class Incarnation<T> {
     final Hosted<T> hosted;
     final Cluster cluster;
@@ -114,7 +115,7 @@ public final class ControlPlane<T> implements AutoCloseable {
     }
   }
 
-  /** Begins; returns at once. */
+  /** Starts the control plane thread and returns immediately. */
   public static <T> ControlPlane<T> start(Dependencies<T> dependencies) {
     return new ControlPlane<>(dependencies);
   }
@@ -125,12 +126,12 @@ public final class ControlPlane<T> implements AutoCloseable {
     this.thread = Thread.ofPlatform().daemon().name("sampo-formation").start(this::run);
   }
 
-  /** The present actor system; empty while there is none. */
+  /** Returns the current actor system, or empty while it is starting or restarting. */
   public Optional<Hosted<T>> hosted() {
     return Optional.ofNullable(current).map(now -> now.hosted);
   }
 
-  /** What this peer tells the others of its control plane. */
+  /** Returns the control plane status to include in heartbeats. */
   public Optional<Heartbeat.Control> announced() {
     return Optional.ofNullable(current)
         .map(
@@ -142,12 +143,12 @@ public final class ControlPlane<T> implements AutoCloseable {
                     now.isUp()));
   }
 
-  /** Whether this peer reaches the singleton as a member. */
+  /** Returns true if this peer is a full member of the current control cluster. */
   public boolean isIn() {
     return FormationMachine.isIn(seen());
   }
 
-  /** Another peer that reaches the singleton as a member, if one is known. */
+  /** Returns another peer that is a member of the current control cluster, if one is known. */
   public Optional<MemberId> entrance() {
     return FormationMachine.entrance(seen());
   }
@@ -179,7 +180,7 @@ public final class ControlPlane<T> implements AutoCloseable {
     }
   }
 
-  /** In vain where too few of the others answer. */
+  /** Leaves the control cluster gracefully. This times out if too few other members respond. */
   private void leave(Incarnation<T> last) {
     var self = last.cluster.selfMember();
     boolean hasOthers =
@@ -340,8 +341,8 @@ public final class ControlPlane<T> implements AutoCloseable {
   }
 
   /**
-   * Down is not enough: a member that is silent, but not yet unreachable to the cluster's own
-   * detector, would stay until that one notices. A quarantined one is removed at once.
+   * Downs and quarantines a member. Downing alone would wait for Pekko's failure detector, whereas
+   * a quarantined member is removed at once.
    */
   private void drop(Incarnation<T> now, Member member, String why) {
     LOG.info("drops {} from the control cluster: {}", member.uniqueAddress(), why);
@@ -353,8 +354,9 @@ public final class ControlPlane<T> implements AutoCloseable {
   }
 
   /**
-   * Who dropped that member may have gone since, or may have known its next incarnation already,
-   * which no quarantine concerns: then it would stay as long, and nobody comes in before it left.
+   * Removes a member that is Down but still counts as reachable, which blocks new joins. This
+   * happens if the peer that downed it has failed, or if its quarantine missed because the member
+   * had restarted.
    */
   private void forget(Incarnation<T> now, Member member) {
     var gone = member.uniqueAddress();
@@ -386,13 +388,13 @@ public final class ControlPlane<T> implements AutoCloseable {
     }
   }
 
-  /** Ends as {@link #close} does, after other peers have taken over what is hosted here. */
+  /** Hands the hosted singletons over to other peers, then stops as {@link #close} does. */
   public void leave() {
     leaving = true;
     close();
   }
 
-  /** Ends the actor system of the moment; the cluster notices that later. */
+  /** Stops the current actor system without leaving; the cluster detects that later. */
   @Override
   public void close() {
     closed = true;

@@ -5,20 +5,22 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
-/** Which members of the control cluster are to be dropped, as a pure function. */
+/** Decides which members of the control cluster to down. Has no side effects. */
 final class DowningRule {
   private DowningRule() {}
 
-  /** For an incarnation whose peer was never heard: as long as a failure detector takes. */
+  /**
+   * How long a member of an unknown peer may be unreachable; about the failure detector's delay.
+   */
   private static final Duration UNKNOWN_UNREACHABLE = Duration.ofSeconds(4);
 
   /**
-   * A member of the control cluster, as the leader of the log sees it.
+   * A member of the control cluster, as seen by the Raft leader.
    *
-   * @param owner the peer whose incarnation it is, if that was ever heard
-   * @param announced the incarnation that the peer announces now, if it is heard
-   * @param lost whether the peer is silent
-   * @param unreachableFor how long the cluster has not reached it; empty = it does
+   * @param owner the peer that runs it, if a heartbeat has ever said so
+   * @param announced the actor system uid in the peer's current heartbeat, if any
+   * @param lost true if the peer counts as failed
+   * @param unreachableFor how long Pekko has considered it unreachable; empty if reachable
    */
   record Candidate(
       Optional<MemberId> owner,
@@ -28,9 +30,9 @@ final class DowningRule {
       Optional<Duration> unreachableFor) {}
 
   /**
-   * Why it is to be dropped; empty = it is not.
+   * Returns the reason to down the member, or empty if it may stay.
    *
-   * @param members of the log
+   * @param members the Raft group's members
    */
   static Optional<String> reason(Candidate candidate, Set<MemberId> members) {
     if (candidate.owner().isEmpty()) {

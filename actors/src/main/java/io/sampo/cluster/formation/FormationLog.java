@@ -4,14 +4,14 @@ import io.sampo.cluster.consensus.MemberId;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** What of the control cluster is agreed on. */
+/** The control cluster decisions that are committed through Raft. */
 public interface FormationLog {
-  /** Number of the latest formation that this peer knows of; 0 = none. */
+  /** Returns the latest control cluster generation that this peer knows, or 0 if there is none. */
   long latest();
 
-  /** Begins that formation; false where another was begun before. */
+  /** Commits a new generation. Completes with false if another peer started it first. */
   CompletionStage<Boolean> form(long number, Duration limit);
 
-  /** Commits that a member is lost, which only a quorum can. */
+  /** Commits that a member is lost, which proves that this peer has a quorum. */
   CompletionStage<Void> lost(MemberId member, Duration limit);
 }

@@ -8,36 +8,38 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * When this peer forms, joins or leaves the control cluster, as a pure function. There is at most
- * one cluster that all are to be in, the latest formation in the log; it is entered only through
- * the leader of the log, and only the leader begins a new one.
+ * Decides when this peer forms, joins or leaves the control cluster. Only the latest generation
+ * (formation) in the Raft log is valid. Peers join it only through the Raft leader, and only the
+ * leader starts a new one. Has no side effects.
  */
 final class FormationMachine {
   private FormationMachine() {}
 
-  /** Joining takes two or three exchanges; after this it is tried anew from the beginning. */
+  /**
+   * A join takes two or three round trips; after this timeout it restarts with a new actor system.
+   */
   private static final Duration LONGEST_JOIN = Duration.ofSeconds(8);
 
-  /** Where this peer's control plane is. */
+  /** The state of this peer's control cluster membership. */
   enum Stage {
-    /** In no cluster. */
+    /** Not in any control cluster. */
     OUTSIDE,
-    /** On the way in. */
+    /** Joining a control cluster. */
     JOINING,
-    /** A full member. */
+    /** A full member of a control cluster. */
     UP,
-    /** Was dropped, or is ending. */
+    /** Downed, quarantined or shutting down. */
     GONE
   }
 
   /**
-   * What is seen.
+   * The observations on which a decision is based.
    *
-   * @param formation number of the latest formation in the log
-   * @param joined number of the formation that this incarnation has joined; 0 = none
-   * @param joinedAt the member that is to let it in; empty = itself
-   * @param inStage for how long
-   * @param heartbeats what members that are heard say of themselves
+   * @param formation the latest generation in the log
+   * @param joined the generation that this actor system has joined; 0 if none
+   * @param joinedAt the member that it joins through; empty if it joined itself
+   * @param inStage the time spent in the current stage
+   * @param heartbeats the latest heartbeats of the live members
    */
   record Seen(
       RaftView raft,
@@ -63,32 +65,32 @@ final class FormationMachine {
     }
   }
 
-  /** What to do about it. */
+  /** The next step for the control plane. */
   sealed interface Action {
-    /** Nothing now, and why. */
+    /** Do nothing for now, for the given reason. */
     record Wait(String why) implements Action {}
 
-    /** Commit that formation, and join oneself. */
+    /** Commit a new generation and bootstrap it by joining itself. */
     record Form(long number) implements Action {}
 
-    /** Join the cluster of that formation at that member. */
+    /** Join the given generation through the given member. */
     record Join(long formation, MemberId at) implements Action {}
 
-    /** Let a member lead that is in the cluster already. */
+    /** Transfer Raft leadership to a member that is already in the control cluster. */
     record HandOver(MemberId to) implements Action {}
 
-    /** End this incarnation and begin another. */
+    /** Replace the actor system with a new one. */
     record Recycle(String why) implements Action {}
   }
 
-  /** Whether this peer reaches what the control cluster hosts as a member of it. */
+  /** Returns true if this peer is a full member of the current generation. */
   static boolean isIn(Seen seen) {
     return seen.stage() == Stage.UP && !seen.isOutdated();
   }
 
   /**
-   * Another peer that is in the control cluster, the leader of the log if it is; empty if nobody is
-   * known to be.
+   * Returns another member of the current generation, preferring the Raft leader, or empty if none
+   * is known.
    */
   static Optional<MemberId> entrance(Seen seen) {
     var self = seen.raft().self();

@@ -10,15 +10,15 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 
 /**
- * A heartbeat: what a peer says of itself several times a second.
+ * The status message that every peer sends to all others several times per second.
  *
- * @param from as whom it takes part in consensus
- * @param clockMillis its clock when it sent this
- * @param logAgeMillis since its consensus thread last ran
- * @param led whether its consensus works and knows a leader
- * @param catalogIndex how much of the metadata it has
- * @param control its present incarnation in the control cluster, or on the way there
- * @param opensNothing whether it leaves its shards closed, as in recovery mode
+ * @param from the sender's Raft member id
+ * @param clockMillis the sender's wall clock
+ * @param logAgeMillis the time since its Raft thread last ran
+ * @param led true if its Raft member is healthy and knows a leader
+ * @param catalogIndex the catalog index that it has applied
+ * @param control its current control plane actor system, if any
+ * @param opensNothing true if it leaves its shards closed, as in recovery mode
  */
 public record Heartbeat(
     MemberId from,
@@ -30,18 +30,18 @@ public record Heartbeat(
     boolean opensNothing) {
 
   /**
-   * An incarnation of a peer's control plane.
+   * Identifies a peer's control plane actor system.
    *
-   * @param address of its actor system
-   * @param uid tells it from others at the same address
-   * @param formation the control cluster it has joined; 0 = none
-   * @param up whether it is a full member there
+   * @param address the actor system's address
+   * @param uid distinguishes incarnations at the same address
+   * @param formation the control cluster generation that it has joined; 0 if none
+   * @param up true if it is a full member
    */
   public record Control(String address, long uid, long formation, boolean up) {}
 
   private static final int FORMAT = 1;
 
-  /** Of a peer that opens its shards. */
+  /** Creates a heartbeat for a peer that opens its shards normally. */
   public Heartbeat(
       MemberId from,
       long clockMillis,
@@ -52,7 +52,7 @@ public record Heartbeat(
     this(from, clockMillis, logAgeMillis, led, catalogIndex, control, false);
   }
 
-  /** Binary form; a later format only appends. */
+  /** Encodes the heartbeat. Newer formats may only append fields. */
   public byte[] toBytes() {
     var bytes = new ByteArrayOutputStream(96);
     try (var out = new DataOutputStream(bytes)) {
@@ -70,7 +70,7 @@ public record Heartbeat(
         out.writeLong(now.formation());
         out.writeBoolean(now.up());
       }
-      if (opensNothing) { // else it ends here, as that of the first release
+      if (opensNothing) { // omitted otherwise, as in the first release's format
         out.writeBoolean(true);
       }
     } catch (IOException e) {
@@ -79,7 +79,7 @@ public record Heartbeat(
     return bytes.toByteArray();
   }
 
-  /** Reads {@link #toBytes}; empty where it is something else. */
+  /** Decodes the output of {@link #toBytes}, or returns empty if it is malformed. */
   public static Optional<Heartbeat> read(byte[] bytes) {
     try (var in = new DataInputStream(new ByteArrayInputStream(bytes))) {
       in.readByte();

@@ -16,27 +16,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends this peer's heartbeat to all others, and takes theirs. Has a thread of its own and of high
- * priority, which does nothing else, so that it beats while all others are busy.
+ * Sends this peer's heartbeats and receives those of the others. Sending uses a dedicated
+ * high-priority thread, so that heartbeats continue under load.
  */
 public final class HeartbeatSender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSender.class);
 
-  /** Several fit into the shortest silence limit; each costs every peer a message. */
+  /**
+   * The heartbeat interval. Several must fit into the failure timeout, but each costs a message per
+   * peer.
+   */
   private static final Duration PERIOD = Duration.ofMillis(250);
 
-  /** News that come one after the other go together. */
+  /** The delay that coalesces several early heartbeat requests into one. */
   private static final Duration GATHER = Duration.ofMillis(10);
 
   private final Semaphore news = new Semaphore(0);
   private final Thread thread;
 
   /**
-   * Begins.
+   * Starts sending and receiving heartbeats.
    *
-   * @param places is told which member was heard from where
-   * @param own this peer's heartbeat of the moment
-   * @param others where the other peers are
+   * @param places receives each sender's member id and address
+   * @param own supplies this peer's current heartbeat
+   * @param others supplies the other peers' addresses
    */
   public static HeartbeatSender start(
       PeerNetwork network,
@@ -64,7 +67,7 @@ public final class HeartbeatSender implements AutoCloseable {
         });
   }
 
-  @SuppressWarnings("ThreadPriorityCheck") // it beats while all processors are busy
+  @SuppressWarnings("ThreadPriorityCheck") // heartbeats must continue while all cores are busy
   private HeartbeatSender(Runnable beat) {
     thread =
         Thread.ofPlatform()
@@ -74,7 +77,10 @@ public final class HeartbeatSender implements AutoCloseable {
             .start(() -> run(beat));
   }
 
-  /** Others wait for what the next heartbeat says: it is sent at once. Any thread, never blocks. */
+  /**
+   * Sends the next heartbeat early, because other peers wait for its content. Thread-safe and
+   * non-blocking.
+   */
   public void soon() {
     news.release();
   }

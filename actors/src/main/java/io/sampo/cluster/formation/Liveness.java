@@ -11,27 +11,30 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Who was heard of when: the one evidence of who is alive, for elections, for the control cluster
- * and for the placement of shards. Knows that it may have been this process that was paused. Any
- * thread; time is that of {@code System.nanoTime}.
+ * The heartbeat-based failure detector shared by elections, the control cluster and shard
+ * placement. It detects pauses of its own process, so that it does not blame them on other peers.
+ * Thread-safe; times are in {@code System.nanoTime} units.
  */
 public final class Liveness {
-  /** A tick that is late by more than this means that this process was paused. */
+  /** A longer gap between ticks means that this process was paused. */
   private static final Duration STALL = Duration.ofMillis(500);
 
-  /** After a pause everybody gets this long to be heard again. */
+  /** After a pause of this process, no peer counts as lost for this long. */
   private static final Duration GRACE = Duration.ofMillis(700);
 
-  /** Who has learned nothing of the others so long after its start or pause is cut off. */
+  /**
+   * How long after a start or pause this peer waits for news before it assumes that it is
+   * partitioned.
+   */
   private static final Duration WAKING = Duration.ofSeconds(3);
 
-  /** A consensus thread that has not run for so long counts as a dead peer. */
+  /** A peer whose Raft thread has not run for this long counts as lost. */
   private static final Duration WEDGED = Duration.ofSeconds(8);
 
-  /** Silence limits within which a member knows the next leader, unless something is wrong. */
+  /** A peer without a leader for this many failure timeouts counts as lost. */
   private static final int ELECTIONS = 3;
 
-  /** A clock that was set is followed after two of these. */
+  /** The window for estimating clock offsets. A clock change takes effect after two windows. */
   private static final Duration CLOCK_WINDOW = Duration.ofSeconds(5);
 
   private final Duration silenceLimit;
@@ -49,7 +52,7 @@ public final class Liveness {
   private long stalls;
   private long longestGapNanos;
 
-  /** The newest of a peer. */
+  /** The latest heartbeat and clock offset of one member. */
   private static final class Heard {
     long nanos;
     Heartbeat heartbeat;
@@ -65,7 +68,10 @@ public final class Liveness {
       this.windowFromNanos = nowNanos;
     }
 
-    /** This process stood still for so long, so nobody was silent for it. */
+    /**
+     * Shifts the timestamps by a pause of this process, so that it does not count as the peer's
+     * silence.
+     */
     void shift(long gapNanos, long nowNanos) {
       nanos += gapNanos;
       ledNanos += gapNanos;
@@ -74,7 +80,10 @@ public final class Liveness {
       }
     }
 
-    /** The least difference is that of the fastest message, which is nearest to the true one. */
+    /**
+     * Records a clock difference. The minimum comes from the fastest message and is closest to the
+     * true offset.
+     */
     void clock(long differenceMillis, long nowNanos) {
       if (nowNanos - windowFromNanos > CLOCK_WINDOW.toNanos()) {
         windowFromNanos = nowNanos;
@@ -90,9 +99,10 @@ public final class Liveness {
   }
 
   /**
-   * Nobody was heard yet.
+   * Creates a detector that knows no peers.
    *
-   * @param silenceLimit after which a peer counts as lost
+   * @param silenceLimit the failure timeout: a peer without a heartbeat for this long counts as
+   *     lost
    */
   public Liveness(Duration silenceLimit) {
     this.silenceLimit = silenceLimit;
@@ -102,15 +112,15 @@ public final class Liveness {
     return silenceLimit;
   }
 
-  /** The clocks in the heartbeats. */
+  /** Returns the peers' wall clocks, as estimated from heartbeats. */
   public PeerClocks clocks() {
     return clocks;
   }
 
   /**
-   * Takes a heartbeat.
+   * Records a received heartbeat.
    *
-   * @param clockMillis this peer's clock
+   * @param clockMillis this peer's wall clock
    */
   public synchronized void heard(Heartbeat heartbeat, long nowNanos, long clockMillis) {
     var known =
@@ -123,17 +133,17 @@ public final class Liveness {
     heartbeat.control().ifPresent(control -> incarnations.put(control.uid(), heartbeat.from()));
   }
 
-  /** Is told on the thread that ticks when this process must have stood still. */
+  /** Registers a listener for detected pauses of this process. It runs on the heartbeat thread. */
   public void onStall(Runnable listener) {
     stallListeners.add(listener);
   }
 
-  /** Is told on the thread that ticks at every beat, and must be short. */
+  /** Registers a listener for every tick. It runs on the heartbeat thread and must be short. */
   public void onBeat(Runnable listener) {
     beatListeners.add(listener);
   }
 
-  /** To be called at every beat of this process; notices when beats were missed. */
+  /** Called once per heartbeat interval; detects pauses of this process. */
   public void tick(long nowNanos) {
     if (beat(nowNanos)) {
       stallListeners.forEach(Runnable::run);
@@ -144,23 +154,23 @@ public final class Liveness {
   }
 
   /**
-   * Whether this process ran all the time until now, or what follows from its pause is done: who
-   * has just been woken may be asked before it has noticed.
+   * Returns false if this process was paused and the stall listeners have not run yet. A request
+   * can arrive in that gap.
    */
   public boolean isAwake(long nowNanos) {
     return !beats || nowNanos - beatNanos <= STALL.toNanos();
   }
 
-  /** Whether this process has started, or gone on after a pause, only moments ago. */
+  /** Returns true if this process started or resumed from a pause only moments ago. */
   public boolean hasJustWoken(long nowNanos) {
     return !beats || !isAwake(nowNanos) || nowNanos - wokeNanos < WAKING.toNanos();
   }
 
   /**
-   * Whether all living members have sent a heartbeat since. Those that arrive first may have waited
-   * in a socket during the pause.
+   * Returns true if every live member has sent a heartbeat since this process resumed. The first
+   * ones to arrive may be stale, having waited in a socket buffer.
    *
-   * @param clockMillis this peer's clock
+   * @param clockMillis this peer's wall clock
    */
   public synchronized boolean hasHeardAllSinceWaking(long nowNanos, long clockMillis) {
     long wokeMillis = clockMillis - Duration.ofNanos(nowNanos - wokeNanos).toMillis();
@@ -193,8 +203,8 @@ public final class Liveness {
   }
 
   /**
-   * Whether a member that was once heard has been silent for too long, or says for long that it has
-   * no part in consensus: its disk is full, or it is heard and hears nobody.
+   * Returns true if a known member has timed out, or has reported for too long that it has no
+   * leader or a stuck Raft thread. A full disk or a one-way partition causes the latter.
    */
   public synchronized boolean isLost(MemberId member, long nowNanos) {
     var known = heard.get(member.value());
@@ -206,20 +216,18 @@ public final class Liveness {
         || known.heartbeat.logAgeMillis() >= WEDGED.toMillis();
   }
 
-  /** Whether a member was heard within the silence limit. */
+  /** Returns true if the member's last heartbeat is within the failure timeout. */
   public synchronized boolean isAlive(MemberId member, long nowNanos) {
     var known = heard.get(member.value());
     return known != null && nowNanos - known.nanos < silenceLimit.toNanos();
   }
 
-  /**
-   * Whether a member was heard within the silence limit, and has its shards open, or opens them.
-   */
+  /** Returns true if the member is alive and not in recovery mode. */
   public boolean opensShards(MemberId member, long nowNanos) {
     return heartbeat(member, nowNanos).filter(now -> !now.opensNothing()).isPresent();
   }
 
-  /** What a member says of itself, if it was heard within the silence limit. */
+  /** Returns the member's latest heartbeat if it is within the failure timeout. */
   public synchronized Optional<Heartbeat> heartbeat(MemberId member, long nowNanos) {
     var known = heard.get(member.value());
     return known != null && nowNanos - known.nanos < silenceLimit.toNanos()
@@ -227,20 +235,20 @@ public final class Liveness {
         : Optional.empty();
   }
 
-  /** Whose incarnation that is or was. */
+  /** Returns the member that announced the actor system with this uid. */
   public synchronized Optional<MemberId> owner(long uid) {
     return Optional.ofNullable(incarnations.get(uid));
   }
 
-  /** How long ago a member was heard; empty before the first time. */
+  /** Returns the time since the member's last heartbeat, or empty if there was none. */
   public synchronized Optional<Duration> age(MemberId member, long nowNanos) {
     return Optional.ofNullable(heard.get(member.value()))
         .map(known -> Duration.ofNanos(nowNanos - known.nanos));
   }
 
   /**
-   * That moment on a peer's clock, on this peer's clock; unknown peers have this peer's clock. Of a
-   * peer's lives the one that was heard last counts.
+   * Converts an instant from a peer's clock to the local clock, using the peer's most recently
+   * heard incarnation. An unknown peer has no offset.
    */
   public synchronized Instant onOwnClock(Instant moment, PeerId peer) {
     return heard.entrySet().stream()
@@ -250,12 +258,12 @@ public final class Liveness {
         .orElse(moment);
   }
 
-  /** Beats that came so late that this process must have been paused. */
+  /** Returns the number of detected pauses of this process. */
   public synchronized long stalls() {
     return stalls;
   }
 
-  /** The longest time between two beats. */
+  /** Returns the longest gap between two ticks. */
   public synchronized Duration longestGap() {
     return Duration.ofNanos(longestGapNanos);
   }

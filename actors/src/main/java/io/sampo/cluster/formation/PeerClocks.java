@@ -8,19 +8,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * The wall clocks of all peers, known from their heartbeats, and the time that bounds this peer's
- * timestamps. Thread-safe.
+ * Tracks the peers' wall clocks from heartbeats and derives the cluster time that bounds this
+ * peer's timestamps. Thread-safe.
  *
- * <p>That time is the median of the clocks of all live peers, this one included. Of two middle
- * clocks the earlier counts, because a timestamp from the future outlasts the wrong clock. Each
- * clock is stored as its distance from {@code System.nanoTime}, so the bound holds from the moment
- * at which the local clock is set, and while no peer is reachable.
+ * <p>The cluster time is the median clock of all live peers, including this one. With an even count
+ * the earlier clock wins, because a timestamp from the future does lasting damage. Each clock is
+ * stored as an offset from {@code System.nanoTime}, so the bound holds immediately after the local
+ * clock is changed and while no peer is reachable.
  */
 public final class PeerClocks {
-  /** Far above the delay of a heartbeat, so that clocks under NTP are never corrected. */
+  /**
+   * The tolerated clock skew. It far exceeds heartbeat latency, so NTP-synchronized clocks are
+   * never corrected.
+   */
   public static final Duration MAX_SKEW = Duration.ofSeconds(10);
 
-  /** A peer counts as live for one of these. A clock that was set back is followed after two. */
+  /**
+   * The sampling window. A peer counts as live for one window, and a clock that is set back takes
+   * effect after two.
+   */
   private static final Duration WINDOW = Duration.ofSeconds(5);
 
   private static final long UNKNOWN = Long.MIN_VALUE;
@@ -28,7 +34,10 @@ public final class PeerClocks {
   private final Map<PeerId, Clock> clocks = new HashMap<>();
   private volatile long medianBaseMillis = UNKNOWN;
 
-  /** The largest recent reading is that of the fastest heartbeat, and nearest to the truth. */
+  /**
+   * Estimates one peer's clock. The largest recent reading comes from the fastest heartbeat and is
+   * the most accurate.
+   */
   private static final class Clock {
     long heardNanos;
     long windowFromNanos;
@@ -58,7 +67,7 @@ public final class PeerClocks {
     }
   }
 
-  /** Takes the clock in a peer's heartbeat, which arrives at {@code ownMillis} on the local one. */
+  /** Records the clock in a peer's heartbeat, which arrived at local time {@code ownMillis}. */
   synchronized void heard(PeerId peer, long peerMillis, long ownMillis, long nowNanos) {
     clocks
         .computeIfAbsent(peer, _ -> new Clock(nowNanos))

@@ -6,7 +6,7 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 
-/** Tells that another member has cut this actor system off for good. */
+/** Runs a callback when another member quarantines this actor system. */
 final class QuarantineListener extends AbstractActor {
   private final Runnable onQuarantine;
 

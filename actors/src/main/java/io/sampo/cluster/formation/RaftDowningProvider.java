@@ -8,8 +8,9 @@ import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Nobody is downed by the cluster itself: {@link ControlPlane} does it where it leads the log. A
- * removed member's coordinator cannot write any more, so its successor need not wait.
+ * Disables Pekko's automatic downing; {@link ControlPlane} downs members on the Raft leader
+ * instead. The removal margin is zero, because a removed member's coordinator is fenced and cannot
+ * write.
  */
 public final class RaftDowningProvider extends DowningProvider {
   /** Called by Pekko. */

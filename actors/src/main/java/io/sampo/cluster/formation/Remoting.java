@@ -11,19 +11,19 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The end of actor systems that talk to others. */
+/** Terminates actor systems that use Pekko remoting. */
 final class Remoting {
   private static final Logger LOG = LoggerFactory.getLogger(Remoting.class);
 
-  /** An orderly end takes one to one and a half seconds: it waits for the last messages to go. */
+  /** The grace period for termination, which normally takes 1 to 1.5 seconds to flush messages. */
   private static final Duration ORDERLY = Duration.ofSeconds(3);
 
   private Remoting() {}
 
   /**
-   * Ends the system; completes when it has ended. About one end in twenty of Pekko 1.7 with TLS
-   * (1.2 and 1.3) waits for ever for a connection that was made anew in that moment, and keeps its
-   * port; the streams are then ended without asking them.
+   * Terminates the system and completes when it has stopped. With TLS 1.2 or 1.3, about one in
+   * twenty terminations of Pekko 1.7 hangs on a connection opened at that moment and holds its
+   * port. The streams are then killed.
    */
   static CompletionStage<Done> end(ActorSystem<?> system) {
     system.terminate();

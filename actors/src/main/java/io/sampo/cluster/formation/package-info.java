@@ -1,6 +1,7 @@
 /**
- * The control cluster: who is alive, when it is formed, joined, left and whom it drops, all led by
- * consensus. Knows the log's view and the peers' heartbeats, and must not know metadata.
+ * The control cluster that hosts the coordinator: failure detection, and forming, joining and
+ * downing under Raft's direction. It uses the Raft status and heartbeats, and is independent of the
+ * catalog.
  */
 @NullMarked
 package io.sampo.cluster.formation;

@@ -8,21 +8,21 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * How a node takes part in a cluster.
+ * A node's settings for distributed mode.
  *
- * @param uri where other peers reach this one, without a slash at its end
- * @param bootstrap URI of a peer to join if this one is not a member; empty = this peer begins a
- *     cluster, or continues in its own
- * @param reinit whether what consensus holds is dropped: with a bootstrap peer to join again,
- *     without to go on as the only member
- * @param silenceLimit after which a peer counts as lost
- * @param compactEntries entries of the log after which it is replaced by a snapshot; 0 = never
- * @param bootstrapTimeout how long a bootstrap peer is asked
- * @param version of this software, as clients know it
- * @param network where it listens for other peers
- * @param transferBytesPerSecond most that comes as files of replicas, 0 = no limit
- * @param balance how it looks after the spread of replicas
- * @param controlSystems begins an actor system of the control plane
+ * @param uri this peer's address for other peers, without a trailing slash
+ * @param bootstrap the URI of a peer to join if this one is not a member; if empty, the peer starts
+ *     a cluster or resumes its own
+ * @param reinit true to discard the Raft state, and then rejoin through the bootstrap peer or,
+ *     without one, continue as the only member
+ * @param silenceLimit the failure timeout, after which a silent peer counts as lost
+ * @param compactEntries log entries between Raft snapshots; 0 means the maximum
+ * @param bootstrapTimeout how long to keep trying the bootstrap peer
+ * @param version the version reported to clients
+ * @param network the listener settings for peer traffic
+ * @param transferBytesPerSecond the rate limit for incoming replica files; 0 means unlimited
+ * @param balance the balancer's settings
+ * @param controlSystems creates a control plane actor system
  */
 public record ClusterSetup(
     String uri,

@@ -6,9 +6,9 @@ import io.sampo.shard.replication.DigestAntiEntropy;
 import io.sampo.storage.model.PeerId;
 
 /**
- * Replicas that differ, for operators.
+ * Reports anti-entropy results to the issues API and to metrics.
  *
- * @param counted is called for each that is found
+ * @param counted called for each divergence found
  */
 record DifferingReplicas(PeerId self, Issues issues, Runnable counted)
     implements DigestAntiEntropy.Listener {

@@ -9,16 +9,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shards on the disk of a joining peer to which the cluster assigns no replica.
+ * Archives the local shards of a joining peer to which the cluster assigns no replica.
  *
- * <p>They must not be opened again: they may hold points that were deleted since. They must not be
- * deleted either: after a forced removal they may be the only copy. So they move to {@code
- * former/<n>}, with the WAL and the metadata that make that a complete storage folder.
+ * <p>They must not be reopened, because they may hold points that were deleted since. They must not
+ * be deleted either, because after a forced removal they may be the only copy. They move to {@code
+ * former/<n>} with the WAL and metadata, which makes that a complete storage folder.
  */
 final class FormerData {
   private static final Logger LOG = LoggerFactory.getLogger(FormerData.class);
 
-  /** The metadata move last, so that a start after a crash joins again and finishes the move. */
+  /**
+   * The folders to move. The metadata moves last, so that a restart after a crash joins again and
+   * finishes the move.
+   */
   private static final List<String> MOVED = List.of("collections", "journal", "raft");
 
   private static final String PEER_ID = "peer_id";
@@ -35,7 +38,7 @@ final class FormerData {
     this.unfinished = former.resolve("unfinished");
   }
 
-  /** Leaves the storage folder without shards and WAL. Idempotent; the WAL must not be open. */
+  /** Moves the shards and WAL out of the storage folder. Idempotent; the WAL must not be open. */
   void setAside() {
     if (!hasShards() && !disk.exists(unfinished)) {
       disk.delete(storage.resolve("journal"));
@@ -56,7 +59,7 @@ final class FormerData {
     WholeFiles.publish(unfinished, former.resolve(Integer.toString(number)));
   }
 
-  /** Logs a warning for each folder that was set aside and is still there. */
+  /** Logs a warning for each archived folder that still exists. */
   void warn() {
     for (var folder : folders(former)) {
       LOG.warn(

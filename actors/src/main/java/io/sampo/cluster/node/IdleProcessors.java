@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Lends the processors of searches and updates to builds of graphs while there are none of either.
- * A build asks anew for each batch of rows, so it gives them back within a second. Any thread.
+ * An executor that gives HNSW builds extra threads while the node serves no searches or updates. A
+ * build resubmits for each batch of rows, so it yields them within a second. Thread-safe.
  */
 final class IdleProcessors implements Executor {
-  /** Clients that pause for less are still at work. */
+  /** The node counts as idle after this long without foreground work. */
   static final Duration QUIET = Duration.ofMillis(500);
 
   private final Executor budget;
@@ -20,10 +20,10 @@ final class IdleProcessors implements Executor {
   private volatile long workedNanos;
 
   /**
-   * Lends nothing at first.
+   * Creates the executor; the node starts out as busy.
    *
-   * @param budget threads that background work always has
-   * @param spare those that it has while the node is idle
+   * @param budget the pool that background work can always use
+   * @param spare the pool that it uses while the node is idle
    */
   IdleProcessors(Executor budget, Executor spare, LongSupplier nanoTime) {
     this.budget = budget;
@@ -32,7 +32,7 @@ final class IdleProcessors implements Executor {
     workedNanos = nanoTime.getAsLong();
   }
 
-  /** The same threads, whose tasks keep the node from being idle. */
+  /** Wraps a foreground executor so that its tasks mark the node as busy. */
   Executor watching(Executor foreground) {
     return task -> foreground.execute(() -> work(task));
   }

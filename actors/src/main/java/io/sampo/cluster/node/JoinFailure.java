@@ -1,6 +1,6 @@
 package io.sampo.cluster.node;
 
-/** This peer cannot take part in the cluster; the process ends. */
+/** Signals that this peer cannot join the cluster, which terminates the process. */
 public final class JoinFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
 

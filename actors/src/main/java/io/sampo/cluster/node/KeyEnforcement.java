@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells {@link PeerAuth} who the members are, and makes its enforcement survive restarts. */
+/**
+ * Keeps {@link PeerAuth} informed of the cluster's members, and persists across restarts that peers
+ * must authenticate.
+ */
 final class KeyEnforcement {
   private static final Logger LOG = LoggerFactory.getLogger(KeyEnforcement.class);
   private static final byte[] TEXT =
@@ -23,9 +26,9 @@ final class KeyEnforcement {
   private KeyEnforcement() {}
 
   /**
-   * To be called before the ports listen and before any metadata are published.
+   * Must be called before the ports listen and before any metadata is published.
    *
-   * @param writes runs a blocking write
+   * @param writes the executor for the blocking write of the marker file
    */
   static void start(
       PeerAuth auth, PeerId self, Metadata metadata, Disk disk, Path storage, Executor writes) {

@@ -6,7 +6,7 @@ import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.storage.model.PeerId;
 import java.util.Optional;
 
-/** The peers in the book, by what each has said that it understands. */
+/** Checks the protocol version that each registered peer has announced. */
 record KnownReaders(PeerId self, Metadata metadata, PeerNetwork network) implements LogReaders {
   @Override
   public Optional<String> lacks(int protocol) {

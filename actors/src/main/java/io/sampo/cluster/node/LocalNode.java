@@ -74,26 +74,26 @@ import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server: the metadata, alone or agreed on with others, and all replicas on this node, wired
- * together. Started once per process and storage folder.
+ * Wires together one node: its metadata plane, standalone or clustered, and all local replicas.
+ * Started once per process and storage folder.
  */
 public final class LocalNode {
 
   /**
-   * What a node is started with.
+   * A node's startup settings.
    *
-   * @param storagePath an existing folder that nobody else uses
-   * @param readThreads threads that read and search
+   * @param storagePath a folder that no other process uses
+   * @param readThreads threads for reads and searches
    * @param backgroundThreads threads that seal, merge and vacuum segments
-   * @param buildThreads threads that build a graph while nobody searches or writes; at least as
-   *     many
-   * @param peerIds gives this node its id on its very first start
-   * @param nanoTime a clock that is never set
-   * @param mode how far it takes part
-   * @param cluster how it takes part in one; empty = it does not
-   * @param metrics what it records
+   * @param buildThreads threads that build an HNSW graph while the node is idle; at least {@code
+   *     backgroundThreads}
+   * @param peerIds generates the peer id at the first startup
+   * @param nanoTime a monotonic clock
+   * @param mode the node's role and operating limits
+   * @param cluster the settings for distributed mode; empty for a standalone node
+   * @param metrics the node's instruments
    * @param memory the budget that requests, unapplied writes and indexes reserve from
-   * @param configJson what clients and operators are shown of a configuration
+   * @param configJson serializes a collection's configuration as the REST API does
    */
   public record Settings(
       Path storagePath,
@@ -114,12 +114,12 @@ public final class LocalNode {
       MemoryBudget memory,
       Optional<ClusterSetup> cluster) {}
 
-  /** Left for flushes and the journal's own needs, at most; a small disk leaves a twentieth. */
+  /** Disk space reserved for flushes and the WAL; on a small disk, 1/20 of its size instead. */
   private static final long DISK_RESERVE_BYTES = 32L << 20;
 
   private static final int SMALLEST_SHARE_OF_DISK = 20;
 
-  /** A restart replays no more than about this. */
+  /** A shard is flushed after this many logged bytes, which bounds WAL replay at restart. */
   private static final long FLUSH_AFTER_BYTES = 128L << 20;
 
   private final NodeExecutors executors;
@@ -154,8 +154,8 @@ public final class LocalNode {
   }
 
   /**
-   * Starts it; the stage completes when all metadata are known. Shards are opened after that, see
-   * {@link #loaded()}. Fails with a {@code StorageException} where metadata or the WAL are damaged.
+   * Starts the node and completes once its metadata is loaded. Shards open afterwards, see {@link
+   * #loaded()}. Fails with a {@code StorageException} if the metadata or the WAL is corrupt.
    */
   public static CompletionStage<LocalNode> start(ActorSystem<?> system, Settings settings) {
     Disk disk = LocalDisk.INSTANCE;
@@ -387,7 +387,10 @@ public final class LocalNode {
             });
   }
 
-  /** All shards share the WAL: if it cannot be opened, the fault is the node's and not theirs. */
+  /**
+   * Opens the WAL before any shard. All shards share it, so a failure must stop the node rather
+   * than disable each shard.
+   */
   private static CompletionStage<Void> journal(ActorSystem<?> system, CatalogState state) {
     return state.collections().isEmpty()
         ? CompletableFuture.completedStage(null)
@@ -395,13 +398,13 @@ public final class LocalNode {
   }
 
   /**
-   * What an earlier start has left of consensus.
+   * The Raft state found in a storage folder.
    *
-   * @param uri where this peer was; empty if it was in no cluster
+   * @param uri this peer's previous address; empty if it was standalone
    */
   public record Held(Optional<String> uri) {}
 
-  /** Looks into a storage folder that nobody uses; empty where nothing is left. */
+  /** Inspects a storage folder that is not in use, and returns empty if it has no Raft state. */
   public static Optional<Held> held(Path storagePath) {
     return MetadataBoot.held(storagePath);
   }
@@ -410,12 +413,12 @@ public final class LocalNode {
     return flushIntervalSec == null ? 5 : flushIntervalSec;
   }
 
-  /** Completes when every shard serves or has been set aside. */
+  /** Completes when every shard is serving or has failed to open. */
   public CompletionStage<Void> loaded() {
     return loaded.minimalCompletionStage();
   }
 
-  /** What all peers agree on, as this one knows it. */
+  /** Returns this peer's current catalog. */
   CatalogState catalog() {
     return plane.metadata().catalog().state();
   }
@@ -432,7 +435,7 @@ public final class LocalNode {
     return apis.points();
   }
 
-  /** For the node's own reads, which strict mode and quotas do not apply to. */
+  /** Returns the points API for the node's own reads, which bypass strict mode and quotas. */
   public PointsApi internalPoints() {
     return apis.internalPoints();
   }
@@ -454,13 +457,14 @@ public final class LocalNode {
   }
 
   /**
-   * To be called before clients are turned away: other peers need not notice that this one ends.
+   * Hands Raft leadership and the singletons over to other peers. Call it before closing the client
+   * ports, to avoid a failover delay.
    */
   public CompletionStage<Void> handOver() {
     return plane.handOver();
   }
 
-  /** Flushes and closes all shards; to be called before the actor system ends. */
+  /** Flushes and closes all shards. Call it before terminating the actor system. */
   public CompletionStage<Void> stop() {
     var stopped = new CompletableFuture<Void>();
     host.tell(new ReplicaHost.Command.Stop(stopped));

@@ -11,7 +11,7 @@ import io.sampo.cluster.metadata.Metadata;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Formations and losses as entries of the log. */
+/** Commits control cluster generations and lost members through the Raft log. */
 record LoggedFormations(RaftGroup group, Metadata metadata, LogClient log) implements FormationLog {
   @Override
   public long latest() {

@@ -37,16 +37,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a node comes by its part in the log: it goes on with what it has, begins a log, or is let
- * into one. Blocks while it asks other peers.
+ * Starts a node's Raft member by resuming from disk, bootstrapping a new group or joining an
+ * existing one. Blocks while it contacts other peers.
  */
 final class MetadataBoot {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataBoot.class);
 
-  /** As long as the reference tries to reach a peer that it can tell its new address. */
+  /** Timeout for announcing a changed address to other peers, the same as in Qdrant. */
   private static final Duration MOVING = Duration.ofSeconds(7);
 
-  /** Nobody else is there who could be silent. */
+  /** Raft settings for a standalone node, where the leader timeout is irrelevant. */
   private static final RaftSettings SINGLE = new RaftSettings(Duration.ofSeconds(2), 128);
 
   private final ActorSystem<?> system;
@@ -83,7 +83,10 @@ final class MetadataBoot {
     }
   }
 
-  /** Fails with a {@link JoinFailure}, or a {@code StorageException} where the log is damaged. */
+  /**
+   * Starts the metadata plane. Throws a {@link JoinFailure}, or a {@code StorageException} if the
+   * log is corrupt.
+   */
   static MetadataPlane start(
       ActorSystem<?> system, LocalNode.Settings settings, PeerId self, Disk disk, Executor joins) {
     var boot = new MetadataBoot(system, settings, self, disk);
@@ -103,7 +106,10 @@ final class MetadataBoot {
     return SinglePlane.start(system, settings, self, group, metadata);
   }
 
-  /** A peer of a cluster that is started without one goes on alone, with all it knows. */
+  /**
+   * Converts a clustered peer that is started standalone into a single-member group with its
+   * existing metadata.
+   */
   private void onlyMember() {
     try (var store = LevelStore.open(folder)) {
       var state = new MetadataState(store, metadata);
@@ -181,7 +187,7 @@ final class MetadataBoot {
     }
   }
 
-  /** Publishes what is stored before the log begins to. */
+  /** Publishes the stored metadata before Raft starts. */
   private void stored() {
     try (var store = LevelStore.open(folder)) {
       var state = new MetadataState(store, metadata);
@@ -191,7 +197,10 @@ final class MetadataBoot {
     }
   }
 
-  /** Refused where there are data that some metadata must have been about. */
+  /**
+   * Returns the start mode for a new group. Fails if collections exist on disk, because their
+   * metadata must have been lost.
+   */
   private RaftStart first() {
     var collections = settings.storagePath().resolve("collections");
     if (disk.exists(collections) && !disk.list(collections).isEmpty()) {
@@ -213,7 +222,7 @@ final class MetadataBoot {
   }
 
   /**
-   * Joins as a new member, unless this peer is a member already and was not told to drop its log.
+   * Joins as a new member, unless this peer is already a member and {@code --reinit} is not set.
    * The disk is changed only after the admission.
    */
   private Optional<RaftStart> joinIfNeeded(
@@ -280,7 +289,7 @@ final class MetadataBoot {
         .toList();
   }
 
-  /** Tells the others where this peer is now, if they believe it elsewhere. */
+  /** Announces this peer's address to the others if it has changed. */
   private void move(ClusterSetup setup, MemberId member, PeerNetwork network, ClusterPlane plane) {
     var peers = metadata.state().peers();
     var known = peers.of(self);
@@ -297,20 +306,20 @@ final class MetadataBoot {
       return;
     }
     if (known.isPresent() && known.get().uri().equals(setup.uri())) {
-      return; // another version only: it is told when this peer joins next, nothing depends on it
+      return; // only the version changed; the next join updates it, and nothing depends on it
     }
     try {
       new Joining(network, settings.nanoTime())
           .join(self, setup.uri(), setup.version(), member, settings.uuids().get(), others, MOVING);
     } catch (Joining.RefusedJoin e) {
       if (metadata.state().peers().wasRemoved(member)) {
-        removal.set(); // it ended before it could
+        removal.set(); // the previous run stopped before writing the marker
       }
       throw new JoinFailure(String.valueOf(e.getMessage()));
     }
   }
 
-  /** A log of one member sends nothing. */
+  /** The transport of a single-member group, which sends nothing. */
   private static final class NoTransport implements RaftTransport {
     @Override
     public void send(MemberId to, byte[] message) {}

@@ -26,8 +26,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * The part of a node that agrees on metadata: the log, the state it leads to, and the way to the
- * coordinator.
+ * The part of a node that differs between standalone and distributed mode: the Raft log, its state,
+ * and access to the coordinator and other peers.
  */
 interface MetadataPlane {
   RaftGroup group();
@@ -38,24 +38,24 @@ interface MetadataPlane {
 
   PeerView peers();
 
-  /** The replicas of other peers. */
+  /** Returns the client for reading and writing remote replicas. */
   RemoteReplicas replicas();
 
-  /** How calls of them fared. */
+  /** Returns the statistics of calls to remote replicas. */
   ReplicaCalls calls();
 
   /**
-   * Operations to and from them.
+   * Returns the client that replicates operations between peers.
    *
-   * @param executor where operations are given their form
+   * @param executor the executor that encodes operations
    */
   ReplicaClient client(PeerId self, Executor executor);
 
   /**
-   * Begins to answer other peers for the replicas of this one.
+   * Starts serving other peers' requests for the local replicas.
    *
-   * @param files of these replicas
-   * @param issues is told of replicas that differ
+   * @param files access to the local replicas' files
+   * @param issues receives reports of diverged replicas
    */
   void serve(
       ReplicaRegistry replicas,
@@ -65,19 +65,21 @@ interface MetadataPlane {
       Issues issues,
       PeerServices.Threads executors);
 
-  /** Begins to tell other peers how this one stands with the quotas; what is returned asks them. */
+  /**
+   * Starts serving this peer's quota usage, and returns a function that polls all peers for theirs.
+   */
   default Supplier<CompletionStage<Map<PeerId, PeerQuotas.Standing>>> share(
       Quotas own, Executor executor) {
     return () -> CompletableFuture.completedFuture(Map.of());
   }
 
-  /** Files of the replicas of other peers; empty where there are none. */
+  /** Returns access to the files of remote replicas, or empty on a standalone node. */
   Optional<RemoteFiles> files();
 
-  /** Completes when all that was ever acknowledged here can be read. */
+  /** Completes when all previously acknowledged metadata changes are readable. */
   CompletionStage<Void> recovered();
 
-  /** The cluster as its operators see it; empty without one. */
+  /** Returns the cluster management API, or empty on a standalone node. */
   Optional<ClusterApi> operations(
       CollectionReport report,
       ReplicaRegistry replicas,
@@ -85,13 +87,13 @@ interface MetadataPlane {
       Executor management);
 
   /**
-   * Lets other peers take over what this one alone does, so that they need not wait for its
-   * silence.
+   * Hands Raft leadership and the singletons over before shutdown, so that other peers need not
+   * wait for a timeout.
    */
   default CompletionStage<Void> handOver() {
     return CompletableFuture.completedStage(null);
   }
 
-  /** Ends it; the log is closed when the stage completes. */
+  /** Stops the plane. The Raft store is closed when the stage completes. */
   CompletionStage<Void> stop();
 }

@@ -5,22 +5,23 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Has rewrites of segments pause for some seconds while points change their shards. Both together
- * would leave searches too little of the processors, and a graph of the first points would be built
- * twice. Any thread.
+ * Pauses segment merges for a few seconds while resharding moves points. Together they would starve
+ * searches of CPU, and early points would be indexed twice. Thread-safe.
  */
 final class MovingPoints {
-  /** Pages of points follow each other sooner. */
+  /** A move counts as finished after this long without a batch of points. */
   static final Duration QUIET = Duration.ofMillis(300);
 
-  /** Rewrites go on beside a move that takes longer. */
+  /** Merges resume after this long even if the move continues. */
   static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
 
   private final LongSupplier nanoTime;
   private volatile long heldUntilNanos;
   private long quietNanos;
 
-  /** Spent while points move, and regained as fast while none do. */
+  /**
+   * The remaining pause time. It drains while points move and refills at the same rate otherwise.
+   */
   private long budgetNanos = LONGEST_PAUSE.toNanos();
 
   MovingPoints(LongSupplier nanoTime) {
@@ -29,7 +30,7 @@ final class MovingPoints {
     heldUntilNanos = quietNanos;
   }
 
-  /** The same threads, whose tasks tell that points move. */
+  /** Wraps an executor so that its tasks signal that points are moving. */
   Executor watching(Executor moves) {
     return task -> {
       moved();

@@ -11,10 +11,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that touch data, each kind bounded by itself, so that none starves another: reads and
- * searches, reports and orders of other peers, applying updates, flushing, background optimisation
- * and its help on idle processors, short chores that no build may hold up, opening shards, what
- * waits for other peers, copying snapshots, and moving points to other shards.
+ * The node's thread pools, separated by workload so that none starves another: reads and searches,
+ * management requests, applying updates, flushes, optimization, optimization on idle cores, short
+ * chores, opening shards, joins, waiting for other peers, snapshot copies and resharding.
  */
 record NodeExecutors(
     ThreadPoolExecutor reads,
@@ -30,13 +29,16 @@ record NodeExecutors(
     ExecutorService copies,
     ExecutorService moves) {
 
-  /** Flushes mostly wait for the disk, which gains little from more concurrent fsyncs. */
+  /**
+   * Limit on flush threads. Flushes mostly wait for the disk, which gains little from more
+   * concurrent fsyncs.
+   */
   private static final int MAX_FLUSH_THREADS = 8;
 
-  /** Two: a report of large shards may take a while. */
+  /** Two threads, because a report on large shards may occupy one for a while. */
   private static final int MANAGEMENT_THREADS = 2;
 
-  /** One snapshot may be made while another is restored. */
+  /** Two threads, so that one snapshot can be created while another is restored. */
   private static final int COPY_THREADS = 2;
 
   private static final Duration LONGEST_END = Duration.ofSeconds(5);
@@ -78,7 +80,7 @@ record NodeExecutors(
         threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons);
   }
 
-  /** A pool whose threads give way to requests. */
+  /** Creates a pool whose threads run at a lower priority than requests. */
   private static ThreadPoolExecutor pool(String name, int threads, ThreadPriority priority) {
     var pool = pool(name, threads);
     var plain = pool.getThreadFactory();
@@ -96,12 +98,12 @@ record NodeExecutors(
     return reads.getQueue().size();
   }
 
-  /** About as many as there are threads that read. */
+  /** Returns the approximate number of threads that are running a read. */
   int readsRunning() {
     return reads.getActiveCount();
   }
 
-  /** Ends all threads; what they still had to do is lost, so nothing may wait for it. */
+  /** Stops all pools and discards their pending tasks, so nothing may still depend on them. */
   void stop() {
     var all =
         List.of(

@@ -10,7 +10,7 @@ import kamon.metric.Gauge;
 import kamon.metric.MetricBuilding;
 import org.jspecify.annotations.Nullable;
 
-/** The instruments of a node. Recording takes no lock and makes no objects. */
+/** A node's Kamon instruments. Recording takes no lock and does not allocate. */
 public final class NodeMetrics {
   private final JournalMetrics journal;
   private final RaftMetrics raft;
@@ -22,7 +22,7 @@ public final class NodeMetrics {
   private final Gauge readsRunning;
   private volatile @Nullable NodeExecutors executors;
 
-  /** Enters them in the registry behind {@code kamon}, or finds those that are there. */
+  /** Registers the instruments with {@code kamon}, or reuses existing ones. */
   public NodeMetrics(MetricBuilding kamon) {
     journal = new JournalMetrics(kamon);
     raft = new RaftMetrics(kamon);
@@ -75,7 +75,7 @@ public final class NodeMetrics {
     executors = threads;
   }
 
-  /** Reads what is never recorded because it can be looked at; to be called before a scrape. */
+  /** Samples the gauges. Call it before each scrape. */
   public void refresh() {
     memory.refresh();
     var threads = executors;

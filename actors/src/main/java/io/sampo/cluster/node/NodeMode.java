@@ -7,17 +7,16 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * How far a node takes part.
+ * A node's role and operating limits.
  *
- * @param listener its replicas follow the others' writes and answer nobody, as long as another one
- *     can
- * @param recoveryMode what all are told who ask for points, while no shard is opened; empty = all
- *     shards are opened
- * @param updatesAtOnce requests of clients that change points, at one time; empty = no limit
- * @param resharding whether clients may have the number of shards changed
- * @param transfers how replicas are brought back and moved
- * @param optimizers what holds for its replicas, whatever their collections say
- * @param upkeep what it watches for its operators
+ * @param listener true if its replicas receive writes but serve no reads while another replica can
+ * @param recoveryMode the error message for point requests in recovery mode, which opens no shards;
+ *     empty in normal mode
+ * @param updatesAtOnce the limit on concurrent client updates; empty means unlimited
+ * @param resharding true if resharding is enabled
+ * @param transfers the transfer method and limits for replica recovery
+ * @param optimizers overrides of every collection's optimizer settings
+ * @param upkeep the settings for quotas and issues
  */
 public record NodeMode(
     boolean listener,
@@ -27,7 +26,7 @@ public record NodeMode(
     TransferPolicy transfers,
     OptimizersConfig optimizers,
     Upkeep.Settings upkeep) {
-  /** Takes part in everything. */
+  /** The default mode, without restrictions. */
   public static final NodeMode NORMAL =
       new NodeMode(
           false,

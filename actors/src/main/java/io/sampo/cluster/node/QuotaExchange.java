@@ -23,15 +23,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 
-/** Peers ask each other how they stand with the quotas. */
+/** Exchanges quota usage between peers. */
 record QuotaExchange(PeerNetwork network, Metadata metadata, PeerView peers) {
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-  /** Writes wait for the answers. */
+  /** A short timeout, because writes wait for the responses. */
   private static final Duration LIMIT = Duration.ofMillis(500);
 
-  /** Answers from now on, by limits that are no older than the asker's. */
+  /**
+   * Starts serving this peer's usage. Each response waits until the local catalog is as new as the
+   * requester's.
+   */
   void serve(Quotas own, Executor executor) {
     network.onQuestion(
         Service.QUOTA,

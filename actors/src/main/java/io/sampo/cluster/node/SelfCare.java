@@ -20,7 +20,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** This peer's part in bringing Dead replicas back and in spreading replicas. Any thread. */
+/**
+ * Connects replica recovery and the balancer to this peer's failure detector and coordinator
+ * access. Thread-safe.
+ */
 final class SelfCare {
   private final PeerId self;
   private final LocalNode.Settings settings;
@@ -46,9 +49,9 @@ final class SelfCare {
   }
 
   /**
-   * Begins to observe the other peers.
+   * Starts the balancer's liveness tracking.
    *
-   * @param uses asks them for size and use of their replicas
+   * @param uses fetches replica sizes and search load from all peers
    */
   Balancer start(
       BalanceSettings balance,
@@ -78,7 +81,7 @@ final class SelfCare {
         () -> policy, this::silence, propose::apply, settings.nanoTime());
   }
 
-  /** Orders replicas in the place of those of a peer that is about to be removed. */
+  /** Requests replacements for the replicas of a peer that is about to be removed. */
   CompletionStage<Boolean> replace(PeerId gone) {
     var present = balancer;
     return present == null
@@ -89,7 +92,7 @@ final class SelfCare {
             .orElseGet(() -> CompletableFuture.completedStage(true));
   }
 
-  /** Nothing is done before this peer can observe the others. */
+  /** Runs one balancing round, or nothing if the balancer has not started yet. */
   CompletionStage<Void> balance() {
     var present = balancer;
     return present == null ? CompletableFuture.completedStage(null) : present.act();
@@ -99,7 +102,10 @@ final class SelfCare {
     return settings.mode().recoveryMode().isPresent();
   }
 
-  /** Who leaves its shards closed has no part in transfers, and none is begun for it. */
+  /**
+   * Returns the time since a peer's last heartbeat. Empty if it is down or in recovery mode, which
+   * excludes it from transfers.
+   */
   private Optional<Duration> silence(PeerId peer) {
     long now = settings.nanoTime().getAsLong();
     return peer.equals(self)

@@ -34,7 +34,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 
-/** Metadata of a server without a cluster: a log of one member, a coordinator on the data plane. */
+/**
+ * The metadata plane of a standalone node: a single-member Raft log and a coordinator in the main
+ * actor system.
+ */
 record SinglePlane(
     RaftGroup group,
     Metadata metadata,
@@ -86,7 +89,7 @@ record SinglePlane(
         recovery(group));
   }
 
-  /** All that is in the log is committed, as there is nobody else; it needs to be applied. */
+  /** Completes once the whole log is applied. With a single member, every entry is committed. */
   private static CompletionStage<Void> recovery(RaftGroup group) {
     var done = new CompletableFuture<Void>();
     look(group, done);
@@ -146,7 +149,7 @@ record SinglePlane(
     return group.stop();
   }
 
-  /** The coordinator is always here. */
+  /** Reaches the coordinator in the local actor system. */
   private record Here(ActorSystem<?> system, ActorRef<Coordinator.Command> coordinator)
       implements CoordinatorLocator {
     @Override

@@ -1,4 +1,4 @@
-/** A node put together: its parts in their order, with a cluster or without. */
+/** Assembles and starts a node, standalone or clustered. */
 @NullMarked
 package io.sampo.cluster.node;
 

@@ -8,9 +8,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Since when the replicas of a shard have been seen Dead. A peer that was just killed counts as
- * alive for a while, but is not heard any more; who is heard after its replica was seen Dead is
- * there to take part in a transfer. Not thread-safe.
+ * Tracks since when each replica of a shard has been Dead. A killed peer still counts as alive for
+ * a while, so recovery waits for a heartbeat sent after the replica became Dead. Not thread-safe.
  */
 final class DeadReplicas {
   private final LongSupplier nanoTime;
@@ -20,13 +19,16 @@ final class DeadReplicas {
     this.nanoTime = nanoTime;
   }
 
-  /** Takes note of those that are Dead now, and forgets all others. */
+  /** Records the replicas that are Dead now and forgets all others. */
   void follow(Set<PeerId> dead) {
     sinceNanos.keySet().retainAll(dead);
     dead.forEach(peer -> sinceNanos.putIfAbsent(peer, nanoTime.getAsLong()));
   }
 
-  /** Whether its peer, which has been silent for so long, was heard after it was seen Dead. */
+  /**
+   * Returns true if the peer's last heartbeat, {@code silence} ago, came after its replica was seen
+   * Dead.
+   */
   boolean wasSeenBefore(PeerId peer, Duration silence) {
     var since = sinceNanos.get(peer);
     return since != null && nanoTime.getAsLong() - since > silence.toNanos();

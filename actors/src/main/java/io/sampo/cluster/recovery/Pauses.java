@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Growing pauses before a replica is brought back again that could not be. Forgotten when it is
- * complete, and with whoever keeps them. Not thread-safe.
+ * Exponential backoff between recovery attempts of a replica. It is held in memory only and resets
+ * once the replica is in sync. Not thread-safe.
  */
 final class Pauses {
   private static final Duration FIRST = Duration.ofMillis(500);
@@ -24,13 +24,13 @@ final class Pauses {
     this.nanoTime = nanoTime;
   }
 
-  /** Whether the pause after the last attempt is over. */
+  /** Returns true if the backoff after the last attempt has elapsed. */
   boolean isOver(PeerId to) {
     var last = attempts.get(to);
     return last == null || last.nextNanos() - nanoTime.getAsLong() <= 0;
   }
 
-  /** A transfer to it begins. */
+  /** Records the start of a recovery attempt and doubles the backoff. */
   void begun(PeerId to) {
     attempts.compute(
         to,
@@ -42,7 +42,7 @@ final class Pauses {
         });
   }
 
-  /** Forgets those that are complete, or gone. */
+  /** Resets the backoff of all replicas except the given ones. */
   void follow(Set<PeerId> incomplete) {
     attempts.keySet().retainAll(incomplete);
   }

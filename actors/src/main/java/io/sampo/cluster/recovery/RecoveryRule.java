@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Which Dead replica of a shard is to be brought back, and from whom. */
+/** Selects the next Dead replica of a shard to recover, and its source. */
 final class RecoveryRule {
   private RecoveryRule() {}
 
   /**
-   * What is to be asked of the coordinator now.
+   * Returns the recovery command to submit now, if any.
    *
-   * @param alive peers that were heard of lately
-   * @param mayBegin peers to which a transfer is not put off
+   * @param alive tests whether a peer is reachable
+   * @param mayBegin tests whether a transfer to a peer may start now
    */
   static Optional<RecoverReplica> next(
       CollectionEntry entry,
@@ -39,7 +39,7 @@ final class RecoveryRule {
         .findFirst();
   }
 
-  /** The peers whose replica is in that state or an equivalent one, in ascending order. */
+  /** Returns the peers whose replica is in that state or an equivalent one, in ascending order. */
   static List<PeerId> inState(CollectionEntry entry, ShardId shard, ReplicaState wanted) {
     return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
         .filter(replica -> replica.getValue().isEquivalentTo(wanted))

@@ -15,8 +15,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * What is remembered of a shard, and which Dead replica is to be brought back next. Not
- * thread-safe.
+ * The recovery state of one shard, which selects the next Dead replica to recover. Not thread-safe.
  */
 final class ShardRecovery {
   private final ShardId shard;
@@ -25,9 +24,9 @@ final class ShardRecovery {
   private final DeadReplicas dead;
 
   /**
-   * Remembers nothing yet.
+   * Creates the state for a shard.
    *
-   * @param silence how long ago that peer was heard; empty if that is too long to count as alive
+   * @param silence returns the time since a peer's last heartbeat; empty if it is not alive
    */
   ShardRecovery(
       ShardId shard, Function<PeerId, Optional<Duration>> silence, LongSupplier nanoTime) {
@@ -37,7 +36,7 @@ final class ShardRecovery {
     this.dead = new DeadReplicas(nanoTime);
   }
 
-  /** Peers whose replica of that shard is not complete. */
+  /** Returns the peers whose replica is neither active nor a listener. */
   static Set<PeerId> incomplete(CollectionEntry entry, ShardId shard) {
     return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
         .filter(
@@ -47,13 +46,13 @@ final class ShardRecovery {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Takes note of the shard's replicas as they are now. */
+  /** Updates the state from the shard's current replicas. */
   void follow(CollectionEntry entry) {
     pauses.follow(incomplete(entry, shard));
     dead.follow(Set.copyOf(RecoveryRule.inState(entry, shard, ReplicaState.DEAD)));
   }
 
-  /** What is to be asked of the coordinator now. */
+  /** Returns the recovery command to submit now, if any. */
   Optional<RecoverReplica> next(CollectionEntry entry, TransferPolicy policy) {
     return RecoveryRule.next(
         entry, shard, policy, peer -> silence.apply(peer).isPresent(), this::mayBegin);
@@ -64,7 +63,7 @@ final class ShardRecovery {
         && silence.apply(to).filter(since -> dead.wasSeenBefore(to, since)).isPresent();
   }
 
-  /** The coordinator has begun with it. */
+  /** Records that the coordinator has started the recovery. */
   void begun(RecoverReplica recover) {
     pauses.begun(recover.to());
   }

@@ -1,6 +1,6 @@
 /**
- * Which Dead replicas are to be brought back, from whom, and when again after a failure. Must not
- * know how that is done.
+ * Decides which Dead replicas to recover, from which source, and when to retry. Independent of the
+ * transfer mechanics.
  */
 @NullMarked
 package io.sampo.cluster.recovery;

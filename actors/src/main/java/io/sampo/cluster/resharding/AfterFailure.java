@@ -3,33 +3,38 @@ package io.sampo.cluster.resharding;
 import io.sampo.cluster.catalog.ReshardingStage;
 import java.time.Duration;
 
-/** What follows when the work of a stage has failed. */
+/** The reaction to a failed resharding stage. */
 sealed interface AfterFailure {
-  /** It is done again after a pause. */
+  /** Retry the stage after a backoff. */
   record Again(Duration pause) implements AfterFailure {}
 
-  /** Writes go on as before, and the points are handed over later. */
+  /** Return to the migration stage, which unblocks writes, and retry the handover later. */
   record Back() implements AfterFailure {}
 
-  /** The resharding is given up. */
+  /** Abort the resharding. */
   record GiveUp() implements AfterFailure {}
 
-  /** So many in a row, with the longest pauses for some minutes. */
+  /** Consecutive failures before resharding is aborted; several minutes at the maximum backoff. */
   int MOST_FAILURES = 40;
 
   Duration FIRST_PAUSE = Duration.ofMillis(250);
   Duration LAST_PAUSE = Duration.ofSeconds(10);
 
-  /** Meanwhile reads miss what a replica that was cut off has just brought for moved points. */
+  /**
+   * The retry interval after the ring switch. It is short because reads miss late writes from a
+   * partitioned replica until they are forwarded.
+   */
   Duration FORWARDING_PAUSE = Duration.ofMillis(500);
 
-  /** Writes wait meanwhile. */
+  /** The retry interval while writes are blocked. */
   Duration SHORT_PAUSE = Duration.ofMillis(50);
 
   /**
-   * The rule. What has been handed over cannot be given up, and is tried for ever.
+   * Decides the reaction. Once the read ring is committed, resharding cannot be aborted and is
+   * retried indefinitely.
    *
-   * @param failures in a row, this one among them; going back does not end the row
+   * @param failures consecutive failures including this one; returning to an earlier stage does not
+   *     reset the count
    */
   static AfterFailure of(ReshardingStage stage, int failures) {
     return switch (stage) {
@@ -41,7 +46,7 @@ sealed interface AfterFailure {
     };
   }
 
-  /** Longer after each. */
+  /** Returns the exponential backoff after that many failures. */
   static Duration pause(int failures) {
     long millis = FIRST_PAUSE.toMillis() << Math.min(failures - 1, 10);
     return millis < LAST_PAUSE.toMillis() ? Duration.ofMillis(millis) : LAST_PAUSE;

@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How the points of a collection, or of one of its shard keys, are divided among shards before and
- * after the resharding that goes on. Immutable.
+ * The old and new hash rings of a running resharding, for a collection or one shard key. Immutable.
  */
 public final class Division {
   private final ReshardingEntry change;
@@ -31,7 +30,7 @@ public final class Division {
     anew = new HashRing(after);
   }
 
-  /** That of a collection of which the number of shards changes. */
+  /** Returns the rings of the collection's running resharding, if any. */
   public static Optional<Division> of(CollectionEntry entry) {
     return Optional.ofNullable(entry.resharding())
         .map(change -> new Division(change, ReshardingRules.shards(entry, change.key())));
@@ -41,27 +40,27 @@ public final class Division {
     return change;
   }
 
-  /** Shards that give points away, which they keep until the end. */
+  /** Returns the source shards, which retain their migrated points until the end. */
   public List<ShardId> givers() {
     return change.up() ? before : List.of(new ShardId(change.shard()));
   }
 
-  /** Shards that get points. */
+  /** Returns the target shards. */
   public List<ShardId> takers() {
     return change.up() ? List.of(new ShardId(change.shard())) : after;
   }
 
-  /** Whether points of that shard may be under way, or come to it. */
+  /** Returns true if the shard is in the old or the new ring. */
   public boolean concerns(ShardId shard) {
     return before.contains(shard) || after.contains(shard);
   }
 
-  /** The shards that answer reads now. */
+  /** Returns the shards of the current read ring. */
   public List<ShardId> readers() {
     return change.stage().readsAnew() ? after : before;
   }
 
-  /** The shards among which writes are divided now. */
+  /** Returns the shards of the current write ring. */
   public List<ShardId> writers() {
     return writesAnew() ? after : before;
   }
@@ -71,31 +70,31 @@ public final class Division {
   }
 
   /**
-   * Whether shards that answer now hold points that do not belong to them: those that gave them
-   * away, or those that get them before they are to show them.
+   * Returns true if shards of the read ring store points that they do not own, which reads must
+   * filter out: sources after the switch, or targets before it.
    */
   public boolean hidesPoints() {
     return change.up() == change.stage().readsAnew();
   }
 
-  /** Whether a point changes its shard. */
+  /** Returns true if the point's owner differs between the rings. */
   public boolean moves(PointId id) {
     return !old.owner(id).equals(anew.owner(id));
   }
 
-  /** The shard that a point belongs to in the end. */
+  /** Returns the point's owner in the new ring. */
   public ShardId next(PointId id) {
     return anew.owner(id);
   }
 
-  /** The points that a shard gives away. */
+  /** Returns a filter for the points that migrate out of a source shard. */
   public Filter leaving(ShardId giver) {
     return change.up()
         ? Filter.must(RingHash.both(old.owns(giver), anew.owns(new ShardId(change.shard()))))
         : Filter.must(old.owns(giver));
   }
 
-  /** What a shard holds that belongs to others, as points are divided now. */
+  /** Returns a filter for the points that the shard does not own in the current read ring. */
   public Filter foreign(ShardId shard) {
     return Filter.mustNot((change.stage().readsAnew() ? anew : old).owns(shard));
   }

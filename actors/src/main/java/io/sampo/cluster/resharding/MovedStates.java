@@ -7,21 +7,21 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * States of points that change their shard, as pure functions. Shards join states, the later write
- * wins, and a point may come back to a shard that has given it away. So what a shard forgets it
- * marks as deleted right after the write that it knows, and what comes to a shard comes as if
- * written a little later, by more in each resharding: always after all such marks, and in the order
- * in which it was written.
+ * Adjusts the version stamps of points that resharding moves. Shards merge points by
+ * last-write-wins, and a point may later return to its old shard. The source therefore writes a
+ * tombstone just after the point's stamp, and the target receives stamps shifted forward by an
+ * amount that grows with each resharding. Migrated writes thus beat all such tombstones and
+ * preserve their relative order.
  */
 public final class MovedStates {
 
   private MovedStates() {}
 
   /**
-   * The state for the shard that gets the point. A mark stays behind: it would delete the point at
-   * its owner.
+   * Returns the point's state for the target shard. A move tombstone is not forwarded, because it
+   * would delete the point at its owner.
    *
-   * @param resharding its number, which grows from one to the next
+   * @param resharding the resharding's number, which increases with each one
    */
   public static PointState given(PointState state, long resharding) {
     long by = 2 * resharding;
@@ -39,7 +39,7 @@ public final class MovedStates {
         state.vectors());
   }
 
-  /** What has the shard forget the point that it gave away. */
+  /** Returns the move tombstone that deletes a migrated point from its source shard. */
   public static PointState forgotten(PointState state) {
     return PointState.of(state.id(), PointStamps.deleted(state.stamps().existence().mark()));
   }
@@ -53,7 +53,10 @@ public final class MovedStates {
     return later;
   }
 
-  /** A point of which only cells were heard has no first write that could be later. */
+  /**
+   * Shifts a stamp forward, except the initial stamp of a point that has only received partial
+   * updates.
+   */
   private static Stamp later(Stamp stamp, long by) {
     return stamp.hlt() == Stamp.BEGINNING.hlt()
         ? stamp

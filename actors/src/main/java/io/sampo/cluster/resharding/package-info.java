@@ -1,7 +1,6 @@
 /**
- * Changes of the number of shards while a collection is in use: how points are divided before and
- * after, and the coordinator's child that goes through the stages. Must not know how peers are
- * asked.
+ * Online resharding: the old and new hash rings, and the actor that drives the stages. Independent
+ * of the peer protocol.
  */
 @NullMarked
 package io.sampo.cluster.resharding;

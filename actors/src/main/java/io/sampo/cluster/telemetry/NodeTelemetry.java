@@ -21,19 +21,19 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** All that a node tells of itself. Any thread. */
+/** Assembles the data for the node's telemetry and metrics endpoints. Thread-safe. */
 public final class NodeTelemetry {
   private static final Duration LONGEST = Duration.ofSeconds(60);
 
   private final Dependencies dependencies;
 
   /**
-   * Where it comes from.
+   * The sources of node telemetry.
    *
-   * @param rest what the REST interface has answered
-   * @param grpc what the gRPC interface has answered; the status is that of gRPC
-   * @param auditBytes size of the audit log; empty where none is kept
-   * @param own Prometheus' text of the metrics that only Sampo has
+   * @param rest REST response statistics
+   * @param grpc gRPC response statistics, by gRPC status code
+   * @param auditBytes the audit log's size; empty if auditing is off
+   * @param own Sampo-specific metrics in Prometheus text format
    */
   public record Dependencies(
       NodeFacts facts,
@@ -48,11 +48,11 @@ public final class NodeTelemetry {
       BiFunction<List<CollectionTelemetry>, Anonymity, String> own) {}
 
   /**
-   * What is told.
+   * A snapshot of all node telemetry.
    *
-   * @param collections all of them; nothing where only their number was wanted
-   * @param cluster as this peer sees it; empty without one
-   * @param metadata free-form, of the cluster
+   * @param collections all collections; empty if only their number was requested
+   * @param cluster this peer's view of the cluster; empty on a single node
+   * @param metadata the free-form cluster metadata
    */
   public record View(
       NodeFacts facts,
@@ -67,7 +67,7 @@ public final class NodeTelemetry {
       Quotas.Status quotas,
       OptionalLong auditBytes) {
 
-    /** Lists and counts only the collections with these names. */
+    /** Returns a copy that lists and counts only the visible collections. */
     public View restrictedTo(Predicate<String> isVisible) {
       var visible = collections.stream().filter(one -> isVisible.test(one.name())).toList();
       return new View(
@@ -89,26 +89,26 @@ public final class NodeTelemetry {
     this.dependencies = dependencies;
   }
 
-  /** What the REST interface answers is told to it. */
+  /** Returns the recorder for REST responses. */
   public ResponseRecorder rest() {
     return dependencies.rest();
   }
 
-  /** What the gRPC interface answers is told to it. */
+  /** Returns the recorder for gRPC responses. */
   public ResponseRecorder grpc() {
     return dependencies.grpc();
   }
 
-  /** Prometheus' text of the metrics that only Sampo has, as they are now. */
+  /** Returns the current Sampo-specific metrics in Prometheus text format. */
   public String own(View view, Anonymity anonymity) {
     return dependencies.own().apply(view.collections(), anonymity);
   }
 
   /**
-   * All of it.
+   * Collects the node's telemetry.
    *
-   * @param withCollections whether they are read; else there is only their number
-   * @param timeout {@code null} = a minute; refused with {@code Timeout} after it
+   * @param withCollections true to include collection details rather than only their number
+   * @param timeout fails with {@code Timeout} after this; {@code null} means one minute
    */
   public CompletionStage<View> view(boolean withCollections, @Nullable Duration timeout) {
     var limit = timeout == null ? LONGEST : timeout;
