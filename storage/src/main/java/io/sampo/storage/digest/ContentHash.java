@@ -7,9 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 
 /**
- * Hashes of 64 bits of what points consist of. Replicas compare them, so their values are part of
- * what peers say to each other. Meant against accidents, not against somebody who wants a
- * collision.
+ * 64-bit hashes of payloads and vectors. Replicas compare them, so the values are part of the peer
+ * protocol. Not cryptographic.
  */
 public final class ContentHash {
   // Odd constants of splitmix64 (Steele, Lea and Flood 2014) and MurmurHash3.
@@ -17,7 +16,7 @@ public final class ContentHash {
   private static final long MIX_1 = 0xBF58476D1CE4E5B9L;
   private static final long MIX_2 = 0x94D049BB133111EBL;
 
-  /** Kinds of values, so that no two kinds with the same bits are the same. */
+  /** Type tags, so that values of different types with equal bits hash differently. */
   private static final long NULL = 1;
 
   private static final long BOOL = 2;
@@ -33,7 +32,7 @@ public final class ContentHash {
 
   private ContentHash() {}
 
-  /** Adds a word to a hash; order matters. */
+  /** Mixes a word into a hash. The result depends on the order of calls. */
   static long with(long hash, long word) {
     var mixed = (Long.rotateLeft(hash, 25) ^ word) + STEP;
     mixed = (mixed ^ mixed >>> 30) * MIX_1;
@@ -57,7 +56,7 @@ public final class ContentHash {
     return hash;
   }
 
-  /** Equal for payloads that differ only in the order of members. Does not recurse. */
+  /** Hashes a payload independently of member order. Does not recurse. */
   public static long payload(Payload payload) {
     var reader = new CborReader(payload);
     var outer = new ArrayDeque<Container>();
@@ -102,7 +101,7 @@ public final class ContentHash {
     private int left;
     private long content;
 
-    /** Hash of the name of the member whose value comes next. */
+    /** Hash of the current member's name. */
     private long name;
 
     Container(boolean isMap, int count) {
@@ -113,7 +112,7 @@ public final class ContentHash {
     }
 
     void add(long value) {
-      // A sum, since members have no order.
+      // Members are summed so that their order does not matter.
       content = isMap ? content + with(name, value) : with(content, value);
       left--;
     }

@@ -3,16 +3,16 @@ package io.sampo.storage.digest;
 import java.util.Arrays;
 
 /**
- * The content of a shard, summed up: equal for equal points, and different for different ones but
- * for a chance of about 2^-64 for each bucket. Does not depend on the order of points, payload keys
- * or vector names, nor on stamps, deletions and how the points came to be.
+ * A checksum of a shard's content, for comparing replicas. Collisions have a probability of about
+ * 2^-64 per bucket. It ignores stamps, tombstones and the order of points, payload keys and vector
+ * names.
  *
- * @param points how many there are
- * @param buckets sums of the hashes of points; the bucket is chosen by the id alone, so that a
- *     difference shows where to look
+ * @param points the number of points
+ * @param buckets sums of point hashes, bucketed by id so that a mismatch narrows down the differing
+ *     points
  */
 public record Digest(long points, long[] buckets) {
-  /** Enough to narrow a difference down, and 2 KiB. */
+  /** Number of buckets: enough to localize a difference, in 2 KiB. */
   public static final int BUCKETS = 256;
 
   public Digest {
@@ -21,7 +21,7 @@ public record Digest(long points, long[] buckets) {
     }
   }
 
-  /** All of it in sixteen hexadecimal digits. */
+  /** Returns the whole digest condensed to 16 hexadecimal digits. */
   public String summary() {
     long sum = points;
     for (long bucket : buckets) {

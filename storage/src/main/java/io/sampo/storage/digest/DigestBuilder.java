@@ -6,12 +6,12 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.VectorValue;
 import java.util.Map;
 
-/** Sums up points, each of which is added once, in any order. One thread. */
+/** Computes a digest from points, each added once in any order. Not thread-safe. */
 public final class DigestBuilder {
   private final long[] buckets = new long[Digest.BUCKETS];
   private long points;
 
-  /** Adds a point; vectors as they are stored. */
+  /** Adds a point, with its vectors in stored representation. */
   public void add(PointId id, Payload payload, Map<String, VectorValue> vectors) {
     long named = 0;
     for (var entry : vectors.entrySet()) {
@@ -35,12 +35,12 @@ public final class DigestBuilder {
     };
   }
 
-  /** The bucket in which a point is. */
+  /** Returns the digest bucket of a point id. */
   public static int bucketOf(PointId id) {
     return bucket(hash(id));
   }
 
-  /** What was added so far. */
+  /** Returns the digest of the points added so far. */
   public Digest digest() {
     return new Digest(points, buckets.clone());
   }

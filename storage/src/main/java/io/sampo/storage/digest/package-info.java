@@ -1,6 +1,6 @@
 /**
- * Whether two replicas hold the same points, in a few kilobytes. Works on values; must not know
- * segments, files or how replicas are compared.
+ * Content digests of a few kilobytes, which show whether two replicas hold the same points. Must
+ * not depend on segments, files or how replicas are compared.
  */
 @NullMarked
 package io.sampo.storage.digest;

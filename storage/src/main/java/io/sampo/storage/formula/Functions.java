@@ -6,7 +6,7 @@ import static io.sampo.storage.formula.Faults.shown;
 import io.sampo.storage.model.Expression;
 import org.jspecify.annotations.Nullable;
 
-/** Functions whose result may be no finite number. */
+/** Compiles the math functions of a formula, with checks for non-finite results. */
 final class Functions {
   private Functions() {}
 
@@ -39,7 +39,7 @@ final class Functions {
     };
   }
 
-  /** Near 1 the usual form loses half of the digits. */
+  /** Computes acosh via {@code log1p}, as the textbook formula loses half its digits near 1. */
   private static double acosh(double x) {
     double above = x - 1;
     return Math.log1p(above + Math.sqrt(above * (x + 1)));

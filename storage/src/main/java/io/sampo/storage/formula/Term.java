@@ -1,8 +1,8 @@
 package io.sampo.storage.formula;
 
-/** A part of a formula, ready to be computed; any thread. */
+/** A compiled formula expression. Thread-safe. */
 @FunctionalInterface
 interface Term {
-  /** Refuses by throwing where a value is missing, or the result is no finite number. */
+  /** Evaluates the expression. Throws if a value is missing or the result is not finite. */
   double of(FormulaPoint point);
 }

@@ -13,9 +13,9 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Variables of a formula: what the payload has at a path, else the default. {@code null} counts as
- * missing. So does a value that the field's payload index skips, since Qdrant reads variables from
- * the index. Any other value of the wrong type is an error, even with a default.
+ * Resolves a formula's variables from the payload, falling back to the defaults. {@code null}
+ * counts as missing, and so does a value that the field's payload index skips, since Qdrant reads
+ * variables from the index. Any other value of the wrong type is an error, even with a default.
  */
 final class Values {
   private static final double MICROS_PER_SECOND = 1e6;
@@ -30,17 +30,19 @@ final class Values {
     this.defaults = defaults.cbor();
   }
 
-  /** Reads a value where it lies; {@code null} = it is of another type. */
+  /** Decodes a payload value, or returns {@code null} if it has another type. */
   private interface Form<T> {
     @Nullable T read(byte[] bytes, int at);
   }
 
-  /** A value of a point. */
+  /** Extracts a variable's value from a point. */
   interface Value<T> {
     T of(FormulaPoint point);
   }
 
-  /** Of an inner stage; a point that it has not found has the default, or 0. */
+  /**
+   * Compiles a prefetch score variable. A point missing from that prefetch gets the default, or 0.
+   */
   Term score(String name) {
     int stage = Variables.stage(name);
     var given = given(name, NUMBER, NO_NUMBER, Values::numberAt);
@@ -56,7 +58,7 @@ final class Values {
     return value::of;
   }
 
-  /** In seconds since 1970. */
+  /** Compiles a datetime variable, evaluated as epoch seconds. */
   Term moment(JsonPath path) {
     var value = value(path, "datetime", "Value is not a datetime", Values::momentAt);
     return value::of;
@@ -104,7 +106,10 @@ final class Values {
     return value;
   }
 
-  /** Where the only value at the path is; the elements of an array count one by one. */
+  /**
+   * Returns the offset of the single value at the path, counting array elements individually, or a
+   * marker for none or several.
+   */
   private static int only(PathReader reader, byte[] payload, IntPredicate counts) {
     int[] found = {NOTHING};
     reader.visit(
@@ -128,7 +133,9 @@ final class Values {
     return found[0];
   }
 
-  /** Whether a payload index of that type has the value; any value counts for other indexes. */
+  /**
+   * Returns true if an index of this type contains the value, or if the index type is irrelevant.
+   */
   private static boolean isIndexed(@Nullable FieldType index, byte[] bytes, int at) {
     return switch (index) {
       case INTEGER -> Cbor.number(bytes, at) % 1 == 0;

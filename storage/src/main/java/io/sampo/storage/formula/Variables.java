@@ -3,14 +3,14 @@ package io.sampo.storage.formula;
 import io.sampo.storage.model.JsonPath;
 import java.util.regex.Pattern;
 
-/** Names of variables: {@code $score}, {@code $score[i]}, or a path in the payload. */
+/** Parses variable names: {@code $score}, {@code $score[i]} or a payload path. */
 final class Variables {
   private static final String SCORE = "$score";
   private static final Pattern NUMBERED = Pattern.compile("\\$score\\[(\\d{1,9})]");
 
   private Variables() {}
 
-  /** The number of the inner stage whose scores are meant. */
+  /** Returns the prefetch index that a score variable refers to. */
   static int stage(String name) {
     if (name.equals(SCORE)) {
       return 0;

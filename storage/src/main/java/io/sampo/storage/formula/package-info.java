@@ -1,6 +1,6 @@
 /**
- * Scores that a client computes from earlier scores and payload. Must not know segments, files or
- * wire formats.
+ * Score-boosting formulas over prefetch scores and payload values. Must not depend on segments,
+ * files or wire formats.
  */
 @NullMarked
 package io.sampo.storage.formula;

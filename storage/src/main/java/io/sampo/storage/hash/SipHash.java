@@ -1,8 +1,8 @@
 package io.sampo.storage.hash;
 
 /**
- * SipHash-2-4 with a zero key (Aumasson and Bernstein 2012), over little-endian 64-bit words. Its
- * values decide to which shard and slice a point belongs, so they never change.
+ * SipHash-2-4 with a zero key (Aumasson and Bernstein 2012), over little-endian 64-bit words. It
+ * assigns points to shards and slices, so its values must never change.
  */
 public final class SipHash {
   private static final long V0 = 0x736f6d6570736575L;
@@ -17,14 +17,14 @@ public final class SipHash {
 
   private SipHash() {}
 
-  /** Hash of one word of eight bytes. */
+  /** Hashes one 8-byte word. */
   public static long of(long word) {
     var state = new SipHash();
     state.compress(word);
     return state.finish(8);
   }
 
-  /** Hash of two words, sixteen bytes. */
+  /** Hashes two words (16 bytes). */
   public static long of(long first, long second) {
     var state = new SipHash();
     state.compress(first);
@@ -32,7 +32,7 @@ public final class SipHash {
     return state.finish(16);
   }
 
-  /** Hash of four words, thirty-two bytes. */
+  /** Hashes four words (32 bytes). */
   public static long of(long first, long second, long third, long fourth) {
     var state = new SipHash();
     state.compress(first);

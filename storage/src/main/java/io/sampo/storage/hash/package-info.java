@@ -1,6 +1,6 @@
 /**
- * Hash functions whose values are part of a contract with clients or between peers. Must not know
- * what is hashed.
+ * Hash functions whose values are part of a contract with clients or between peers. Must not depend
+ * on what is hashed.
  */
 @NullMarked
 package io.sampo.storage.hash;

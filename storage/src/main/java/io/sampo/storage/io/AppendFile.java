@@ -9,10 +9,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file that only grows, written at its end and read through mappings of {@link #chunkBytes} each.
+ * An append-only file that is read through memory mappings of {@link #chunkBytes} each.
  *
- * <p>One thread at a time appends. Any thread may read what was appended before something that it
- * has seen; the reader need not know the file's length. Nothing is durable before {@link #force}.
+ * <p>One thread appends at a time. Any thread may read bytes whose append happens-before the read.
+ * Nothing is durable before {@link #force}.
  */
 public final class AppendFile implements AutoCloseable {
   private final Path path;
@@ -21,7 +21,7 @@ public final class AppendFile implements AutoCloseable {
   private volatile @Nullable DiskFile file;
   private volatile MemorySegment[] chunks;
 
-  /** Of a sealed file: all of it, of which the chunks are slices. */
+  /** One mapping of the entire sealed file, of which the chunks are slices. */
   private volatile MemorySegment whole = MemorySegment.NULL;
 
   private volatile boolean sealed;
@@ -48,10 +48,7 @@ public final class AppendFile implements AutoCloseable {
         path, chunkBytes, disk.create(path), new Checksums(), new MemorySegment[0], 0);
   }
 
-  /**
-   * Opens a file for more appends, after a check that it holds what {@code extent} says. What lies
-   * beyond is cut off.
-   */
+  /** Opens a file for appending. Verifies it against {@code extent} and truncates any excess. */
   public static AppendFile open(Disk disk, Path path, long chunkBytes, Extent extent) {
     var file = disk.open(path);
     try {
@@ -68,7 +65,7 @@ public final class AppendFile implements AutoCloseable {
     }
   }
 
-  /** Opens a file that will not grow any more, after the same check. */
+  /** Opens a sealed file, with the same verification and truncation. */
   public static AppendFile openSealed(Disk disk, Path path, long chunkBytes, Extent extent) {
     try (var file = disk.open(path)) {
       var checksums = Checksums.verify(file, extent);
@@ -91,17 +88,17 @@ public final class AppendFile implements AutoCloseable {
     return chunkBytes;
   }
 
-  /** Bytes appended so far; another thread than the appending one may find it outdated. */
+  /** Returns the bytes appended so far. Other threads than the writer may see a stale value. */
   public long lengthBytes() {
     return lengthBytes;
   }
 
-  /** Bytes and checksums so far; for the appending thread. */
+  /** Returns the current length and checksums. Writer thread only. */
   public Extent extent() {
     return new Extent(lengthBytes, checksums.values());
   }
 
-  /** Writes all that remains in {@code bytes} at the end. */
+  /** Appends the remaining bytes of the buffer. */
   public void append(ByteBuffer bytes) {
     var length = bytes.remaining();
     if (length == 0) {
@@ -117,7 +114,7 @@ public final class AppendFile implements AutoCloseable {
     mapUpTo(end);
   }
 
-  /** Has the page in memory that an append begins and does not fill; small files do without. */
+  /** Preloads the huge page that an append starts but does not fill. Small files skip this. */
   private void fetchLargePage(long end) {
     long page = end / LargePages.SIZE * LargePages.SIZE;
     if (page >= Math.max(lengthBytes, LargePages.SIZE) && page < end) {
@@ -125,7 +122,7 @@ public final class AppendFile implements AutoCloseable {
     }
   }
 
-  /** Appends zeros that take no space on the disk. */
+  /** Appends zeros as a file hole, which takes no disk space. */
   public void appendHole(long holeBytes) {
     if (holeBytes == 0) {
       return;
@@ -137,7 +134,7 @@ public final class AppendFile implements AutoCloseable {
     mapUpTo(end);
   }
 
-  /** Maps a file that has its true length. */
+  /** Maps the entire file, which must already be truncated to its final length. */
   private void mapWhole(DiskFile open) {
     if (lengthBytes == 0) {
       return;
@@ -172,22 +169,22 @@ public final class AppendFile implements AutoCloseable {
     chunks = more;
   }
 
-  /** The mapping of bytes {@code index * chunkBytes} and on. */
+  /** Returns the mapping that starts at offset {@code index * chunkBytes}. */
   public MemorySegment chunk(int index) {
     return chunks[index];
   }
 
-  /** All bytes of a sealed file in one piece. */
+  /** Returns a sealed file as a single mapping. */
   public MemorySegment whole() {
     return whole;
   }
 
-  /** Copies bytes that may lie across two chunks. */
+  /** Fills {@code into} from the file, across chunk boundaries if needed. */
   public void read(long offsetBytes, byte[] into) {
     read(offsetBytes, into, 0, into.length);
   }
 
-  /** Copies {@code length} bytes to {@code into} from {@code index} on. */
+  /** Copies {@code length} bytes into the array, starting at {@code index}. */
   public void read(long offsetBytes, byte[] into, int index, int length) {
     var done = 0;
     while (done < length) {
@@ -200,7 +197,7 @@ public final class AppendFile implements AutoCloseable {
     }
   }
 
-  /** Ends appending; the file gets its true length, and is closed with the next {@link #force}. */
+  /** Seals the file and truncates it to its final length. The next {@link #force} closes it. */
   public void seal() {
     writable().truncate(lengthBytes);
     dirty = true;
@@ -208,7 +205,7 @@ public final class AppendFile implements AutoCloseable {
     sealed = true;
   }
 
-  /** Makes all appends durable that happened before the call. */
+  /** Makes all earlier appends durable. */
   public void force() {
     var wasSealed = sealed;
     var open = file;
@@ -228,7 +225,7 @@ public final class AppendFile implements AutoCloseable {
     }
   }
 
-  /** Ends writing. Readers keep what they have. */
+  /** Closes the file for writing. Existing mappings stay readable. */
   @Override
   public void close() {
     var open = file;

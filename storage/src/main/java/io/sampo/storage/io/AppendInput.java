@@ -2,7 +2,7 @@ package io.sampo.storage.io;
 
 import java.io.InputStream;
 
-/** Reads an append file from its beginning to a length. */
+/** An input stream over a prefix of an append-only file. */
 public final class AppendInput extends InputStream {
   private final AppendFile file;
   private final long lengthBytes;

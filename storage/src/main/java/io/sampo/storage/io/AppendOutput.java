@@ -3,7 +3,7 @@ package io.sampo.storage.io;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/** Appends a stream of bytes to a file in large pieces; {@link #close} writes the last one. */
+/** A buffered output stream to an append-only file. {@link #close} flushes it. */
 public final class AppendOutput extends OutputStream {
   private static final int PIECE = 1 << 16;
 

@@ -6,19 +6,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Running checksums of a file that grows, one for each {@link Extent#BLOCK}. One thread. */
+/**
+ * The running CRC32C checksums of a growing file, one per {@link Extent#BLOCK}. Not thread-safe.
+ */
 final class Checksums {
-  /** Little enough to stay in a cache of the processor until it is summed up. */
+  /** Read buffer size, small enough to stay in the CPU cache until it is checksummed. */
   private static final int PIECE = 256 << 10;
 
-  /** Little enough to be still in memory when it is read. */
+  /** Read-ahead size, small enough to stay in the page cache until it is read. */
   private static final long FETCHED = 32L << 20;
 
   private final List<Integer> full = new ArrayList<>();
   private final CRC32C last = new CRC32C();
   private int inLast;
 
-  /** Reads the file up to {@code extent} and compares. */
+  /** Verifies a file against {@code extent} and returns its checksums. */
   static Checksums verify(DiskFile file, Extent extent) {
     var length = extent.lengthBytes();
     if (file.size() < length) {
@@ -45,8 +47,8 @@ final class Checksums {
   }
 
   /**
-   * Those of the first whole blocks that are as {@code extent} says, of a file of which only the
-   * beginning may be there.
+   * Returns the checksums of the leading complete blocks of a partial file that match {@code
+   * extent}.
    */
   static Checksums ofGoodBlocks(DiskFile file, Extent extent) {
     var checksums = new Checksums();
@@ -63,13 +65,13 @@ final class Checksums {
     return checksums;
   }
 
-  /** Whether the block that has just ended is as it should be; true within one. */
+  /** Returns false if a block has just been completed and its checksum does not match. */
   boolean isLastBlockGood(Extent extent) {
     var block = full.size() - 1;
     return inLast != 0 || block < 0 || full.get(block).equals(extent.blockCrcs().get(block));
   }
 
-  /** Forgets the block that has just ended. */
+  /** Discards the checksum of the last completed block. */
   void dropLastBlock() {
     full.removeLast();
   }
@@ -97,7 +99,7 @@ final class Checksums {
     return all;
   }
 
-  /** Adds what remains in {@code bytes}, and consumes it. */
+  /** Consumes the buffer's remaining bytes and adds them to the checksums. */
   void update(ByteBuffer bytes) {
     var limit = bytes.limit();
     while (bytes.position() < limit) {

@@ -6,50 +6,47 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Where files live: the seam at which tests make a disk fail. All methods throw {@link
- * StorageException}; all may be called by any thread.
+ * The file system interface, through which tests inject disk faults. All methods are thread-safe
+ * and throw {@link StorageException}.
  */
 public interface Disk {
-  /** A new empty file, open for reading and writing; one of that name is emptied. */
+  /** Creates or truncates a file and opens it for reading and writing. */
   DiskFile create(Path file);
 
-  /** An existing file, open for reading and writing. */
+  /** Opens an existing file for reading and writing. */
   DiskFile open(Path file);
 
   /**
-   * Memory to work in, all zeros, which the system can write out to a file when it needs the space
-   * for something else. The file has no name once this returns, and is gone with the arena.
+   * Allocates zeroed memory backed by an unlinked temporary file, so that the OS can page it out.
+   * The file is freed with the arena.
    *
-   * @param file a name for the moment in which it is made
+   * @param file a temporary name, used only during creation
    */
   MemorySegment scratch(Path file, long bytes, Arena arena);
 
   boolean exists(Path file);
 
-  /** All bytes of a small file. */
+  /** Reads a small file in full. */
   byte[] read(Path file);
 
-  /**
-   * Puts {@code content} in the place of {@code file}: after a crash there is the old content or
-   * the new one. Durable on return.
-   */
+  /** Atomically and durably replaces a file's content. */
   void replace(Path file, byte[] content);
 
   /**
-   * Puts {@code content} in the place of {@code file}, for readers at once; what is there after a
-   * crash of the machine nobody knows. For what is only read by people.
+   * Atomically replaces a file's content without an fsync, so a machine crash may lose it. For
+   * purely informational files.
    */
   void replaceLoosely(Path file, byte[] content);
 
-  /** Creates the folder and those above it where they are missing; durable on return. */
+  /** Durably creates a directory and any missing parents. */
   void createFolder(Path folder);
 
-  /** Makes the names in {@code folder} durable. */
+  /** Fsyncs a directory, making its entries durable. */
   void forceFolder(Path folder);
 
-  /** Removes a file or a folder with all it holds; what is not there is no fault. */
+  /** Deletes a file or a directory tree, if it exists. */
   void delete(Path path);
 
-  /** Names in {@code folder}, sorted. */
+  /** Returns the sorted names in a directory. */
   List<String> list(Path folder);
 }

@@ -12,33 +12,32 @@ public interface DiskFile extends AutoCloseable {
   long size();
 
   /**
-   * Writes all that remains in {@code from}. Never through a mapping, so that a full disk is an
-   * error of this call and no signal to the process.
+   * Writes the buffer's remaining bytes. Never uses a mapping, so a full disk throws instead of
+   * raising SIGBUS.
    */
   void write(ByteBuffer from, long offsetBytes);
 
-  /** Fills {@code into}; a file that ends before is {@link StorageFailure.Corrupt}. */
+  /** Fills {@code into}. Fails with {@link StorageFailure.Corrupt} if the file is too short. */
   void read(ByteBuffer into, long offsetBytes);
 
   /**
-   * Read-only memory that shows the file, also what is written later. A shorter file is extended by
-   * a hole. The mapping lives until nothing refers to the segment, also when the file is deleted.
+   * Maps a range read-only; later writes are visible in it. A shorter file is extended with a hole.
+   * The mapping lives until it is garbage collected, even if the file is deleted.
    */
   MemorySegment map(long offsetBytes, long lengthBytes);
 
   /**
-   * Reads a part into memory before it is needed, in {@linkplain LargePages large pages}: a page
-   * becomes as large as what is read or written at once when it comes into memory. A shorter file
-   * is extended by a hole. What cannot be read is left out.
+   * Preloads a range as {@linkplain LargePages huge pages}, on a best-effort basis; the first
+   * access to a page determines its size. A shorter file is extended with a hole.
    *
-   * @param offsetBytes a multiple of such pages
+   * @param offsetBytes a multiple of the huge page size
    */
   void fetch(long offsetBytes, long lengthBytes);
 
-  /** Makes durable what has been written. */
+  /** Fsyncs the file. */
   void force();
 
-  /** The same for a part of it. */
+  /** Fsyncs at least the given range. */
   default void force(long offsetBytes, long lengthBytes) {
     force();
   }

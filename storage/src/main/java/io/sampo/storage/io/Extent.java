@@ -3,11 +3,13 @@ package io.sampo.storage.io;
 import java.util.List;
 
 /**
- * How far a file is valid, and what its bytes are: one CRC32C for each block of {@link #BLOCK}
- * bytes, the last one being short.
+ * The valid length of a file and its checksums: one CRC32C per {@link #BLOCK} bytes, with a shorter
+ * last block.
  */
 public record Extent(long lengthBytes, List<Integer> blockCrcs) {
-  /** Small enough that damage is found at a useful place, large enough to cost nothing. */
+  /**
+   * Checksum block size: small enough to localize corruption, large enough for negligible overhead.
+   */
   public static final int BLOCK = 16 << 20;
 
   public static final Extent EMPTY = new Extent(0, List.of());

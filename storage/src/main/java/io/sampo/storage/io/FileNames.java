@@ -13,14 +13,14 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * File names made from names that users choose.
+ * Derives file names from user-chosen names.
  *
  * <p>The JDK converts between strings and paths in the locale's charset, which is ASCII in most
- * containers. The methods here use UTF-8 under every locale: a {@code file:} URI carries the bytes
- * of a path unchanged.
+ * containers. These methods use UTF-8 under every locale, by way of {@code file:} URIs, which carry
+ * a path's bytes unchanged.
  */
 public final class FileNames {
-  /** Leaves room for suffixes within the 255 bytes of a file name. */
+  /** Maximum length of an unhashed name, which leaves room for suffixes within 255 bytes. */
   public static final int MAX_PLAIN_BYTES = 200;
 
   private static final int MAX_HINT_CHARS = 40;
@@ -33,9 +33,9 @@ public final class FileNames {
   private FileNames() {}
 
   /**
-   * A folder name that every file system stores unchanged, and that differs for different names
-   * even where case and Unicode normalisation are ignored. A plain lower-case ASCII name is its
-   * own; any other becomes a readable hint and a hash, such as {@code b_cher~5a1f...}.
+   * Returns a directory name that is valid and unique on every file system, even those that ignore
+   * case or normalize Unicode. A plain lowercase ASCII name is unchanged; any other becomes a
+   * readable hint plus a hash, such as {@code b_cher~5a1f...}.
    */
   public static String portable(String name) {
     if (name.length() <= MAX_PLAIN_BYTES && PLAIN.matcher(name).matches() && !isHashed(name)) {
@@ -57,7 +57,7 @@ public final class FileNames {
     }
   }
 
-  /** Whether {@link #portable} makes names of this shape. */
+  /** Returns true if the name looks like a hashed result of {@link #portable}. */
   public static boolean isHashed(String fileName) {
     return HASHED.matcher(fileName).matches();
   }
@@ -79,7 +79,7 @@ public final class FileNames {
     return Objects.requireNonNull(Path.of(URI.create("file:///" + escaped)).getFileName());
   }
 
-  /** The last part of the path, decoded as UTF-8. */
+  /** Returns the last element of the path, decoded as UTF-8. */
   public static String name(Path file) {
     var name = String.valueOf(file.getFileName());
     if (isAscii(name)) {
@@ -90,7 +90,7 @@ public final class FileNames {
     return path.substring(path.lastIndexOf('/', end - 1) + 1, end);
   }
 
-  /** The files and folders in a folder, sorted. */
+  /** Returns the sorted entries of a directory. */
   public static List<Path> children(Path folder) {
     try (var entries = Files.list(folder)) {
       return entries.sorted().toList();
@@ -99,7 +99,7 @@ public final class FileNames {
     }
   }
 
-  /** Whether two existing paths name one file, as two spellings do on some file systems. */
+  /** Returns true if two existing paths are the same file, as on case-insensitive file systems. */
   public static boolean isSameFile(Path one, Path other) {
     try {
       return Files.isSameFile(one, other);

@@ -4,7 +4,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Ends a stream after so many bytes. */
+/** An input stream that ends after a fixed number of bytes. */
 final class FirstBytes extends FilterInputStream {
   private long left;
 

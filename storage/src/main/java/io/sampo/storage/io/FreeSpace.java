@@ -5,7 +5,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The room that is left on the disk of a folder. One system call each time it is asked. */
+/** Queries the free space of a directory's file system, with one system call per query. */
 public final class FreeSpace {
   private final Path folder;
   private final FileStore store;
@@ -15,7 +15,7 @@ public final class FreeSpace {
     this.store = store;
   }
 
-  /** The disk on which that existing folder lies. */
+  /** Returns the query for an existing directory. */
   public static FreeSpace of(Path folder) {
     try {
       return new FreeSpace(folder, Files.getFileStore(folder));
@@ -24,7 +24,7 @@ public final class FreeSpace {
     }
   }
 
-  /** Bytes that this process may still write. */
+  /** Returns the bytes available to this process. */
   public long usableBytes() {
     try {
       return store.getUsableSpace();
@@ -33,7 +33,7 @@ public final class FreeSpace {
     }
   }
 
-  /** Size of the disk in bytes. */
+  /** Returns the size of the file system in bytes. */
   public long totalBytes() {
     try {
       return store.getTotalSpace();

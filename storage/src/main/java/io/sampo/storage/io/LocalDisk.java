@@ -19,7 +19,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The file system of this machine. */
+/** The local file system. */
 public final class LocalDisk implements Disk {
   public static final LocalDisk INSTANCE = new LocalDisk();
 
@@ -55,8 +55,8 @@ public final class LocalDisk implements Disk {
   }
 
   /**
-   * Zeros are written, not left out: a disk that is full then says so here, and not by a signal to
-   * the process when a page finds no place.
+   * Writes zeros instead of leaving a hole, so that a full disk throws here rather than raising
+   * SIGBUS later.
    */
   @Override
   public MemorySegment scratch(Path file, long bytes, Arena arena) {
@@ -133,7 +133,7 @@ public final class LocalDisk implements Disk {
       throw StorageException.of(folder, e);
     }
     for (var parent : parents) {
-      if (Files.isReadable(parent)) { // who may write to it may not always open it
+      if (Files.isReadable(parent)) { // a writable directory may not be readable
         forceFolder(parent);
       }
     }

@@ -5,10 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * A file that comes in pieces, from its beginning to its end. It has its name once it is whole and
- * as its {@link Extent} says; until then what has come is kept beside, also over a restart. Neither
- * is durable, so that many small files come fast: after a crash ask {@link #isWhole}. One thread at
- * a time.
+ * A file that is downloaded sequentially in chunks. It has a temporary name, and can be resumed
+ * after a restart, until it is complete and matches its {@link Extent}. Nothing is fsynced, which
+ * speeds up many small files; check {@link #isWhole} after a crash. Not thread-safe.
  */
 public final class ReceivedFile implements AutoCloseable {
   private static final String UNFINISHED = ".part";
@@ -30,7 +29,7 @@ public final class ReceivedFile implements AutoCloseable {
     lengthBytes = (long) checksums.values().size() * Extent.BLOCK;
   }
 
-  /** Goes on behind the whole blocks that have come before and are right. */
+  /** Starts a download, or resumes it after the last complete block with a valid checksum. */
   public static ReceivedFile open(Disk disk, Path path, Extent extent) {
     var unfinished = path.resolveSibling(path.getFileName() + UNFINISHED);
     var file = disk.exists(unfinished) ? disk.open(unfinished) : disk.create(unfinished);
@@ -45,7 +44,7 @@ public final class ReceivedFile implements AutoCloseable {
     }
   }
 
-  /** Whether there is a file of that name which holds what {@code extent} says. */
+  /** Returns true if the file exists and matches {@code extent}. */
   public static boolean isWhole(Disk disk, Path path, Extent extent) {
     if (!disk.exists(path)) {
       return false;
@@ -60,22 +59,21 @@ public final class ReceivedFile implements AutoCloseable {
     }
   }
 
-  /** Where what has come lies now. */
+  /** Returns the current path: the temporary one until the file is complete. */
   public Path place() {
     return lengthBytes == extent.lengthBytes() ? path : unfinished;
   }
 
-  /** Bytes that are here. */
+  /** Returns the number of bytes received. */
   public long lengthBytes() {
     return lengthBytes;
   }
 
   /**
-   * Takes the bytes that follow, all that remain, and gives the file its name with the last ones.
+   * Appends the next bytes, and renames the file once it is complete.
    *
-   * @return whether that was the end
-   * @throws StorageException {@code Corrupt} where they are not what they should be: the block they
-   *     are in is to come again
+   * @return true if the file is complete
+   * @throws StorageException {@code Corrupt} on a checksum mismatch; that block must be sent again
    */
   public boolean append(ByteBuffer bytes) {
     if (bytes.remaining() > extent.lengthBytes() - lengthBytes) {
@@ -115,7 +113,7 @@ public final class ReceivedFile implements AutoCloseable {
     return new StorageException(new StorageFailure.Corrupt(path, lengthBytes, detail));
   }
 
-  /** What has come stays. */
+  /** Closes the file. Received data remains on disk for a later attempt. */
   @Override
   public void close() {
     file.close();

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Carries a {@link StorageFailure} up to the owner of the data. */
+/** The exception that reports a {@link StorageFailure}. */
 public final class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -21,18 +21,18 @@ public final class StorageException extends RuntimeException {
     this.failure = failure;
   }
 
-  /** What the file system's error means for {@code file}. */
+  /** Classifies an I/O error on {@code file} as a full disk or another failure. */
   public static StorageException of(Path file, IOException cause) {
     var text = String.valueOf(cause.getMessage());
     var free = freeBytes(file);
-    // The text is the C library's; a locale may translate it, so the free space counts as well.
+    // The C library may translate the message, so check the free space too.
     if (text.contains("No space left") || text.contains("quota exceeded") || free == 0) {
       return new StorageException(new StorageFailure.DiskFull(file, free), cause);
     }
     return new StorageException(new StorageFailure.Lost(file, cause.toString()), cause);
   }
 
-  /** Bytes that a write could still take, or -1 where nobody knows. */
+  /** Returns the usable space on the file's file system, or -1 if unknown. */
   private static long freeBytes(Path file) {
     for (@Nullable Path at = file.toAbsolutePath(); at != null; at = at.getParent()) {
       if (Files.exists(at)) {

@@ -2,18 +2,18 @@ package io.sampo.storage.io;
 
 import java.nio.file.Path;
 
-/** What can go wrong with a file. */
+/** The kinds of storage failure. */
 public sealed interface StorageFailure {
-  /** The bytes at this offset are not what was written. */
+  /** The file is corrupt at this offset. */
   record Corrupt(Path file, long offsetBytes, String detail) implements StorageFailure {}
 
-  /** No space is left. */
+  /** The disk is full. */
   record DiskFull(Path file, long freeBytes) implements StorageFailure {}
 
-  /** The file is missing or cannot be read. */
+  /** The file is missing, or an I/O operation on it failed. */
   record Lost(Path file, String detail) implements StorageFailure {}
 
-  /** One line for an operator. */
+  /** Returns a one-line description for operators. */
   default String describe() {
     return switch (this) {
       case Corrupt(var file, var offset, var detail) ->

@@ -13,13 +13,13 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 
 /**
- * Files that are written once, read from their beginning to their end and moved as a whole. All
- * methods throw {@link StorageException}; streams fail with {@link IOException}, as streams do.
+ * Utilities for files that are written once and then streamed, linked or moved whole. Methods throw
+ * {@link StorageException}; the returned streams throw {@link IOException}.
  */
 public final class WholeFiles {
   private WholeFiles() {}
 
-  /** Reads without a buffer: to be asked for large pieces. */
+  /** Opens an unbuffered input stream; callers should read large chunks. */
   public static InputStream read(Path file) {
     try {
       return Files.newInputStream(file);
@@ -28,7 +28,7 @@ public final class WholeFiles {
     }
   }
 
-  /** Reads a file that nobody needs afterwards: it is gone when the stream is closed. */
+  /** Opens an input stream that deletes the file when it is closed. */
   public static InputStream readAndDelete(Path file) {
     try {
       return Files.newInputStream(file, StandardOpenOption.DELETE_ON_CLOSE);
@@ -37,12 +37,12 @@ public final class WholeFiles {
     }
   }
 
-  /** Reads a part of a file, which must have it. */
+  /** Opens a stream over a range, which must be within the file. */
   public static InputStream read(Path file, long offsetBytes, long lengthBytes) {
     return part(read(file), file, offsetBytes, lengthBytes);
   }
 
-  /** A part of the content of a file; closes {@code in} when it is closed or fails. */
+  /** Restricts a file's stream to a range. Closes {@code in} on close or on failure. */
   public static InputStream part(InputStream in, Path file, long offsetBytes, long lengthBytes) {
     try {
       in.skipNBytes(offsetBytes);
@@ -57,10 +57,7 @@ public final class WholeFiles {
     }
   }
 
-  /**
-   * Maps the beginning of a file, which must have it, for as long as something refers to the
-   * result.
-   */
+  /** Maps a prefix, which must be within the file, until the result is garbage collected. */
   public static MemorySegment map(Path file, long lengthBytes) {
     try (var channel = FileChannel.open(file)) {
       return channel.map(FileChannel.MapMode.READ_ONLY, 0, lengthBytes, Arena.ofAuto());
@@ -69,7 +66,7 @@ public final class WholeFiles {
     }
   }
 
-  /** Writes a new file without a buffer; fails where there is one. */
+  /** Creates a file and returns an unbuffered stream. Fails if the file exists. */
   public static OutputStream write(Path file) {
     try {
       return Files.newOutputStream(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -78,7 +75,7 @@ public final class WholeFiles {
     }
   }
 
-  /** Gives a file a second name; where the file system cannot, the name gets a copy. */
+  /** Creates a hard link, or a copy if the file system cannot link. */
   public static void link(Path file, Path name) {
     try {
       Files.createLink(name, file);
@@ -95,7 +92,7 @@ public final class WholeFiles {
     }
   }
 
-  /** Writes the beginning of a file to a new one. */
+  /** Copies a prefix of a file to a new file. */
   public static void copy(Path file, long lengthBytes, Path to) {
     try (var in = read(file, 0, lengthBytes);
         var out = write(to)) {
@@ -105,7 +102,7 @@ public final class WholeFiles {
     }
   }
 
-  /** Gives a file another name, which is not durable on return. */
+  /** Renames a file atomically, without an fsync. */
   public static void rename(Path file, Path name) {
     try {
       Files.move(file, name, StandardCopyOption.ATOMIC_MOVE);
@@ -114,10 +111,7 @@ public final class WholeFiles {
     }
   }
 
-  /**
-   * Makes a file durable and then gives it its name, which is durable on return. A folder must be
-   * durable before.
-   */
+  /** Fsyncs a file and durably renames it. A directory's content must already be durable. */
   public static void publish(Path file, Path name) {
     if (!isFolder(file)) {
       try (var open = LocalDisk.INSTANCE.open(file)) {
@@ -128,7 +122,7 @@ public final class WholeFiles {
     LocalDisk.INSTANCE.forceFolder(name.toAbsolutePath().resolveSibling(""));
   }
 
-  /** Whether there is a file, not a folder. */
+  /** Returns true if the path is a regular file. */
   public static boolean isFile(Path path) {
     return Files.isRegularFile(path);
   }
@@ -137,7 +131,7 @@ public final class WholeFiles {
     return Files.isDirectory(path);
   }
 
-  /** The path without links and detours; of a file that exists. */
+  /** Returns the canonical path of an existing file, with symbolic links resolved. */
   public static Path real(Path path) {
     try {
       return path.toRealPath();
@@ -154,7 +148,7 @@ public final class WholeFiles {
     }
   }
 
-  /** When it was last written to. */
+  /** Returns the last modification time. */
   public static Instant modified(Path file) {
     try {
       return Files.getLastModifiedTime(file).toInstant();

@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Has the disk take large files while they are written, and not all at once when they are to be
- * durable: whoever forces a small file meanwhile would wait for all of that. One thread at a time.
+ * Fsyncs large files incrementally while they are written. One large fsync at the end would stall
+ * other fsyncs, such as the WAL's. Not thread-safe.
  */
 public final class WriteBehind {
-  /** A disk takes as much in some hundredths of a second. */
+  /** Bytes per fsync, which a disk writes in a few tens of milliseconds. */
   static final int STEP_BYTES = 8 << 20;
 
   private final Disk disk;
@@ -24,11 +24,11 @@ public final class WriteBehind {
   }
 
   /**
-   * Is told what was written. Waits while the disk is two steps behind.
+   * Records written bytes and fsyncs them in the background. Blocks if the disk is two steps
+   * behind.
    *
-   * @param file under its present name
-   * @throws StorageException where an earlier part could not be made durable: forcing the file
-   *     again would not tell
+   * @param file the file's current path
+   * @throws StorageException if an earlier fsync failed, which a repeated one would not report
    */
   public void wrote(Path file, long bytes) {
     waitingBytes += bytes;
@@ -47,7 +47,7 @@ public final class WriteBehind {
     }
   }
 
-  /** Writes a new file without a buffer; fails where there is one. */
+  /** Creates a file and returns an unbuffered stream. Fails if the file exists. */
   public OutputStream write(Path file) {
     return new FilterOutputStream(WholeFiles.write(file)) {
       @Override
@@ -58,7 +58,7 @@ public final class WriteBehind {
     };
   }
 
-  /** Makes a large file durable that was written before, in the same steps. */
+  /** Fsyncs an already written large file in steps. */
   public static void force(DiskFile file) {
     long end = file.size();
     for (long at = 0; at < end; at += STEP_BYTES) {
@@ -67,7 +67,7 @@ public final class WriteBehind {
     file.force();
   }
 
-  /** Waits for what is under way. What was written last may not be durable yet. */
+  /** Waits for the running fsync. The most recent writes may not be durable yet. */
   public void await() {
     try {
       forced.join();

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Off-heap memory in which a batch is put together before one write takes it to its file. Reused;
- * grows as needed. One thread at a time. Everything is little-endian.
+ * A growable, reusable off-heap buffer that collects a batch for a single file write.
+ * Little-endian; not thread-safe.
  */
 public final class WriteBuffer {
   private static final ValueLayout.OfFloat FLOAT =
@@ -82,7 +82,7 @@ public final class WriteBuffer {
     position += lengthBytes;
   }
 
-  /** Room for so many bytes, which the caller fills before the next put. */
+  /** Reserves bytes that the caller must fill before the next put. */
   public MemorySegment reserve(long bytes) {
     ensure(bytes);
     position += bytes;
@@ -95,7 +95,7 @@ public final class WriteBuffer {
     position += count;
   }
 
-  /** What was put since the last {@link #clear}; valid until the next put. */
+  /** Returns the bytes written since the last {@link #clear}, valid until the next put. */
   public ByteBuffer content() {
     return memory.asSlice(0, position).asByteBuffer();
   }

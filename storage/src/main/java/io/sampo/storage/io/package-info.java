@@ -1,6 +1,6 @@
 /**
- * The only package of a shard that touches files and mappings. Knows bytes and offsets, and must
- * not know what they mean.
+ * File I/O and memory mapping for shards; no other shard package accesses files. It treats content
+ * as opaque bytes.
  */
 @NullMarked
 package io.sampo.storage.io;

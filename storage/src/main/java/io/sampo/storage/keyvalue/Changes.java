@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Changes to make together, in order; a later one of the same key wins. Not thread-safe. */
+/** An atomic batch of puts and deletes. The last change of a key wins. Not thread-safe. */
 public final class Changes {
   private final List<Change> list = new ArrayList<>();
 
   /**
-   * One of them.
+   * A put or delete.
    *
-   * @param value null = remove the key
+   * @param value the new value, or {@code null} to delete the key
    */
   public record Change(byte[] key, byte @Nullable [] value) {}
 

@@ -4,21 +4,21 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ordered map of byte strings on disk. One thread writes, any reads. All methods throw {@code
- * StorageException}; after a write has failed, every later write fails too, until the store is
- * opened anew: what was written is then what the disk says.
+ * A persistent sorted map of byte strings, with one writer thread and any number of readers.
+ * Methods throw {@code StorageException}. After a failed write all writes fail until the store is
+ * reopened from disk.
  */
 public interface KeyValueStore extends AutoCloseable {
   byte @Nullable [] get(byte[] key);
 
-  /** Visits all entries whose key begins so, in the order of unsigned bytes. */
+  /** Visits all entries with this key prefix, in unsigned byte order. */
   void scan(byte[] prefix, BiConsumer<byte[], byte[]> visitor);
 
   /**
-   * Makes all changes or none. After a power cut no write is there without those before it.
+   * Applies a batch atomically. A power failure can lose only a suffix of the writes.
    *
-   * @param sync whether they, and all writes before, survive a power cut on return; otherwise they
-   *     survive the end of the process only
+   * @param sync true to make this and all earlier writes survive a power failure; otherwise they
+   *     survive only a process crash
    */
   void write(Changes changes, boolean sync);
 

@@ -18,36 +18,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens LevelDB, native or pure Java. The native library does not read the other's tables, which
- * have other names.
+ * Opens LevelDB, native or pure Java. The native library cannot read the Java one's tables, which
+ * have other file names.
  *
- * <p>The native library writes through growing mappings, and so ends the process when the disk is
- * full while it writes: whoever uses it keeps a reserve of free space. The pure-Java one is told to
- * write with plain calls, which throw.
+ * <p>The native library writes through memory mappings and crashes the process if the disk fills
+ * up, so its users must reserve free space. The Java one is configured to use plain writes, which
+ * throw.
  */
 public final class LevelDb {
   private LevelDb() {}
 
   private static final Logger LOG = LoggerFactory.getLogger(LevelDb.class);
 
-  /** What is kept here is small: 1 MiB holds tens of thousands of entries before a table. */
+  /** Memtable size. Entries are small, so 1 MiB holds tens of thousands. */
   static final int WRITE_BUFFER_BYTES = 1 << 20;
 
   private static final long BLOCK_CACHE_BYTES = 1 << 20;
   private static final int MAX_OPEN_FILES = 64;
 
-  /** What the native library's status begins with. */
+  /** Prefix of the native library's corruption errors. */
   private static final String DAMAGE = "Corruption:";
 
   private static final Pattern LOG_NAME = Pattern.compile("\\d+\\.log");
   private static final Pattern MANIFEST_NAME = Pattern.compile("MANIFEST-\\d+");
 
   /**
-   * Opens or creates a database in a folder that exists. A batch whose write was cut short by the
-   * end of the process is not there, as if it had never been begun.
+   * Opens or creates a database in an existing directory. A batch torn by a process crash is
+   * discarded.
    *
-   * @param withNative only where {@link #nativeWorks}
-   * @throws IOException when the folder is broken or locked
+   * @param withNative true to use the native library, which requires {@link #nativeWorks}
+   * @throws IOException if the database is corrupt or locked
    */
   public static DB open(Path folder, boolean withNative) throws IOException {
     if (!withNative) {
@@ -67,7 +67,7 @@ public final class LevelDb {
     return JniDBFactory.factory.open(folder.toFile(), options());
   }
 
-  /** Damage, and not a database in use or a disk that fails. */
+  /** Returns true for corruption, as opposed to a locked database or an I/O error. */
   private static boolean isDamage(Exception e) {
     return e.toString().contains(DAMAGE);
   }
@@ -86,8 +86,8 @@ public final class LevelDb {
   }
 
   /**
-   * Makes durable what was written to an open database without sync. LevelDB itself syncs only the
-   * log file that it writes to, though the one before may still be all that holds its batches.
+   * Fsyncs all log files of an open database. LevelDB syncs only its current log, although the
+   * previous one may still hold the only copy of some batches.
    */
   public static void force(Path folder) {
     var disk = LocalDisk.INSTANCE;
@@ -128,14 +128,14 @@ public final class LevelDb {
         .maxOpenFiles(MAX_OPEN_FILES);
   }
 
-  /** Whether this machine has the native library; says so once where it has not. */
+  /** Returns true if the native library loads on this machine. Logs once if it does not. */
   public static boolean nativeWorks() {
     return Native.WORKS;
   }
 
   /**
-   * Whether the native library also finds that folder. JNI passes it the path in modified UTF-8,
-   * which differs from UTF-8 outside the basic plane.
+   * Returns true if the native library can open this directory. JNI passes the path in modified
+   * UTF-8, which breaks supplementary characters.
    */
   public static boolean nativeWorksIn(Path folder) {
     return folder.toAbsolutePath().toString().codePoints().allMatch(Character::isBmpCodePoint)

@@ -25,31 +25,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A store in LevelDB: native where that works, else pure Java. The pure-Java library reads the
- * files of the native one but not the other way round, so a native store is converted on a machine
- * without the native library, and a pure-Java store stays one on every machine.
+ * A key-value store on LevelDB: native where possible, otherwise pure Java. Only the Java library
+ * reads the other's files, so a native store is converted on a machine without the native library,
+ * and a Java store stays one.
  *
- * <p>The native library ends the process when the disk is full while it writes, so a write that
- * would touch the reserve of free space is refused before; a refused write is a failed write.
+ * <p>The native library crashes the process on a full disk, so a write that would use the free
+ * space reserve fails beforehand.
  *
- * <p>LevelDB's synced write makes only those before it durable that are in the same of its log
- * files, of which it begins a new one now and then. So each write holds again what was written
- * since the last synced one.
+ * <p>A synced LevelDB write covers only earlier writes in the same log file. Each write therefore
+ * repeats all changes since the last synced one.
  */
 public final class LevelStore implements KeyValueStore {
-  /** Room that no write touches, so that other writers of the disk do not fill it meanwhile. */
+  /** Free disk space that writes must leave, as a margin against other writers. */
   private static final long RESERVE_BYTES = 64L << 20;
 
-  /** Of a small disk at most this share is held back. */
+  /** Limits the reserve to one part in this many of a small disk. */
   private static final int SMALLEST_SHARE_OF_DISK = 20;
 
   /**
-   * Opening writes too (a new log, a table of what the old one held), a few MiB at most: it needs
-   * this share of the reserve, so that a store that was refused a write can still be opened.
+   * Opening needs only the reserve divided by this, as it writes a few MiB at most. A store that
+   * rejected a write can thus still be opened.
    */
   private static final int OPENING_SHARE_OF_RESERVE = 4;
 
-  /** Unsynced changes beyond this are synced, so that writes do not repeat more. */
+  /** Size of unsynced changes that forces a sync, which limits how much each write repeats. */
   private static final long MOST_UNSYNCED_BYTES = 64L << 10;
 
   private static final String NATIVE = "native";
@@ -64,7 +63,7 @@ public final class LevelStore implements KeyValueStore {
   private final long reserveBytes;
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
 
-  /** The latest change of each key since the last synced write, and those of the next one. */
+  /** The latest change of each key since the last synced write. */
   private final Map<ByteBuffer, Changes.Change> unsynced = new LinkedHashMap<>();
 
   private boolean closed;
@@ -78,9 +77,9 @@ public final class LevelStore implements KeyValueStore {
   }
 
   /**
-   * Opens or creates the store; what it holds is durable.
+   * Opens or creates the store and makes its content durable.
    *
-   * @throws StorageException when the folder is broken, in use, or its disk is full
+   * @throws StorageException if the store is corrupt or in use, or the disk is full
    */
   public static LevelStore open(Path folder) {
     LocalDisk.INSTANCE.createFolder(folder);
@@ -118,7 +117,7 @@ public final class LevelStore implements KeyValueStore {
     }
   }
 
-  /** Works on a copy, so that the native files stay intact until the result is durable. */
+  /** Converts a native store to pure Java, on a copy so that the original survives a crash. */
   private static void convert(Path folder) {
     var disk = LocalDisk.INSTANCE;
     var copy = folder.resolve(CONVERTING);
@@ -183,7 +182,9 @@ public final class LevelStore implements KeyValueStore {
     return reading(() -> entries.hasNext() ? entries.next() : null);
   }
 
-  /** Both libraries tell of a damaged block with whatever exception is at hand. */
+  /**
+   * Runs a read and wraps any runtime exception, as both libraries report corruption arbitrarily.
+   */
   private <T extends @Nullable Object> T reading(Supplier<T> call) {
     try {
       return call.get();
@@ -261,7 +262,7 @@ public final class LevelStore implements KeyValueStore {
     return failure;
   }
 
-  /** Waits for calls under way; later ones fail. */
+  /** Waits for running calls and closes the store. Later calls fail. */
   @Override
   public void close() {
     guard.writeLock().lock();
@@ -277,7 +278,7 @@ public final class LevelStore implements KeyValueStore {
     }
   }
 
-  /** Keeps the native library from being closed under a call, and makes its failures ours. */
+  /** Runs a database call under a lock that prevents closing, and wraps its exceptions. */
   private <T extends @Nullable Object> T guarded(Supplier<T> call) {
     guard.readLock().lock();
     try {

@@ -7,16 +7,13 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * One log of LevelDB (the write-ahead log, and the manifest, which has the same form) that the
- * death of its process may have cut short in the middle of a write. LevelDB writes through a
- * mapping, piece by piece, and zeros follow what it has written: a batch of which some pieces are
- * there is to it no unfinished write, but damage, and it does not open.
+ * Repairs a LevelDB log or manifest whose last write was torn by a process crash. LevelDB writes
+ * fragments through a zero-filled mapping, treats a partial batch as corruption and fails to open.
  *
- * <p>A batch that nothing intact follows was the last one; its write had not returned, so nobody
- * was told that it is durable, and it can be cut off. Whatever else is wrong is damage and stays as
- * it is. The form: blocks of 32 KiB of pieces, each with a head of masked CRC-32C, length and type,
- * little-endian; a batch is one whole piece, or a first, middle ones and a last (LevelDB's
- * documentation of its log format).
+ * <p>A batch with no intact batch after it was never acknowledged and can be truncated. Any other
+ * defect is corruption and is left alone. The format (see LevelDB's log documentation) is 32 KiB
+ * blocks of fragments, each with a little-endian header of masked CRC-32C, length and type. A batch
+ * is one full fragment, or a first, middle and last ones.
  */
 final class TornLog {
   private static final int BLOCK_BYTES = 32 << 10;
@@ -38,9 +35,9 @@ final class TornLog {
   }
 
   /**
-   * Cuts off a last batch that is not whole; durable on return.
+   * Durably truncates a torn last batch.
    *
-   * @return whether there was one
+   * @return true if there was one
    */
   static boolean mend(Disk disk, Path file) {
     var log = new TornLog(disk.read(file));
@@ -55,7 +52,7 @@ final class TornLog {
     return true;
   }
 
-  /** Up to where the log is whole batches, one after the other. */
+  /** Returns the end offset of the leading run of complete batches. */
   private int endOfWhole() {
     int end = 0;
     boolean inBatch = false;
@@ -73,13 +70,13 @@ final class TornLog {
     return end;
   }
 
-  /** Whether there is something behind the whole batches, but no later batch. */
+  /** Returns true if data follows the complete batches but no later batch starts in it. */
   private boolean isTorn(int end) {
     int at = pieceFrom(end);
     if (isUnwritten(at)) {
       return false;
     }
-    // The torn batch itself may begin with an intact piece.
+    // The torn batch itself may start with an intact fragment.
     return !batchBegins(isIntact(at) ? endOf(at) : at + 1);
   }
 
@@ -92,7 +89,10 @@ final class TornLog {
     return true;
   }
 
-  /** Where a head is damaged nobody knows where the next one is: it is looked for everywhere. */
+  /**
+   * Returns true if a batch starts anywhere after {@code from}. Tries every offset, as a damaged
+   * header hides the next one's position.
+   */
   private boolean batchBegins(int from) {
     for (int at = from; at < log.limit(); at++) {
       if (isIntact(at) && (typeAt(at) == WHOLE || typeAt(at) == FIRST)) {
@@ -102,7 +102,7 @@ final class TornLog {
     return false;
   }
 
-  /** The rest of a block that has no room for a head is filled up. */
+  /** Returns the next fragment offset, skipping a block's padding if no header fits. */
   private static int pieceFrom(int at) {
     return BLOCK_BYTES - at % BLOCK_BYTES < HEAD_BYTES ? blockAfter(at) : at;
   }

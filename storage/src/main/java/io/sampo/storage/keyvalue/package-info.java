@@ -1,4 +1,4 @@
-/** Small ordered maps on disk (LevelDB). Knows bytes, and must not know what they mean. */
+/** Small persistent key-value stores on LevelDB. Keys and values are opaque bytes. */
 @NullMarked
 package io.sampo.storage.keyvalue;
 

@@ -5,9 +5,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 
 /**
- * Memory in pages of 2 MiB instead of 4 KiB. A processor keeps the places of some thousand pages at
- * hand, and has to look for those of others; what is read here and there takes a seventh less with
- * large ones. Where the system has none, everything works as well. Any thread.
+ * Requests transparent huge pages (2 MiB), which reduce TLB misses and speed up random access by
+ * about a seventh. Falls back to normal pages where unsupported. Thread-safe.
  */
 public final class LargePages {
   public static final long SIZE = 2L << 20;
@@ -15,8 +14,8 @@ public final class LargePages {
   private LargePages() {}
 
   /**
-   * Reads a mapped part of a file into memory. The pages stay large for all mappings of it; those
-   * that were in memory before stay as they were. What cannot be read is left out.
+   * Preloads a mapped file range as huge pages, on a best-effort basis. All mappings of the file
+   * benefit; pages that are already cached stay as they are.
    */
   public static void fetch(MemorySegment mapped) {
     if (SystemFunction.IS_LINUX && SystemCalls.advise(mapped, SystemCalls.HUGE_PAGES)) {
@@ -24,8 +23,8 @@ public final class LargePages {
     }
   }
 
-  /** Memory to work in, all zeros, until the arena is closed. */
-  @SuppressWarnings("restricted") // its size is the one that was asked for
+  /** Allocates zeroed off-heap memory that is freed with the arena. */
+  @SuppressWarnings("restricted") // the size is exactly the one that was mapped
   public static MemorySegment allocate(long bytes, Arena arena) {
     var memory = bytes < SIZE ? null : SystemCalls.map(bytes);
     if (memory == null) {

@@ -7,20 +7,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files that are mapped as a whole, from their first byte on. What the system does not offer is
- * left out: data are the same wherever they lie. Any thread.
+ * Controls the page cache residency of fully mapped files, as far as the OS supports it.
+ * Thread-safe.
  */
 public final class MappedMemory {
   private static final Logger LOG = LoggerFactory.getLogger(MappedMemory.class);
 
-  /** Read in at once: some ten milliseconds of a fast disk, so that a stop is not held up. */
+  /** Bytes preloaded between cancellation checks, about 10 ms on a fast disk. */
   private static final long PART = 32L << 20;
 
   private static final AtomicBoolean WARNED = new AtomicBoolean();
 
   private MappedMemory() {}
 
-  /** Pages are read one by one as they are needed, and may be evicted. */
+  /** Unpins the mapping and disables read-ahead, so pages load individually on demand. */
   public static void cool(MemorySegment mapped) {
     if (mapped.byteSize() > 0) {
       SystemCalls.unlock(mapped);
@@ -28,7 +28,7 @@ public final class MappedMemory {
     }
   }
 
-  /** Takes back what {@link #cool} and {@link #pin} have brought about. */
+  /** Reverts {@link #cool} and {@link #pin}. */
   public static void reset(MemorySegment mapped) {
     if (mapped.byteSize() > 0) {
       SystemCalls.unlock(mapped);
@@ -37,9 +37,9 @@ public final class MappedMemory {
   }
 
   /**
-   * Reads all in, so that nobody waits for the disk as long as there is memory.
+   * Preloads the mapping into the page cache.
    *
-   * @param cancelled asked now and then
+   * @param cancelled polled periodically
    */
   public static void warm(MemorySegment mapped, BooleanSupplier cancelled) {
     for (long at = 0; at < mapped.byteSize() && !cancelled.getAsBoolean(); at += PART) {
@@ -47,7 +47,7 @@ public final class MappedMemory {
     }
   }
 
-  /** Reads all in and has it stay, or warns once that the system does not allow it. */
+  /** Preloads and locks the mapping in memory. Warns once if the OS denies the lock. */
   public static void pin(MemorySegment mapped, BooleanSupplier cancelled) {
     warm(mapped, cancelled);
     if (mapped.byteSize() > 0

@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of the heap that requests, unapplied writes and indexes share. Each owner {@linkplain
- * #open opens} a {@link Reservation} and grows it before it allocates. Thread-safe.
+ * #open opens} a {@link Reservation} and grows it before allocating. Thread-safe.
  *
- * <p>An owner whose bytes do not fit waits, oldest reservation first. Three rules guarantee that
- * some requests finish under overload. Small requests pass the queue and have a share of their own.
- * If the oldest waiter needs memory that other waiters hold, the youngest of them is rejected. And
- * only one request at a time may block a thread, so that the others have threads to finish on.
+ * <p>An owner whose bytes do not fit waits, oldest reservation first. Three rules guarantee
+ * progress under overload. Small requests bypass the queue and have their own share. If the oldest
+ * waiter needs memory that other waiters hold, the youngest of them is rejected. Only one request
+ * at a time may block a thread, so that the others have threads to finish on.
  */
 public final class MemoryBudget {
-  /** How long an owner waits for memory before it is told to retry. */
+  /** How long an owner waits for memory before it gets a retryable error. */
   public static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
   /** The heap that an idle node needs for itself, with room for the garbage collector. */
@@ -33,7 +33,7 @@ public final class MemoryBudget {
   private static final String REMEDY =
       "raise the heap (SAMPO_JAVA_OPTS=-Xmx...) or service.memory_budget_percent";
 
-  /** What memory is reserved for. {@link MemoryLedger} has the share of each. */
+  /** The purpose of a reservation. {@link MemoryLedger} defines each one's share of the budget. */
   public enum Use {
     /** The body, scratch space and response of one request. */
     REQUEST("the request"),
@@ -50,7 +50,7 @@ public final class MemoryBudget {
       this.subject = subject;
     }
 
-    /** The name in metrics. */
+    /** Returns the label used in metrics. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -58,7 +58,7 @@ public final class MemoryBudget {
 
   private record Waiter(Share share, long bytes, boolean blocks, CompletableFuture<Void> result) {}
 
-  /** A waiter that has left the queue; without an error it got its bytes. */
+  /** A dequeued waiter and its error, which is {@code null} if the bytes were granted. */
   private record Outcome(Waiter waiter, @Nullable Refusal error) {}
 
   private final long limitBytes;
@@ -66,7 +66,7 @@ public final class MemoryBudget {
   private final AtomicLong opened = new AtomicLong();
   private final AtomicLong rejections = new AtomicLong();
 
-  /** Also the lock for itself, the waiters and all shares. */
+  /** The usage accounting, which also serves as the lock for waiters and reservations. */
   private final MemoryLedger ledger;
 
   /** Oldest reservation first. Bounded by the number of requests that the servers admit. */
@@ -78,18 +78,18 @@ public final class MemoryBudget {
     this.ledger = new MemoryLedger(limitBytes);
   }
 
-  /** A budget of {@code percent} of the heap that an idle node leaves free. */
+  /** Returns a budget of {@code percent} of the heap that an idle node leaves free. */
   public static MemoryBudget ofHeap(long heapBytes, int percent) {
     return new MemoryBudget(
         Math.max(heapBytes - BASE_HEAP_BYTES, heapBytes / 4) / 100 * percent, MAX_WAIT);
   }
 
-  /** A budget that counts but never rejects. */
+  /** Returns a budget that counts usage but never rejects. */
   public static MemoryBudget unlimited() {
     return new MemoryBudget(Long.MAX_VALUE / 4, MAX_WAIT);
   }
 
-  /** An empty reservation, which the caller must close. */
+  /** Opens an empty reservation, which the caller must close. */
   public Reservation open(Use use) {
     return new Share(use, opened.getAndIncrement());
   }
@@ -104,14 +104,14 @@ public final class MemoryBudget {
     }
   }
 
-  /** The number of owners that are waiting for memory. */
+  /** Returns the number of owners that are waiting for memory. */
   public int waiting() {
     synchronized (ledger) {
       return waiters.size();
     }
   }
 
-  /** How often an owner was denied memory since the start. */
+  /** Returns the number of denied reservations since startup. */
   public long rejections() {
     return rejections.get();
   }
@@ -149,7 +149,7 @@ public final class MemoryBudget {
     return true;
   }
 
-  /** Whether an older waiter has to be served before that reservation grows. */
+  /** Returns true if an older waiter must be served before this reservation may grow. */
   private static boolean holdsBack(Waiter older, Share share, long bytes) {
     return older.share.use == share.use
         && !(share.use == Use.REQUEST && MemoryLedger.isSmall(share.heldBytes + bytes));
@@ -186,7 +186,7 @@ public final class MemoryBudget {
     outcomes.forEach(this::complete);
   }
 
-  /** The youngest waiting request that keeps an older one from finishing, if there is one. */
+  /** Returns the youngest waiting request that blocks an older one, or {@code null}. */
   private @Nullable Waiter victim() {
     var requests = waiters.stream().filter(waiter -> waiter.share.use == Use.REQUEST).toList();
     var blocking = requests.stream().filter(Waiter::blocks).toList();

@@ -4,9 +4,11 @@ import io.sampo.storage.memory.MemoryBudget.Use;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** The bytes in use of a {@link MemoryBudget}, and how much each use may take. Not thread-safe. */
+/**
+ * Tracks a {@link MemoryBudget}'s usage per purpose and enforces each one's share. Not thread-safe.
+ */
 final class MemoryLedger {
-  /** Requests up to this size may use the last sixteenth of the budget, which larger ones leave. */
+  /** Maximum size of a small request. The last sixteenth of the budget is reserved for these. */
   static final long SMALL_REQUEST_BYTES = 256 << 10;
 
   private final long limitBytes;
@@ -26,7 +28,9 @@ final class MemoryLedger {
     totalBytes += bytes;
   }
 
-  /** The size that a reservation of {@code heldBytes} could reach on an otherwise idle node. */
+  /**
+   * Returns the size that a reservation of {@code heldBytes} could reach on an otherwise idle node.
+   */
   long capacity(Use use, long heldBytes) {
     long left = Math.max(0, sharedBytes() - used(Use.INDEX));
     return switch (use) {
@@ -37,7 +41,7 @@ final class MemoryLedger {
     };
   }
 
-  /** Whether a reservation of {@code heldBytes} may grow by {@code bytes} now. */
+  /** Returns true if a reservation of {@code heldBytes} may grow by {@code bytes} now. */
   boolean fits(Use use, long heldBytes, long bytes) {
     if (bytes > capacity(use, heldBytes) - heldBytes) {
       return false;

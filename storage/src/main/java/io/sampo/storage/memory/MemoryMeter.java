@@ -17,18 +17,18 @@ public final class MemoryMeter {
     this(reservation, 0);
   }
 
-  /** A meter that first uses up {@code prepaidBytes}, which the reservation already holds. */
+  /** Creates a meter that first uses {@code prepaidBytes}, which the reservation already holds. */
   public MemoryMeter(Reservation reservation, long prepaidBytes) {
     this.reservation = reservation;
     this.creditBytes = prepaidBytes;
   }
 
-  /** The sum of all charges that were not refunded. */
+  /** Returns the total of all charges minus refunds. */
   public long chargedBytes() {
     return chargedBytes;
   }
 
-  /** Takes back charges for objects that have become garbage; later charges reuse the bytes. */
+  /** Refunds the bytes of objects that have become garbage, for reuse by later charges. */
   public void refund(long bytes) {
     creditBytes += bytes;
     chargedBytes -= bytes;

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * every page. Thread-safe.
  */
 public final class ReservationScope implements Reservation {
-  /** Covers a typical search, which then takes the budget's lock once. */
+  /** Minimum bytes taken ahead, so that a typical search takes the budget's lock only once. */
   private static final long MIN_BUFFER_BYTES = 32 << 10;
 
   private static final long MAX_BUFFER_BYTES = 1 << 20;
@@ -19,7 +19,7 @@ public final class ReservationScope implements Reservation {
   private final Reservation parent;
   private final boolean isBuffered;
 
-  /** Taken from the parent. */
+  /** Bytes currently reserved from the parent. */
   private long heldBytes;
 
   /** The part of {@link #heldBytes} that is not in use. */
@@ -32,12 +32,12 @@ public final class ReservationScope implements Reservation {
     this.isBuffered = isBuffered;
   }
 
-  /** A scope that takes from {@code parent} exactly what it needs. */
+  /** Returns a scope that reserves from {@code parent} exactly what it needs. */
   public static Reservation within(Reservation parent) {
     return new ReservationScope(parent, false);
   }
 
-  /** A scope for many small reservations, which takes from {@code parent} in larger steps. */
+  /** Returns a scope that reserves from {@code parent} in large steps, for many small requests. */
   public static Reservation buffered(Reservation parent) {
     return new ReservationScope(parent, true);
   }

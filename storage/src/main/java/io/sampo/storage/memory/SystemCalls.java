@@ -7,22 +7,22 @@ import java.lang.foreign.ValueLayout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the system can do with memory beyond reading and writing. Looked up only where it is wanted;
- * where it is missing, nothing is done.
+ * Wrappers for {@code madvise}, {@code mlock} and {@code mmap}. Each is looked up lazily and does
+ * nothing if the OS lacks it.
  */
 final class SystemCalls {
 
-  /** Advice; the numbers are the same on Linux and macOS. */
+  /** {@code madvise} codes that are the same on Linux and macOS. */
   static final int NORMAL = 0;
 
   static final int RANDOM = 1;
 
-  /** Advice that only Linux knows by these numbers. */
+  /** Linux-only {@code madvise} codes. */
   static final int HUGE_PAGES = 14;
 
   static final int POPULATE_READ = 22;
 
-  /** Of {@code mmap} on Linux: read and write; private and of no file. */
+  /** Linux {@code mmap} arguments: read and write access, and a private anonymous mapping. */
   private static final int READ_WRITE = 3;
 
   private static final int ANONYMOUS = 0x22;
@@ -50,7 +50,7 @@ final class SystemCalls {
 
   private SystemCalls() {}
 
-  /** Whether the system takes the advice. */
+  /** Calls {@code madvise} and returns true on success. */
   static boolean advise(MemorySegment memory, int advice) {
     return ADVISE.succeeds(memory, memory.byteSize(), advice);
   }
@@ -63,9 +63,7 @@ final class SystemCalls {
     UNLOCK.call(memory, memory.byteSize());
   }
 
-  /**
-   * Memory of no file, which takes its place when it is written to; {@code null} if none is had.
-   */
+  /** Maps anonymous memory, which is committed on first write. Returns {@code null} on failure. */
   static @Nullable MemorySegment map(long bytes) {
     if (!SystemFunction.IS_LINUX) {
       return null;

@@ -1,6 +1,6 @@
 /**
- * The node's memory: the budget that heap allocations reserve from, and advice to the kernel about
- * mapped files. Must not know what the memory holds.
+ * Memory management: the node's heap budget, and residency hints for mapped files. Must not depend
+ * on what the memory holds.
  */
 @NullMarked
 package io.sampo.storage.memory;

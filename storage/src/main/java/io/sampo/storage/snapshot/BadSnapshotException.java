@@ -1,6 +1,6 @@
 package io.sampo.storage.snapshot;
 
-/** A file is no snapshot, or not all of one, or not as it was written. */
+/** Thrown when a file is not a snapshot, or is truncated or corrupt. */
 public final class BadSnapshotException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -7,9 +7,9 @@ import java.io.SequenceInputStream;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 
-/** Recognises files that users mistake for snapshots of Sampo, so that the error can say so. */
+/** Recognizes files that users mistake for Sampo snapshots, for a specific error message. */
 final class ForeignArchives {
-  /** The first entry of a snapshot of Qdrant: of a collection, a shard or a whole node. */
+  /** The first tar entry of a Qdrant collection, shard or full snapshot. */
   private static final Pattern QDRANT_ENTRY =
       Pattern.compile(
           "(\\./)?(\\d+/?|(\\d+/)?((segments|wal)(/.*)?|(newest_clocks|oldest_clocks|replica_state"
@@ -19,10 +19,10 @@ final class ForeignArchives {
   private ForeignArchives() {}
 
   /**
-   * Fails for a snapshot of Qdrant and for a compressed file; reads nothing otherwise.
+   * Throws if the file is a Qdrant snapshot or gzip-compressed. Otherwise it reads nothing.
    *
    * @param block the first bytes of the file
-   * @param rest the bytes that follow; not closed
+   * @param rest the remaining bytes; not closed
    */
   static void reject(byte[] block, InputStream rest) throws BadSnapshotException {
     boolean gzip = block.length > 1 && block[0] == 0x1F && block[1] == (byte) 0x8B;
@@ -37,9 +37,9 @@ final class ForeignArchives {
     }
   }
 
-  /** The first block of the content; empty if it cannot be read. */
+  /** Returns the first decompressed block, or an empty array on failure. */
   private static byte[] inflate(byte[] block, InputStream rest) {
-    // Twice the block is more than deflate needs to encode it, its Huffman tables included.
+    // Two blocks are enough for deflate to encode one, including its Huffman tables.
     try (var in =
         new GZIPInputStream(
             new SequenceInputStream(

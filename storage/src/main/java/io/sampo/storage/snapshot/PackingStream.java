@@ -18,8 +18,8 @@ import java.util.Queue;
 import java.util.function.Supplier;
 
 /**
- * The bytes that {@link SnapshotWriter} would write of some files, made while they are read. One
- * file is open at a time. One thread.
+ * Streams files as the archive that {@link SnapshotWriter} would write, generated on the fly. Opens
+ * one file at a time. Not thread-safe.
  */
 final class PackingStream extends InputStream {
   private static final int SKIP_BYTES = 256 << 10;
@@ -38,7 +38,7 @@ final class PackingStream extends InputStream {
           () ->
               new DigestInputStream(read(folder.resolve(file.name()), file.lengthBytes()), digest));
     }
-    // The sums of nothing are as long as the real ones.
+    // Checksums have a fixed length, so the size is known before any content is read.
     add(new Tar.Entry(SnapshotWriter.SUMS, sums().length), () -> new ByteArrayInputStream(sums()));
     add(new byte[2 * Tar.BLOCK]);
   }
@@ -91,7 +91,7 @@ final class PackingStream extends InputStream {
     return read;
   }
 
-  /** Skipped bytes are read all the same, because the checksums at the end cover them. */
+  /** Skips by reading, because the trailing checksums cover the skipped bytes. */
   @Override
   public long skip(long bytes) throws IOException {
     var buffer = new byte[Math.clamp(bytes, 0, SKIP_BYTES)];

@@ -7,8 +7,8 @@ import java.security.MessageDigest;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Moves bytes past digests: while a piece is hashed on other processors, it is written and the next
- * one is read. Hashing takes longer than all else that is done with a snapshot. One thread.
+ * Copies a stream while hashing it on other threads, as hashing is the slowest part of handling a
+ * snapshot. Not thread-safe.
  */
 final class Pieces {
   private static final int BYTES = 1 << 20;
@@ -16,7 +16,7 @@ final class Pieces {
   private final byte[][] buffers = {new byte[BYTES], new byte[BYTES]};
   private int turn;
 
-  /** Moves so many bytes; how many lack, because the input ends early. */
+  /** Copies {@code lengthBytes} and returns the number of bytes missing if the input ends early. */
   long move(InputStream in, long lengthBytes, OutputStream out, MessageDigest... digests)
       throws IOException {
     var hashed = CompletableFuture.<Void>completedFuture(null);

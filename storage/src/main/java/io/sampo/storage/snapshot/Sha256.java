@@ -10,7 +10,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Checksums as snapshots and their users write them: SHA-256 in lower-case hexadecimal digits. */
+/** SHA-256 checksums in lowercase hexadecimal, as snapshots use them. */
 public final class Sha256 {
   private static final int PIECE = 1 << 20;
 
@@ -28,7 +28,7 @@ public final class Sha256 {
     return HexFormat.of().formatHex(digest.digest());
   }
 
-  /** As {@code sha256sum} prints it. */
+  /** Formats a line as {@code sha256sum} prints it. */
   static String line(String sum, String name) {
     return sum + "  " + name + '\n';
   }
@@ -37,7 +37,7 @@ public final class Sha256 {
     return HexFormat.of().formatHex(digest().digest(content));
   }
 
-  /** Of a whole file. */
+  /** Returns the checksum of a file. */
   public static String of(Path file) {
     try (var in = hashing(WholeFiles.read(file))) {
       return rest(in);
@@ -46,15 +46,15 @@ public final class Sha256 {
     }
   }
 
-  /** Hashes what is read on its way. */
+  /** Returns a stream that hashes the bytes read through it. */
   public static DigestInputStream hashing(InputStream in) {
     return new DigestInputStream(in, digest());
   }
 
-  /** Reads what is left, and says the checksum of all that was read. */
+  /** Drains the stream and returns the checksum of everything read. */
   public static String rest(DigestInputStream in) throws IOException {
     var piece = new byte[PIECE];
-    while (in.read(piece) >= 0) {} // it hashes
+    while (in.read(piece) >= 0) {} // reading updates the digest
     return hex(in.getMessageDigest());
   }
 }

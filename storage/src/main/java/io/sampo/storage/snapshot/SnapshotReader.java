@@ -19,17 +19,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link SnapshotWriter} wrote, once from its beginning to its end, with memory that
- * depends only on its number of files. One thread.
+ * Reads an archive from {@link SnapshotWriter} in one pass. Memory use depends only on the number
+ * of files. Not thread-safe.
  */
 public final class SnapshotReader {
-  /** Far above what describes any collection, far below what fills a heap. */
+  /** Size limit for entries that are read into memory, far above any collection's metadata. */
   private static final int MAX_SMALL_BYTES = 64 << 20;
 
-  /** Relative, and without elements that begin with a dot. */
+  /** A valid entry name: relative, with no element that starts with a dot. */
   private static final Pattern NAME = Pattern.compile("\\w[\\w.-]*(/\\w[\\w.-]*)*");
 
-  /** A name of 100 bytes and its checksum: in the map, and in two lists of checksums. */
+  /** Heap per entry: a 100-byte name and its checksum, held in the map and two lists. */
   private static final int BYTES_PER_NAME = 1 << 10;
 
   private final InputStream in;
@@ -37,22 +37,24 @@ public final class SnapshotReader {
   private final Pieces pieces = new Pieces();
   private final WriteBehind behind = new WriteBehind(LocalDisk.INSTANCE);
 
-  /** Checksums of the files that have come, by name. */
+  /** Checksums of the files read so far, by name. */
   private final Map<String, String> found = new LinkedHashMap<>();
 
   private final Set<String> folders = new HashSet<>();
 
   /**
-   * At the beginning of an archive.
+   * Creates a reader at the start of an archive.
    *
-   * @param memory grows by the first file and by what is remembered of the others
+   * @param memory charged for the first file and for the names of the others
    */
   public SnapshotReader(InputStream in, Reservation memory) {
     this.memory = memory;
     this.in = in;
   }
 
-  /** The first file of the archive, which must have this name; compared with the others' later. */
+  /**
+   * Reads the first file, which must have this name. Its checksum is verified during extraction.
+   */
   public byte[] first(String name) throws BadSnapshotException {
     try {
       var block = in.readNBytes(Tar.BLOCK);
@@ -70,10 +72,10 @@ public final class SnapshotReader {
   }
 
   /**
-   * Puts all files that follow below an empty folder.
+   * Extracts the remaining files into an empty directory.
    *
-   * @throws BadSnapshotException if any is not as it was written, or lacks; what lies in the folder
-   *     then is worth nothing
+   * @throws BadSnapshotException if a file is corrupt or missing; the directory must then be
+   *     discarded
    */
   public void extract(Path folder) throws BadSnapshotException {
     try {
@@ -145,7 +147,7 @@ public final class SnapshotReader {
     return content.toByteArray();
   }
 
-  /** Copies the file behind a header and says its checksum. */
+  /** Copies an entry's content and returns its checksum. */
   private String copy(Tar.Entry entry, OutputStream out) throws IOException, BadSnapshotException {
     var digest = Sha256.digest();
     if (pieces.move(in, entry.lengthBytes(), out, digest) > 0) {
@@ -155,7 +157,7 @@ public final class SnapshotReader {
     return Sha256.hex(digest);
   }
 
-  /** {@code null} at the end. */
+  /** Reads the next entry header, or returns {@code null} at the end of the archive. */
   private Tar.@Nullable Entry next() throws IOException, BadSnapshotException {
     return entry(in.readNBytes(Tar.BLOCK));
   }

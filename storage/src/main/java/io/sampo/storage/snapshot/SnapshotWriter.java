@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 
 /**
- * Writes a snapshot: a tar archive whose last file, {@value #SUMS}, has the checksums of all others
- * as {@code sha256sum} writes and checks them. Without it an archive was cut short. One thread.
+ * Writes a snapshot as a tar archive. The last file, {@value #SUMS}, holds the checksums of all
+ * others in {@code sha256sum} format; an archive without it is truncated. Not thread-safe.
  */
 public final class SnapshotWriter implements AutoCloseable {
   static final String SUMS = "SHA256SUMS";
@@ -27,10 +27,10 @@ public final class SnapshotWriter implements AutoCloseable {
   private final Pieces pieces = new Pieces();
   private long written;
 
-  /** A snapshot that is complete. */
+  /** The size and checksum of a finished snapshot. */
   public record Written(long sizeBytes, String sha256) {}
 
-  /** Begins a new file. */
+  /** Creates the snapshot file. */
   public SnapshotWriter(Path file) {
     this.file = file;
     this.out = new WriteBehind(LocalDisk.INSTANCE).write(file);
@@ -41,7 +41,7 @@ public final class SnapshotWriter implements AutoCloseable {
     add(name, new ByteArrayInputStream(content), content.length);
   }
 
-  /** Adds the first bytes of a file. */
+  /** Adds a prefix of a file. */
   public void add(String name, Path content, long lengthBytes) {
     try (var in = WholeFiles.read(content)) {
       add(name, in, lengthBytes);
@@ -73,7 +73,7 @@ public final class SnapshotWriter implements AutoCloseable {
     written += length;
   }
 
-  /** Ends the archive; nothing can be added any more. */
+  /** Writes the checksums and closes the archive. */
   public Written finish() {
     add(SUMS, sums.toString().getBytes(StandardCharsets.UTF_8));
     try {
@@ -85,7 +85,7 @@ public final class SnapshotWriter implements AutoCloseable {
     return new Written(written, Sha256.hex(whole));
   }
 
-  /** Gives up what is not finished; the file stays as it is. */
+  /** Closes the file. An unfinished archive is left on disk. */
   @Override
   public void close() {
     try {

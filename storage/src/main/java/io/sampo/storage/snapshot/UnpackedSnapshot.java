@@ -13,37 +13,37 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A snapshot that lies in a folder file by file, so that its files can be hard links. It is read as
- * the archive of these files.
+ * A snapshot stored as a directory of individual files, so that they can be hard links. Readers see
+ * it as a tar archive.
  */
 public record UnpackedSnapshot(Path folder) {
   /**
-   * Lengths and names of the files in the order of the archive, one a line. Without it a folder is
-   * no snapshot.
+   * The file that lists each entry's length and name in archive order. It marks the directory as a
+   * snapshot.
    */
   private static final String CONTENTS = "CONTENTS";
 
   private static final Disk DISK = LocalDisk.INSTANCE;
 
-  /** The one at that place, if there is one. */
+  /** Returns the unpacked snapshot at this path, if there is one. */
   public static Optional<UnpackedSnapshot> at(Path place) {
     return Optional.of(new UnpackedSnapshot(place))
         .filter(_ -> WholeFiles.isFile(place.resolve(CONTENTS)));
   }
 
-  /** Whether there is a file or an unpacked snapshot. */
+  /** Returns true if the path is a file or an unpacked snapshot. */
   public static boolean canOpen(Path place) {
     return WholeFiles.isFile(place) || at(place).isPresent();
   }
 
-  /** Reads either of the two. */
+  /** Opens a snapshot file or an unpacked snapshot as an archive stream. */
   public static InputStream open(Path place) {
     return at(place)
         .<InputStream>map(UnpackedSnapshot::archive)
         .orElseGet(() -> WholeFiles.read(place));
   }
 
-  /** Makes these files of the folder a snapshot. Durable on return. */
+  /** Durably turns these files of the directory into a snapshot. */
   public void seal(List<String> names) {
     for (var name : names) {
       try (var file = DISK.open(folder.resolve(name))) {
@@ -61,14 +61,14 @@ public record UnpackedSnapshot(Path folder) {
     DISK.replace(folder.resolve(CONTENTS), lines.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** What a crash leaves of it is no snapshot. */
+  /** Deletes the snapshot, marker first, so that a crash never leaves a partial one. */
   public void delete() {
     DISK.delete(folder.resolve(CONTENTS));
     DISK.forceFolder(folder);
     DISK.delete(folder);
   }
 
-  /** The length of its archive. */
+  /** Returns the size of the snapshot as an archive. */
   public long sizeBytes() {
     return archive().sizeBytes();
   }

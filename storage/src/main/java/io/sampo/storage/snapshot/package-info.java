@@ -1,7 +1,4 @@
-/**
- * Snapshots as files: archives of whole files with their checksums. Must not know what the files
- * mean.
- */
+/** Snapshot files: tar archives with checksums. Must not depend on what the archived files mean. */
 @NullMarked
 package io.sampo.storage.snapshot;
 

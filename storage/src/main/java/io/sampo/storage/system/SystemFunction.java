@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A function of the C library. Where the system lacks it, calls do nothing. Any thread. */
+/**
+ * A C library function, called through the foreign function API. Calls do nothing if the OS lacks
+ * it. Thread-safe.
+ */
 public final class SystemFunction {
   public static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
 
@@ -25,13 +28,13 @@ public final class SystemFunction {
     this.options = options;
   }
 
-  /** It is looked up at its first call, which takes some milliseconds. */
+  /** Declares a function. It is looked up on its first call, which takes a few milliseconds. */
   public static SystemFunction named(
       String name, FunctionDescriptor type, Linker.Option... options) {
     return new SystemFunction(name, type, options);
   }
 
-  @SuppressWarnings("restricted") // callers give the types of the manual pages
+  @SuppressWarnings("restricted") // callers pass the signatures from the man pages
   private synchronized @Nullable MethodHandle handle() {
     if (!sought) {
       sought = true;
@@ -50,7 +53,7 @@ public final class SystemFunction {
     return found;
   }
 
-  /** What it returned, {@code null} if there is no such function. */
+  /** Calls the function and returns its result, or {@code null} if it does not exist. */
   public @Nullable Object call(Object... arguments) {
     var handle = handle();
     try {
@@ -60,7 +63,7 @@ public final class SystemFunction {
     }
   }
 
-  /** Calls it, and tells whether it returned 0. */
+  /** Calls the function and returns true if it returned 0. */
   public boolean succeeds(Object... arguments) {
     return call(arguments) instanceof Number code && code.longValue() == 0;
   }

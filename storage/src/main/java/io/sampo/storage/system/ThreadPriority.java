@@ -9,25 +9,27 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 
 /**
- * How a thread gives way to requests in the scheduler of Linux, where the JVM ignores its own
- * priorities. Each kind asks for a long time slice: from Linux 6.12 on, a thread with the usual
- * slice that wakes up may then interrupt it. Nothing changes where the system refuses.
+ * Linux scheduling classes that let background threads yield to requests; the JVM ignores Java
+ * thread priorities. Each requests a long time slice, so that from Linux 6.12 a waking thread with
+ * a normal slice can preempt it. Has no effect if the OS denies the change.
  */
 public enum ThreadPriority {
-  /** Keeps its whole share of a processor that others want too. */
+  /** A normal CPU share, with only the longer time slice. */
   BULK(0),
 
-  /** Gets a third of another thread's share. With less, a busy server would stay slow for long. */
+  /**
+   * A third of a normal thread's CPU share. With less, JIT warm-up on a busy server would drag on.
+   */
   COMPILER(5),
 
-  /** Gets a tenth of another thread's share. */
+  /** A tenth of a normal thread's CPU share. */
   BACKGROUND(10);
 
   private static final long SLICE_NANOS = 5_000_000;
   private static final int NICEST = 19;
   private static final long CALLER = 0;
 
-  // struct sched_attr of sched_setattr(2), in its first form.
+  // Layout of the first version of struct sched_attr; see sched_setattr(2).
   private static final long ATTRIBUTES_BYTES = 48;
   private static final long POLICY_AT = 4;
   private static final long FLAGS_AT = 8;
@@ -36,7 +38,7 @@ public enum ThreadPriority {
   private static final int SCHED_OTHER = 0;
   private static final long RESET_ON_FORK = 1;
 
-  /** The number of that call, 0 = unknown; few C libraries have a function for it. */
+  /** The system call number, or 0 if unknown. Few C libraries have a wrapper for it. */
   private static final long SCHED_SETATTR =
       switch (System.getProperty("os.arch")) {
         case "amd64" -> 314;
@@ -59,14 +61,14 @@ public enum ThreadPriority {
   }
 
   /**
-   * Gives it to the calling thread, for good. Threads that it starts inherit its share, not its
-   * slice.
+   * Applies this priority to the calling thread permanently. Threads that it starts inherit the
+   * nice value but not the time slice.
    */
   public void adopt() {
     assign(CALLER);
   }
 
-  /** Gives it to the thread of this process that has that id in the system. */
+  /** Applies this priority to the thread of this process with the given OS thread id. */
   public void assign(long thread) {
     if (!SystemFunction.IS_LINUX || SCHED_SETATTR == 0) {
       return;

@@ -1,6 +1,4 @@
-/**
- * Calls of the operating system that the JDK does not offer. Must not know what they are used for.
- */
+/** System calls that the JDK does not offer. Must not depend on what they are used for. */
 @NullMarked
 package io.sampo.storage.system;
 
