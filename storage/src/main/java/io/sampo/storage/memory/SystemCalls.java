@@ -50,7 +50,7 @@ final class SystemCalls {
 
   private SystemCalls() {}
 
-  /** Calls {@code madvise} and returns true on success. */
+  /** Passes a usage hint for the memory to the kernel. Returns true on success. */
   static boolean advise(MemorySegment memory, int advice) {
     return ADVISE.succeeds(memory, memory.byteSize(), advice);
   }

@@ -59,7 +59,9 @@ record NearestQuery(
     return new NearestQuery(field, search, weights, atLeast, deadline);
   }
 
-  /** The same query with its limit cut to {@code rows}, so that it can size an allocation. */
+  /**
+   * Returns this query with its limit capped at {@code rows}, so that it can size an allocation.
+   */
   NearestQuery limitedTo(int rows) {
     return search.limit() <= rows
         ? this

@@ -5,9 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Headers of a tar archive in the form of POSIX.1-1988 (ustar), with sizes from 8 GiB on in the
- * binary form of GNU tar. Only regular files; owner and time are left out, so that the same files
- * give the same archive.
+ * Encodes and decodes POSIX.1-1988 (ustar) tar headers, with GNU tar's binary sizes from 8 GiB.
+ * Supports regular files only. Owner and time are omitted, so equal files give equal archives.
  */
 final class Tar {
   static final int BLOCK = 512;
@@ -21,22 +20,22 @@ final class Tar {
   private static final int TYPE_AT = 156;
   private static final int MAGIC_AT = 257;
 
-  /** Eleven octal digits hold less. */
+  /** Smallest size that does not fit in eleven octal digits. */
   private static final long LARGE = 1L << 33;
 
   private static final byte BINARY = (byte) 0x80;
 
   private Tar() {}
 
-  /** What a header says of the file behind it. */
+  /** The name and length of an archived file. */
   record Entry(String name, long lengthBytes) {
-    /** Zeros that fill the last block. */
+    /** Returns the number of zeros that pad the file's last block. */
     int padding() {
       return (int) (-lengthBytes & (BLOCK - 1));
     }
   }
 
-  /** Is no header of a regular file, or a damaged one. */
+  /** Thrown for a header that is corrupt or does not describe a regular file. */
   static final class BadHeader extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -72,7 +71,7 @@ final class Tar {
     System.arraycopy(bytes, 0, header, at, bytes.length);
   }
 
-  /** The sum of all bytes, with blanks in the place of the checksum. */
+  /** Returns the sum of all header bytes, counting the checksum field as spaces. */
   private static int checksum(byte[] header) {
     int sum = ' ' * CHECKSUM_BYTES;
     for (int i = 0; i < BLOCK; i++) {
@@ -83,7 +82,7 @@ final class Tar {
     return sum;
   }
 
-  /** Whether this block ends an archive. */
+  /** Returns true if the block is all zeros, which marks the end of the archive. */
   static boolean isEnd(byte[] block) {
     for (byte value : block) {
       if (value != 0) {

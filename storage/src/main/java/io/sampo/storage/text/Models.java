@@ -17,7 +17,7 @@ public final class Models {
 
   private Models() {}
 
-  /** Whether the input is embedded as a document or as a query. */
+  /** The role of the input: a document to store, or a query. */
   public enum Use {
     POINT,
     QUERY

@@ -14,7 +14,7 @@ public final class VectorModule {
 
   private VectorModule() {}
 
-  /** Whether the module is present and the processor has the instructions that kernels need. */
+  /** Returns true if the module is present and the CPU has the instructions that kernels need. */
   public static boolean isUsable() {
     return IS_USABLE;
   }
