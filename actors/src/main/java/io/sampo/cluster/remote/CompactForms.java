@@ -17,18 +17,18 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * CBOR of what there is most of: numbers of vectors are a string of bytes, little-endian; an id is
- * a number, or a string of 16 bytes; a payload is its bytes.
+ * Compact CBOR encodings of the most frequent values. A vector is a little-endian byte string, a
+ * point id is a number or 16 bytes, and a payload is its stored bytes.
  */
 final class CompactForms extends SimpleModule {
   private static final long serialVersionUID = 1;
 
-  /** What turns a value into something that CBOR has. */
+  /** Writes a value as CBOR. */
   private interface Write<T> {
     void write(T value, JsonGenerator cbor) throws IOException;
   }
 
-  /** The way back. */
+  /** Reads a value from CBOR. */
   private interface Read<T> {
     T read(JsonParser cbor) throws IOException;
   }

@@ -15,24 +15,24 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Binary form of operations on their way to another replica, and of what became of them;
- * little-endian. Operations are as in the log.
+ * The little-endian wire format of replicated operations and their results. Operations are encoded
+ * as in the WAL.
  */
 final class CopyCodec {
   private static final byte VERSION = 1;
   private static final int HEAD_BYTES = 1 + 16 + 4 + 8 + 8 + 1 + 4;
 
-  /** Instead of a number: the replica that sent the operation is not to begin any. */
+  /** The operation number which means that the sending replica is not allowed to lead writes. */
   private static final long OUTDATED = -1;
 
   private CopyCodec() {}
 
   /**
-   * Operations for a replica.
+   * Operations that a leader replicates to another replica.
    *
-   * @param leader the peer whose replica gave the operations their stamps
-   * @param index of the metadata that it knew then
-   * @param await whether it is to be told when they are applied
+   * @param leader the peer whose replica stamped the operations
+   * @param index the catalog index that the leader had applied
+   * @param await whether the leader wants a second response once they are applied
    */
   record Batch(
       ReplicaId replica,
@@ -50,7 +50,7 @@ final class CopyCodec {
         estimateBytes(batch.operations()), out -> write(batch, out.order(ByteOrder.LITTLE_ENDIAN)));
   }
 
-  /** About how long a batch of these is. */
+  /** Estimates the encoded size of a batch with these operations. */
   static long estimateBytes(List<OperationTaken> operations) {
     return HEAD_BYTES
         + operations.stream().mapToLong(taken -> OperationSize.estimateBytes(taken.update())).sum();
@@ -97,7 +97,7 @@ final class CopyCodec {
     }
   }
 
-  /** What became of one operation: its number, or why it was refused. */
+  /** The result of one replicated operation: its number in the WAL, or an error. */
   record Result(long operation, Optional<Refusal> refusal) {
     static Result of(Refusal why) {
       return new Result(0, Optional.of(why));

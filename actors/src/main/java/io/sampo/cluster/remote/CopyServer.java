@@ -25,14 +25,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** Takes operations from other peers for the replicas of this one. */
+/** Receives replicated operations from other peers and submits them to this peer's replicas. */
 public final class CopyServer {
-  /** Whoever writes waits for it, so it is short; a replica that takes longer is brought back. */
+  /**
+   * How long to wait for a replica to open. Short, because a client is waiting; a slower replica is
+   * recovered later.
+   */
   private static final Duration LONGEST_OPENING = Duration.ofMillis(800);
 
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** Batches up to this size are read on the connection's thread. */
+  /** Batches up to this size are decoded on the event loop. */
   private static final int MOST_BYTES_HERE = 256 << 10;
 
   private final ReplicaRegistry replicas;
@@ -41,7 +44,7 @@ public final class CopyServer {
   private final Scheduler scheduler;
   private final Executor executor;
 
-  /** Begins to take them; large ones are read on that executor. */
+  /** Starts serving; large batches are decoded on {@code executor}. */
   public static void start(
       PeerNetwork network,
       ReplicaRegistry replicas,
@@ -76,7 +79,7 @@ public final class CopyServer {
         results.applied().thenApply(CopyCodec::results));
   }
 
-  /** Takes operations for a replica of this peer. */
+  /** Submits a batch to the local replica. */
   PeerCopies.Results take(CompletionStage<CopyCodec.Batch> batch) {
     var taken = batch.thenCompose(come -> submit(come, LONGEST_OPENING.dividedBy(POLL)));
     return new PeerCopies.Results(
@@ -84,7 +87,9 @@ public final class CopyServer {
         taken.thenCompose(all -> results(all, Progress::applied)));
   }
 
-  /** A replica that is just being opened is waited for, for a moment. */
+  /**
+   * Submits a batch, and polls up to {@code patience} times for a replica that is still opening.
+   */
   private CompletionStage<List<Progress>> submit(CopyCodec.Batch batch, long patience) {
     var replica =
         replicas
@@ -94,7 +99,8 @@ public final class CopyServer {
       return CompletableFuture.completedFuture(submit(replica.get(), batch));
     }
     if (patience == 0) {
-      // Told of each: one that is about to be filled does not lack it, as its source has it.
+      // Reject each operation, not the request: a replica about to be filled gets them from its
+      // source.
       CompletionStage<Long> refused =
           CompletableFuture.failedFuture(
               new RefusedException(
@@ -108,7 +114,7 @@ public final class CopyServer {
     return paused.thenCompose(_ -> submit(batch, patience - 1));
   }
 
-  /** An operation does no harm in any state; only its leader must be one. */
+  /** Submits a batch in any replica state, provided that its sender is allowed to lead writes. */
   private List<Progress> submit(ReplicaHandle replica, CopyCodec.Batch batch) {
     var leader = sets.of(batch.replica()).states().get(batch.leader());
     if (catalog.state().index() >= batch.index() && (leader == null || !leader.isUpdateTruth())) {

@@ -3,7 +3,7 @@ package io.sampo.cluster.remote;
 import io.sampo.storage.model.Filter;
 import java.util.Base64;
 
-/** A filter as text for the metadata: CBOR, as in questions, in Base64. */
+/** Encodes a filter as text for the catalog: the peer protocol's CBOR, in Base64. */
 final class FilterForm {
   private FilterForm() {}
 

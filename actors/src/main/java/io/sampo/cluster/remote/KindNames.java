@@ -16,8 +16,8 @@ import io.sampo.storage.shard.Examples;
 import java.util.Map;
 
 /**
- * The name by which each kind of a sealed interface travels between peers. Names are part of the
- * format and never change, whatever becomes of the classes; each is the only one of its interface.
+ * The wire names of the records that implement sealed interfaces. A name is unique within its
+ * interface and never changes, even if the class is renamed.
  */
 final class KindNames {
   private static final Map<Class<?>, String> NAMES =
@@ -163,9 +163,9 @@ final class KindNames {
   private KindNames() {}
 
   /**
-   * The name of a kind.
+   * Returns the wire name of a record.
    *
-   * @throws IllegalStateException where it was given none
+   * @throws IllegalStateException if it has none
    */
   static String of(Class<?> kind) {
     var name = NAMES.get(kind);

@@ -5,8 +5,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Questions that ask for figures, or order work that goes on on threads of its own: the steps of
- * transfers and reshardings. Whoever begins one reads no points.
+ * Recognizes requests that read no points when they start: stats, and the steps of transfers and
+ * reshardings. They get their own executor, so that they do not queue behind searches.
  */
 final class ManagementQuestions {
   private static final Set<String> KINDS =
@@ -31,7 +31,7 @@ final class ManagementQuestions {
 
   private ManagementQuestions() {}
 
-  /** Whether those bytes are such a question. Quick enough for the thread of a connection. */
+  /** Returns whether the message is a management request. Cheap enough for the event loop. */
   static boolean isOne(byte[] question) {
     return ShardCodec.kindOfQuestion(question).filter(KINDS::contains).isPresent();
   }

@@ -3,27 +3,27 @@ package io.sampo.cluster.remote;
 import io.sampo.storage.shard.HeapSizes;
 import io.sampo.storage.shard.ShardRead;
 
-/** The heap that reads and their responses take on their way between peers. */
+/** Estimates the heap needed to encode and decode peer reads, for the memory budget. */
 final class MessageSizes {
-  /** A hit or a facet value in a message, without its content. */
+  /** The encoded size of a hit or a facet value, without its content. */
   private static final long ENCODED_ITEM_BYTES = 48;
 
-  /** The fewest bytes of one, roughly. */
+  /** The approximate minimum encoded size of a hit or a facet value. */
   private static final long MIN_ENCODED_ITEM_BYTES = 16;
 
-  /** A buffer that doubles, and the copy that is sent. */
+  /** The peak copies while encoding: two for a buffer that doubles, and one that is sent. */
   private static final int ENCODING_COPIES = 3;
 
   private static final int REQUEST_BYTES_PER_ENCODED_BYTE = 8;
 
   private MessageSizes() {}
 
-  /** To hold a decoded read request, whose filter or ids may be large, until it is served. */
+  /** Estimates the heap of a decoded read request, whose filter or ids may be large. */
   static long ofRequest(int encodedBytes) {
     return (long) REQUEST_BYTES_PER_ENCODED_BYTE * encodedBytes;
   }
 
-  /** To encode a response. */
+  /** Estimates the heap needed to encode a response. */
   static long toEncode(ShardAnswer response) {
     if (response instanceof ShardAnswer.Metered(var inner, _)) {
       return toEncode(inner);
@@ -45,13 +45,16 @@ final class MessageSizes {
     return ENCODING_COPIES * bytes;
   }
 
-  /** To hold a response of {@code encodedBytes} and decode at most {@code maxItems} from it. */
+  /**
+   * Estimates the heap of a response of {@code encodedBytes} with at most {@code maxItems} decoded
+   * items.
+   */
   static long toDecode(int encodedBytes, int maxItems) {
     long items = Math.min(maxItems, encodedBytes / MIN_ENCODED_ITEM_BYTES);
     return 2L * encodedBytes + items * HeapSizes.RANKED_HIT_BYTES;
   }
 
-  /** The most points or values that a shard returns for this read. */
+  /** Returns the maximum number of points or values that a shard returns for a read. */
   static int maxItems(ShardRead<?> read) {
     return switch (read) {
       case ShardRead.Retrieve retrieve -> retrieve.ids().size();

@@ -14,18 +14,18 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Operations over the network between peers.
+ * Sends batches of replicated operations over the peer network.
  *
- * @param executor where large operations are given their form
+ * @param executor encodes large batches
  */
 record NetworkCopies(PeerNetwork network, Metadata metadata, Executor executor)
     implements PeerCopies {
-  /** Operations up to this size are given their form on the thread that sends them. */
+  /** Batches up to this size are encoded on the sending thread. */
   private static final int MOST_BYTES_HERE = 256 << 10;
 
   @Override
   public Function<PeerId, Results> send(Batch batch, Duration limit) {
-    // To wake another thread for a short one would take longer.
+    // Encoding a small batch is cheaper than waking another thread.
     boolean here = CopyCodec.estimateBytes(batch.operations()) <= MOST_BYTES_HERE;
     var body =
         CompletableFuture.supplyAsync(

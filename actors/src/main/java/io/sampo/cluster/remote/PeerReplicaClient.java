@@ -25,7 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Operations to and from replicas on other peers, over the network between them. */
+/** The replication client: sends operations to replicas on other peers and fetches missing ones. */
 public final class PeerReplicaClient implements ReplicaClient {
   private final PeerCopies copies;
   private final PeerQuestions questions;
@@ -34,10 +34,10 @@ public final class PeerReplicaClient implements ReplicaClient {
   private final ReplicaCalls calls;
 
   /**
-   * Of this peer.
+   * Creates a client that uses the peer network.
    *
-   * @param executor where large operations are given their form
-   * @param calls is told how operations fared
+   * @param executor encodes large batches
+   * @param calls records the outcome of each call
    */
   public PeerReplicaClient(
       PeerNetwork network, Metadata metadata, PeerId self, Executor executor, ReplicaCalls calls) {
@@ -50,9 +50,9 @@ public final class PeerReplicaClient implements ReplicaClient {
   }
 
   /**
-   * By other ways than the network.
+   * Creates a client with custom transports, for simulations.
    *
-   * @param catalogIndex of the metadata that this peer knows
+   * @param catalogIndex the catalog index that this peer has applied
    */
   PeerReplicaClient(
       PeerCopies copies,

@@ -31,12 +31,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** Replicas on other peers, over the network between them. */
+/** The client for reads and forwarded writes to replicas on other peers. */
 public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
   private static final Duration LONGEST_MERGE = Duration.ofSeconds(20);
   private static final Duration LONGEST_FIGURES = Duration.ofSeconds(2);
 
-  /** So that the other side's time-out is answered, and not ours. */
+  /**
+   * Added to each timeout, so that the other peer's timeout error arrives before the local one
+   * fires.
+   */
   private static final Duration TRAVEL = Duration.ofMillis(500);
 
   private final PeerNetwork network;
@@ -68,7 +71,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
     return FilterForm.write(filter);
   }
 
-  /** Has a replica take over what is known of points. */
+  /** Merges point states into a replica on another peer. */
   public CompletionStage<Void> merge(PeerId peer, ReplicaId replica, List<PointState> points) {
     return ask(peer, replica, new ShardQuestion.Merge(points), "Transfer", LONGEST_MERGE)
         .thenApply(_ -> null);
@@ -142,7 +145,9 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
     return send(peer, ShardCodec.write(whole, ShardQuestion.class), limit, limits);
   }
 
-  /** One that has no address is found out when the question is sent. */
+  /**
+   * Returns a peer's protocol version. For an unknown peer, sending the request reports the error.
+   */
   private int protocolOf(PeerId peer) {
     return metadata
         .state()
@@ -156,7 +161,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
       PeerId peer, byte[] body, Duration limit, ReadLimits limits) {
     var memory = limits.memory();
     memory.grow(body.length);
-    // This may be the connection's thread, which must not wait for memory.
+    // This may be an event loop, which must not wait for memory.
     return ask(peer, Service.SHARD, body, limit)
         .thenCompose(
             answer ->
@@ -173,7 +178,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
             });
   }
 
-  /** Asks in any form; fails with a {@code RefusedException} that names the peer. */
+  /** Sends an encoded request; fails with a {@code RefusedException} that names the peer. */
   CompletionStage<byte[]> ask(PeerId peer, Service service, byte[] body, Duration limit) {
     if (body.length > PeerNetwork.LARGEST_BYTES) {
       return CompletableFuture.failedFuture(
@@ -185,7 +190,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
     return reach(peer, at -> network.ask(at, service, body, limit.plus(TRAVEL)));
   }
 
-  /** The same for a piece of a file, see {@link PeerNetwork#askInto}. */
+  /** Requests a file chunk, see {@link PeerNetwork#askInto}. */
   CompletionStage<ByteBuffer> askInto(ByteBuffer place, PeerId peer, byte[] body, Duration limit) {
     return reach(peer, at -> network.askInto(place, at, Service.FILE, body, limit.plus(TRAVEL)));
   }

@@ -27,9 +27,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Has the peers of a resharding do its work, and the metadata changed. */
+/** Implements the operations of a resharding as peer requests and catalog commands. */
 public final class PeerReshardings implements ReshardingPort {
-  /** One step at a peer; what takes longer is done in several. */
+  /** The timeout of one peer request. Longer work is split into several requests. */
   private static final Duration LONGEST_STEP = Duration.ofSeconds(60);
 
   private static final Duration LONGEST_AGREEMENT = Duration.ofSeconds(10);
@@ -70,7 +70,7 @@ public final class PeerReshardings implements ReshardingPort {
 
   @Override
   public CompletionStage<Void> allKnow(long index) {
-    // The coordinator may know them before its own peer does.
+    // The coordinator may see the entry before its own peer's catalog has applied it.
     return catalog
         .await(index, LONGEST_AGREEMENT)
         .thenCompose(_ -> others.awaitCatalog(index, LONGEST_AGREEMENT));
@@ -139,7 +139,10 @@ public final class PeerReshardings implements ReshardingPort {
     return scheduler.within(LONGEST_INDEXING, done).exceptionally(_ -> null);
   }
 
-  /** Clients that go on writing may keep it at work for ever, so later points do not count. */
+  /**
+   * Polls until the replica has indexed the points that it had at the start. Later points are
+   * ignored, because continuous writes could keep it busy forever.
+   */
   private void awaitGraphs(
       PeerId peer, ReplicaId replica, long points, CompletableFuture<Void> done) {
     ask(peer, replica, new ShardQuestion.Figures())

@@ -20,7 +20,7 @@ record ReadLimits(long maxContentBytes, int maxItems, Reservation memory) {
         deadline.maxContentBytes(), MessageSizes.maxItems(read), deadline.memory());
   }
 
-  /** As {@link ShardQuestion#maxContentBytes}. */
+  /** Returns the content limit as the request envelope carries it: {@code null} = no limit. */
   @Nullable Long contentLimit() {
     return maxContentBytes == Deadline.ALL_CONTENT ? null : maxContentBytes;
   }

@@ -9,12 +9,18 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A shard on another peer. Unlike a view of a local one it is of the moment of each read. */
+/**
+ * A view of a shard on another peer. Unlike a local view it is no snapshot: each read sees the
+ * current data.
+ */
 record RemoteView(Asking asking) implements ShardView {
-  /** The other peer is asked even where nearly nothing is left; it says that the time is up. */
+  /**
+   * The minimum timeout. The request is sent even with less time left, and the peer reports the
+   * timeout.
+   */
   private static final Duration SHORTEST = Duration.ofMillis(1);
 
-  /** How to ask. */
+  /** Sends a read request to the shard's peer. */
   interface Asking {
     CompletionStage<ShardAnswer> ask(
         ShardQuestion.Ask question, String operation, Duration limit, ReadLimits limits);

@@ -18,13 +18,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the mapper what the compiler knows: the kinds of a sealed interface. A kind travels by the
- * name that {@link KindNames} gives it. Some have forms of their own.
+ * Makes Jackson treat sealed interfaces as polymorphic types, tagged with the names in {@link
+ * KindNames}. Types with custom serializers are excluded.
  */
 final class SealedForms extends NopAnnotationIntrospector {
   private static final long serialVersionUID = 1;
 
-  /** The member that has the name of a kind; it is written first. */
+  /** The field that holds the type name; it is written first. */
   static final String KIND = "@";
 
   private static final Set<Class<?>> OWN_FORMS =

@@ -22,9 +22,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binary form, big-endian, of the question that peers ask most and of its answer: a search and its
- * hits, whose way there and back a client waits for. What is rare in them is CBOR. Both begin with
- * a byte with which no CBOR map begins.
+ * The big-endian wire format of searches and their hits, the most frequent peer messages. Rare
+ * fields are embedded as CBOR. The first byte distinguishes these messages from a CBOR map.
  */
 final class SearchForms {
   private static final byte QUESTION = 1;
@@ -49,17 +48,17 @@ final class SearchForms {
 
   private SearchForms() {}
 
-  /** Whether those bytes are a search. */
+  /** Returns whether the message is a search request. */
   static boolean isQuestion(byte[] bytes) {
     return bytes.length > 0 && bytes[0] == QUESTION;
   }
 
-  /** Whether those bytes are of one of the two forms. */
+  /** Returns whether the message is a search request or its hits. */
   static boolean isOne(byte[] bytes) {
     return isQuestion(bytes) || (bytes.length > 0 && bytes[0] == HITS);
   }
 
-  /** The form of a search or of hits, {@code null} of anything else. */
+  /** Encodes a search or its hits; returns {@code null} for any other value. */
   static byte @Nullable [] write(Object value) {
     return switch (value) {
       case ShardQuestion question when question.ask() instanceof ShardQuestion.Search(var search) ->
@@ -77,9 +76,9 @@ final class SearchForms {
   }
 
   /**
-   * What was written.
+   * Decodes a search or its hits.
    *
-   * @throws IllegalArgumentException where that makes no sense
+   * @throws IllegalArgumentException if the message is malformed
    */
   static Object read(byte[] bytes) {
     try {
@@ -134,7 +133,7 @@ final class SearchForms {
         case VectorSelector.All() -> out.put(ALL);
         case VectorSelector.Named _ -> part(out.put(OTHER), vectors, VectorSelector.class);
       }
-      // Last, where peers of older releases stop reading.
+      // This field comes last, because peers of efaf6ca stop reading before it.
       if (question.maxContentBytes() != null) {
         out.putLong(question.maxContentBytes());
       }
@@ -310,7 +309,7 @@ final class SearchForms {
     return bytes;
   }
 
-  /** Nothing is made room for that is not there. */
+  /** Reads a length and checks it against the remaining bytes, before anything is allocated. */
   private static int length(ByteBuffer in) {
     int length = in.getInt();
     if (length < 0 || length > in.remaining()) {
@@ -319,7 +318,7 @@ final class SearchForms {
     return length;
   }
 
-  /** Bytes of which it is not known yet how many there will be. */
+  /** A growable output buffer. */
   private static final class Bytes {
     private ByteBuffer buffer = ByteBuffer.allocate(4096);
 

@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Form of what peers ask of each other's shards: CBOR, but for searches, see {@link SearchForms},
- * and upserts, see {@link WriteForms}. Members that a later version added are ignored by an earlier
- * one; of points, of which there are many, only the values travel.
+ * Encodes and decodes shard requests and responses. It uses CBOR, except for searches ({@link
+ * SearchForms}) and upserts ({@link WriteForms}). Unknown fields are ignored. Points are encoded as
+ * arrays, without field names.
  */
 final class ShardCodec {
   private static final ObjectMapper CBOR = mapper();
@@ -43,7 +43,7 @@ final class ShardCodec {
     for (var type : List.of(Point.class, PointRecord.class, ScoredPoint.class)) {
       mapper.configOverride(type).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.ARRAY));
     }
-    // Peers of earlier builds are sent what they were sent before.
+    // The released format omits a missing ring version.
     mapper
         .configOverride(ShardWrite.Points.class)
         .setInclude(JsonInclude.Value.construct(Include.NON_NULL, Include.USE_DEFAULTS));
@@ -52,7 +52,9 @@ final class ShardCodec {
     return mapper;
   }
 
-  /** Payload keys travel as names and may have any length, as may the strings in a filter. */
+  /**
+   * Lifts the length limits, because payload keys and the strings in a filter may have any length.
+   */
   private static CBORFactory factory() {
     return CBORFactory.builder()
         .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
@@ -77,7 +79,9 @@ final class ShardCodec {
     return WriteForms.isOne(bytes) ? as.cast(WriteForms.read(bytes)) : readCbor(bytes, as);
   }
 
-  /** The name of what is asked, without reading more; empty unless those are a question in CBOR. */
+  /**
+   * Returns the type name of a CBOR request without decoding the rest; empty for other messages.
+   */
   static Optional<String> kindOfQuestion(byte[] bytes) {
     if (SearchForms.isOne(bytes) || WriteForms.isOne(bytes)) {
       return Optional.empty();
@@ -90,7 +94,7 @@ final class ShardCodec {
       }
       return Optional.empty();
     } catch (IOException _) {
-      return Optional.empty(); // who reads all of it tells why
+      return Optional.empty(); // the full decoding reports the error
     }
   }
 

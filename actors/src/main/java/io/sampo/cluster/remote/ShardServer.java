@@ -43,11 +43,13 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers other peers for the replicas of this one. */
+/**
+ * Decodes the shard requests of other peers, dispatches them by family and encodes the responses.
+ */
 public final class ShardServer {
   private static final Logger LOG = LoggerFactory.getLogger(ShardServer.class);
 
-  /** Searches and upserts up to these sizes are begun on the connection's thread. */
+  /** Searches up to this size start on the event loop; the next limit does the same for upserts. */
   private static final int MOST_SEARCH_BYTES_HERE = 32 << 10;
 
   private static final int MOST_WRITE_BYTES_HERE = 256 << 10;
@@ -61,9 +63,9 @@ public final class ShardServer {
   private final MemoryBudget budget;
 
   /**
-   * What transfers need: files for others, files of others, and points for other shards.
+   * The components that serve transfer requests.
    *
-   * @param executor reads the points that come from other shards, so that searches need not wait
+   * @param executor decodes points that migrate from other shards, so that searches do not queue
    *     behind them
    */
   public record Moves(
@@ -74,9 +76,9 @@ public final class ShardServer {
       Executor executor) {}
 
   /**
-   * Begins to answer.
+   * Starts serving.
    *
-   * @param management begins {@link ManagementQuestions}, which are not to wait behind searches
+   * @param management starts {@link ManagementQuestions}, which must not queue behind searches
    */
   public static void start(
       PeerNetwork network,
@@ -120,7 +122,8 @@ public final class ShardServer {
 
   private CompletionStage<byte[]> answer(byte[] body) {
     var come = CompletableFuture.completedFuture(body);
-    // Both go on on threads of their own: to have another one begin them would take longer.
+    // Searches and upserts continue on their own executors, so a thread hop here would only add
+    // latency.
     boolean begunHere =
         (SearchForms.isQuestion(body) && body.length <= MOST_SEARCH_BYTES_HERE)
             || (WriteForms.isQuestion(body) && body.length <= MOST_WRITE_BYTES_HERE);

@@ -21,19 +21,19 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binary form, big-endian, of the write that peers hand on most, an upsert without conditions, and
- * of the answer to a write. Its points are as in the log; its shard key, which has led it to its
- * shard, is left out. Both begin with a byte with which neither a CBOR map nor {@link SearchForms}
- * begin.
+ * The big-endian wire format of forwarded unconditional upserts, migrated points and write
+ * responses. Points are encoded as in the WAL. The shard key is omitted, because the write is
+ * already routed. The first byte distinguishes these messages from CBOR maps and {@link
+ * SearchForms}.
  */
 final class WriteForms {
   private static final byte QUESTION = 3;
   private static final byte UPDATED = 4;
 
-  /** An upsert that says among which shards it was divided. */
+  /** The tag of an upsert that carries the version of the hash ring by which it was routed. */
   private static final byte RING_QUESTION = 5;
 
-  /** Points that go to another shard, after the number of their resharding. */
+  /** The tag of points that migrate to another shard; the resharding's number follows it. */
   private static final byte MOVED = 6;
 
   private static final byte NONE = 0;
@@ -41,7 +41,7 @@ final class WriteForms {
 
   private static final int HEAD_BYTES = 128;
 
-  /** The places are part of the form, as in the next. */
+  /** The orderings by wire code. The positions here and in the next list are part of the format. */
   private static final List<Ordering> ORDERINGS =
       List.of(Ordering.WEAK, Ordering.MEDIUM, Ordering.STRONG);
 
@@ -50,22 +50,25 @@ final class WriteForms {
 
   private WriteForms() {}
 
-  /** Whether those bytes are an upsert. */
+  /** Returns whether the message is an upsert request. */
   static boolean isQuestion(byte[] bytes) {
     return bytes.length > 0 && (bytes[0] == QUESTION || bytes[0] == RING_QUESTION);
   }
 
-  /** Whether those bytes are points that change their shard. */
+  /** Returns whether the message carries points that migrate to another shard. */
   static boolean isMoved(byte[] bytes) {
     return bytes.length > 0 && bytes[0] == MOVED;
   }
 
-  /** Whether those bytes are of one of the two forms. */
+  /** Returns whether the message is in one of the formats of this class. */
   static boolean isOne(byte[] bytes) {
     return isQuestion(bytes) || isMoved(bytes) || (bytes.length > 0 && bytes[0] == UPDATED);
   }
 
-  /** The form of an upsert or of the answer to a write, {@code null} of anything else. */
+  /**
+   * Encodes an upsert, migrated points or a write response; returns {@code null} for any other
+   * value.
+   */
   static byte @Nullable [] write(Object value) {
     return switch (value) {
       case ShardQuestion question
@@ -84,9 +87,9 @@ final class WriteForms {
   }
 
   /**
-   * What was written.
+   * Decodes a message in one of the formats of this class.
    *
-   * @throws IllegalArgumentException where that makes no sense
+   * @throws IllegalArgumentException if the message is malformed
    */
   static Object read(byte[] bytes) {
     try {

@@ -1,6 +1,6 @@
 /**
- * Replicas on other peers, and this peer's replicas for them. Knows what can be asked of a shard,
- * and must not know how shards are chosen.
+ * The client, server and wire format of requests for replicas on other peers. This package must not
+ * depend on how requests are routed to shards.
  */
 @NullMarked
 package io.sampo.cluster.remote;
