@@ -124,14 +124,7 @@ final class ClusterPlane implements MetadataPlane {
     this.calls = new ReplicaCalls(settings.clock(), settings.nanoTime());
     this.peers =
         new HeardPeers(
-            self,
-            group,
-            metadata,
-            liveness,
-            network,
-            () -> removed,
-            settings.clock(),
-            settings.nanoTime());
+            self, group, metadata, liveness, () -> removed, settings.clock(), settings.nanoTime());
     this.remote = new PeerReplicas(network, metadata, calls);
     this.care =
         new SelfCare(

@@ -8,7 +8,6 @@ import io.sampo.cluster.formation.Heartbeat;
 import io.sampo.cluster.formation.Liveness;
 import io.sampo.cluster.metadata.Metadata;
 import io.sampo.cluster.metadata.Peers;
-import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -35,7 +34,6 @@ record HeardPeers(
     RaftGroup group,
     Metadata metadata,
     Liveness liveness,
-    PeerNetwork network,
     BooleanSupplier removed,
     InstantSource clock,
     LongSupplier nanoTime)
@@ -139,16 +137,6 @@ record HeardPeers(
   @Override
   public boolean isRemoved() {
     return removed.getAsBoolean();
-  }
-
-  @Override
-  public boolean takeFiles() {
-    return true;
-  }
-
-  @Override
-  public boolean joinsPoints(PeerId peer) {
-    return true;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.sampo.cluster.node;
 import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.collection.write.LocalUpdates;
 import io.sampo.cluster.remote.CopyServer;
+import io.sampo.cluster.remote.FileServer;
 import io.sampo.cluster.remote.PeerFiles;
 import io.sampo.cluster.remote.PeerReplicas;
 import io.sampo.cluster.remote.ShardServer;
@@ -53,7 +54,7 @@ record PeerServices(
       Threads executors) {
     var gathers = executors.gathers();
     var frozen = new FrozenReplicas(replicas, catalog, files.frozen(), nanoTime, gathers);
-    PeerFiles.serve(network, frozen, gathers);
+    FileServer.start(network, frozen, gathers);
     var fileCopy = new FileCopy(new PeerFiles(others), files, throttle, nanoTime, gathers);
     catalog.listen(_ -> fileCopy.tidy());
     replicas.onOpened(fileCopy::tidy);

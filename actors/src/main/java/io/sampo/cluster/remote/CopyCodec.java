@@ -119,7 +119,7 @@ final class CopyCodec {
       var refusal =
           result
               .refusal()
-              .map(why -> ShardCodec.write(new ShardAnswer.Refused(why), ShardAnswer.class))
+              .map(why -> ShardCodec.write(new ShardResponse.Refused(why), ShardResponse.class))
               .orElse(new byte[0]);
       refusals.add(refusal);
       size += Long.BYTES + Integer.BYTES + refusal.length;
@@ -149,7 +149,8 @@ final class CopyCodec {
               refusal.length == 0
                   ? Optional.empty()
                   : Optional.of(
-                      ((ShardAnswer.Refused) ShardCodec.read(refusal, ShardAnswer.class)).why())));
+                      ((ShardResponse.Refused) ShardCodec.read(refusal, ShardResponse.class))
+                          .why())));
     }
     return results;
   }

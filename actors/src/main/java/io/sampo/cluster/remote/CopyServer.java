@@ -80,9 +80,9 @@ public final class CopyServer {
   }
 
   /** Submits a batch to the local replica. */
-  PeerCopies.Results take(CompletionStage<CopyCodec.Batch> batch) {
+  BatchResults take(CompletionStage<CopyCodec.Batch> batch) {
     var taken = batch.thenCompose(come -> submit(come, LONGEST_OPENING.dividedBy(POLL)));
-    return new PeerCopies.Results(
+    return new BatchResults(
         taken.thenCompose(all -> results(all, Progress::logged)),
         taken.thenCompose(all -> results(all, Progress::applied)));
   }

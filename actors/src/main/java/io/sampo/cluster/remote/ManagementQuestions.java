@@ -11,21 +11,13 @@ import java.util.stream.Stream;
 final class ManagementQuestions {
   private static final Set<String> KINDS =
       Stream.of(
-              ShardQuestion.Figures.class,
-              ShardQuestion.HowVisible.class,
-              ShardQuestion.Know.class,
-              ShardQuestion.Hold.class,
-              ShardQuestion.Lacking.class,
-              ShardQuestion.Pull.class,
-              ShardQuestion.PointCopy.class,
-              ShardQuestion.PointJoin.class,
-              ShardQuestion.Freeze.class,
-              ShardQuestion.TakeFiles.class,
-              ShardQuestion.FilesHere.class,
-              ShardQuestion.Release.class,
-              ShardQuestion.SendChosen.class,
-              ShardQuestion.GivePoints.class,
-              ShardQuestion.Clean.class)
+              ReplicationRequest.class,
+              TransferRequest.class,
+              ReadRequest.GetStats.class,
+              ReadRequest.GetVisibility.class)
+          .flatMap(SealedForms::records)
+          .filter(
+              kind -> kind != ReplicationRequest.Write.class && kind != TransferRequest.Merge.class)
           .map(KindNames::of)
           .collect(Collectors.toUnmodifiableSet());
 

@@ -24,20 +24,20 @@ final class MessageSizes {
   }
 
   /** Estimates the heap needed to encode a response. */
-  static long toEncode(ShardAnswer response) {
-    if (response instanceof ShardAnswer.Metered(var inner, _)) {
+  static long toEncode(ShardResponse response) {
+    if (response instanceof ShardResponse.Metered(var inner, _)) {
       return toEncode(inner);
     }
     long bytes = 0;
-    if (response instanceof ShardAnswer.Hits(var hits)) {
+    if (response instanceof ShardResponse.Hits(var hits)) {
       for (var hit : hits) {
         bytes += ENCODED_ITEM_BYTES + HeapSizes.of(hit.payload(), hit.vectors());
       }
-    } else if (response instanceof ShardAnswer.Records(var points)) {
+    } else if (response instanceof ShardResponse.Records(var points)) {
       for (var point : points) {
         bytes += ENCODED_ITEM_BYTES + HeapSizes.of(point.payload(), point.vectors());
       }
-    } else if (response instanceof ShardAnswer.Facets(var hits)) {
+    } else if (response instanceof ShardResponse.Facets(var hits)) {
       for (var hit : hits) {
         bytes += HeapSizes.of(hit.value()) / 2;
       }

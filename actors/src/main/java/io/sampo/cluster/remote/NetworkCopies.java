@@ -24,7 +24,7 @@ record NetworkCopies(PeerNetwork network, Metadata metadata, Executor executor)
   private static final int MOST_BYTES_HERE = 256 << 10;
 
   @Override
-  public Function<PeerId, Results> send(Batch batch, Duration limit) {
+  public Function<PeerId, BatchResults> send(Batch batch, Duration limit) {
     // Encoding a small batch is cheaper than waking another thread.
     boolean here = CopyCodec.estimateBytes(batch.operations()) <= MOST_BYTES_HERE;
     var body =
@@ -32,7 +32,7 @@ record NetworkCopies(PeerNetwork network, Metadata metadata, Executor executor)
             () -> CopyCodec.write(batch), here ? Runnable::run : executor);
     return peer -> {
       var asked = body.thenApply(bytes -> ask(peer, bytes, batch.await(), limit));
-      return new Results(
+      return new BatchResults(
           asked.thenCompose(Steps::first).thenApply(CopyCodec::results),
           asked.thenCompose(Steps::last).thenApply(CopyCodec::results));
     };

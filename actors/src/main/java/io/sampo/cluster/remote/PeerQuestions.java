@@ -2,17 +2,41 @@ package io.sampo.cluster.remote;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The way of questions about replicas to other peers. Any thread; does not block. */
+/** The transport for shard requests to other peers. Thread-safe and non-blocking. */
 interface PeerQuestions {
   /**
-   * Asks that peer for its replica; fails with a {@code RefusedException} where it refuses or does
-   * not answer.
+   * Sends a request. Fails with a {@code RefusedException} if the peer rejects it or does not
+   * respond.
    *
-   * @param operation for the text of a time-out
+   * @param operation the name that a timeout error reports
    */
-  CompletionStage<ShardAnswer> ask(
-      PeerId peer, ReplicaId replica, ShardQuestion.Ask question, String operation, Duration limit);
+  CompletionStage<ShardResponse> send(
+      PeerId peer, ReplicaId replica, ShardRequest<?> request, String operation, Duration timeout);
+
+  /** Sends a request like {@link #send} and decodes its result. */
+  default <R> CompletionStage<R> ask(
+      PeerId peer, ReplicaId replica, ShardRequest<R> request, String operation, Duration timeout) {
+    return send(peer, replica, request, operation, timeout)
+        .thenApply(request.responseType()::decode);
+  }
+
+  /** Repeats a request until its work is done. The timeout applies to each step. */
+  default CompletionStage<Void> askUntilDone(
+      PeerId peer,
+      ReplicaId replica,
+      ShardRequest<StepResult> request,
+      String operation,
+      Duration timeout) {
+    return ask(peer, replica, request, operation, timeout)
+        .thenCompose(
+            step ->
+                step == StepResult.DONE
+                    ? CompletableFuture.completedFuture(null)
+                    : askUntilDone(peer, replica, request, operation, timeout));
+  }
 }

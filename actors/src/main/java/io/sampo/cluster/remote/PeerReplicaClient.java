@@ -16,6 +16,7 @@ import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RefusedException;
+import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,13 +102,13 @@ public final class PeerReplicaClient implements ReplicaClient {
   public CompletionStage<Offer> missing(
       PeerId peer, ReplicaId replica, VersionVector known, long mostBytes, Duration limit) {
     var question =
-        new ShardQuestion.Lacking(self.value(), VersionVectorBytes.write(known), mostBytes);
+        new ReplicationRequest.ReadWal(self.value(), VersionVectorBytes.write(known), mostBytes);
     return questions
         .ask(peer, replica, question, "Catching up", limit)
-        .thenApply(answer -> offer((ShardAnswer.Offered) answer));
+        .thenApply(PeerReplicaClient::offer);
   }
 
-  private static Offer offer(ShardAnswer.Offered offered) {
+  private static Offer offer(ShardResponse.WalDelta offered) {
     var batch = offered.parcel();
     var missing =
         batch == null
@@ -118,43 +119,42 @@ public final class PeerReplicaClient implements ReplicaClient {
 
   @Override
   public CompletionStage<Holding> holding(PeerId peer, ReplicaId replica, Duration limit) {
-    return questions
-        .ask(peer, replica, new ShardQuestion.Hold(), "Transfer", limit)
-        .thenApply(
-            answer -> {
-              var held = (ShardAnswer.Held) answer;
-              return new Holding(VersionVectorBytes.read(held.knowledge()), held.latestHlt());
-            });
+    return questions.ask(peer, replica, new ReplicationRequest.GetVersions(), "Transfer", limit);
   }
 
   @Override
   public CompletionStage<Boolean> bringUp(PeerId peer, ReplicaId replica, Duration limit) {
     return questions
-        .ask(peer, replica, new ShardQuestion.Pull(self.value()), "Catching up", limit)
-        .thenApply(answer -> ((ShardAnswer.Reached) answer).all());
+        .ask(peer, replica, new ReplicationRequest.Pull(self.value()), "Catching up", limit)
+        .thenApply(StepResult.DONE::equals);
   }
 
   @Override
   public CompletionStage<Boolean> join(
       PeerId peer, ReplicaId replica, long number, Duration limit) {
     return questions
-        .ask(peer, replica, new ShardQuestion.PointJoin(self.value(), number), "Transfer", limit)
-        .thenApply(answer -> ((ShardAnswer.Reached) answer).all());
+        .ask(
+            peer,
+            replica,
+            new ReplicationRequest.PointJoin(self.value(), number),
+            "Transfer",
+            limit)
+        .thenApply(StepResult.DONE::equals);
   }
 
   @Override
   public CompletionStage<Boolean> clean(PeerId peer, ReplicaId replica, Duration limit) {
     return questions
-        .ask(peer, replica, new ShardQuestion.Clean(), "Resharding", limit)
-        .thenApply(answer -> ((ShardAnswer.Reached) answer).all());
+        .ask(peer, replica, new TransferRequest.Clean(), "Resharding", limit)
+        .thenApply(StepResult.DONE::equals);
   }
 
   @Override
   public CompletionStage<Page> page(
       PeerId peer, ReplicaId replica, @Nullable PointId after, int most, Duration limit) {
     return questions
-        .ask(peer, replica, new ShardQuestion.States(after, most), "Transfer", limit)
-        .thenApply(answer -> new Page(((ShardAnswer.States) answer).points()));
+        .ask(peer, replica, new ReadRequest.States(after, most), "Transfer", limit)
+        .thenApply(Page::new);
   }
 
   private static CompletionStage<Long> result(CompletionStage<List<Result>> results, int at) {

@@ -1,7 +1,6 @@
 package io.sampo.cluster.remote;
 
 import io.sampo.cluster.collection.routing.Handover;
-import io.sampo.cluster.collection.routing.PointsMovedException;
 import io.sampo.cluster.collection.routing.RemoteReplicas;
 import io.sampo.cluster.collection.routing.ShardFigures;
 import io.sampo.cluster.collection.routing.ShardWrite;
@@ -54,16 +53,14 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
 
   @Override
   public CompletionStage<ShardFigures> figures(PeerId peer, ReplicaId replica) {
-    return ask(peer, replica, new ShardQuestion.Figures(), "Info", LONGEST_FIGURES)
-        .thenApply(answer -> ((ShardAnswer.Figured) answer).figures());
+    return ask(peer, replica, new ReadRequest.GetStats(), "Info", LONGEST_FIGURES);
   }
 
   @Override
   public CompletionStage<Visibility> visibility(PeerId peer, ReplicaId replica) {
     return protocolOf(peer) < Protocol.CURRENT
         ? RemoteReplicas.super.visibility(peer, replica)
-        : ask(peer, replica, new ShardQuestion.HowVisible(), "Update", LONGEST_FIGURES)
-            .thenApply(answer -> ((ShardAnswer.Visible) answer).visibility());
+        : ask(peer, replica, new ReadRequest.GetVisibility(), "Update", LONGEST_FIGURES);
   }
 
   @Override
@@ -73,8 +70,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
 
   /** Merges point states into a replica on another peer. */
   public CompletionStage<Void> merge(PeerId peer, ReplicaId replica, List<PointState> points) {
-    return ask(peer, replica, new ShardQuestion.Merge(points), "Transfer", LONGEST_MERGE)
-        .thenApply(_ -> null);
+    return ask(peer, replica, new TransferRequest.Merge(points), "Transfer", LONGEST_MERGE);
   }
 
   @Override
@@ -82,7 +78,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
     return new RemoteView(
         (question, operation, limit, limits) -> {
           var running = calls.search(peer, replica);
-          return ask(peer, replica, question, operation, limit, limits)
+          return send(peer, replica, question, operation, limit, limits)
               .whenComplete((_, failure) -> running.end(failure == null));
         });
   }
@@ -98,7 +94,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
       Duration limit) {
     var timeout = options.timeout();
     var question =
-        new ShardQuestion.Write(
+        new ReplicationRequest.Write(
             write,
             options.await(),
             options.ordering(),
@@ -106,43 +102,33 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
             hops,
             handover.orElse(null));
     var running = calls.update(peer, replica);
-    return ask(peer, replica, question, "Update", limit)
+    return send(peer, replica, question, "Update", limit)
         .whenComplete((_, failure) -> running.end(failure == null))
-        .thenApply(
-            answer -> {
-              if (answer instanceof ShardAnswer.Moved) {
-                throw new PointsMovedException();
-              }
-              return ((ShardAnswer.Updated) answer).result();
-            });
+        .thenApply(question.responseType()::decode);
   }
 
   @Override
-  public CompletionStage<ShardAnswer> ask(
-      PeerId peer,
-      ReplicaId replica,
-      ShardQuestion.Ask question,
-      String operation,
-      Duration limit) {
-    return ask(peer, replica, question, operation, limit, ReadLimits.NONE);
+  public CompletionStage<ShardResponse> send(
+      PeerId peer, ReplicaId replica, ShardRequest<?> question, String operation, Duration limit) {
+    return send(peer, replica, question, operation, limit, ReadLimits.NONE);
   }
 
-  private CompletionStage<ShardAnswer> ask(
+  private CompletionStage<ShardResponse> send(
       PeerId peer,
       ReplicaId replica,
-      ShardQuestion.Ask question,
+      ShardRequest<?> question,
       String operation,
       Duration limit,
       ReadLimits limits) {
-    var whole =
-        new ShardQuestion(
+    var envelope =
+        new RequestEnvelope(
             replica.collection(),
             replica.shard().value(),
             operation,
             limit.toMillis(),
             question,
             limits.contentLimit());
-    return send(peer, ShardCodec.write(whole, ShardQuestion.class), limit, limits);
+    return send(peer, ShardCodec.write(envelope, RequestEnvelope.class), limit, limits);
   }
 
   /**
@@ -157,12 +143,12 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
         .orElse(Protocol.CURRENT);
   }
 
-  private CompletionStage<ShardAnswer> send(
+  private CompletionStage<ShardResponse> send(
       PeerId peer, byte[] body, Duration limit, ReadLimits limits) {
     var memory = limits.memory();
     memory.grow(body.length);
     // This may be an event loop, which must not wait for memory.
-    return ask(peer, Service.SHARD, body, limit)
+    return exchange(peer, body, limit)
         .thenCompose(
             answer ->
                 memory
@@ -170,8 +156,8 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
                     .thenApply(_ -> answer))
         .thenApply(
             answer -> {
-              var read = ShardCodec.read(answer, ShardAnswer.class);
-              if (read instanceof ShardAnswer.Refused(var why)) {
+              var read = ShardCodec.read(answer, ShardResponse.class);
+              if (read instanceof ShardResponse.Refused(var why)) {
                 throw new RefusedException(why);
               }
               return read;
@@ -179,7 +165,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
   }
 
   /** Sends an encoded request; fails with a {@code RefusedException} that names the peer. */
-  CompletionStage<byte[]> ask(PeerId peer, Service service, byte[] body, Duration limit) {
+  private CompletionStage<byte[]> exchange(PeerId peer, byte[] body, Duration limit) {
     if (body.length > PeerNetwork.LARGEST_BYTES) {
       return CompletableFuture.failedFuture(
           new RefusedException(
@@ -187,7 +173,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
                   "this takes more than %d bytes for one shard"
                       .formatted(PeerNetwork.LARGEST_BYTES))));
     }
-    return reach(peer, at -> network.ask(at, service, body, limit.plus(TRAVEL)));
+    return reach(peer, at -> network.ask(at, Service.SHARD, body, limit.plus(TRAVEL)));
   }
 
   /** Requests a file chunk, see {@link PeerNetwork#askInto}. */

@@ -19,6 +19,7 @@ import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.WriteOptions;
+import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
@@ -78,7 +79,7 @@ public final class PeerReshardings implements ReshardingPort {
 
   @Override
   public CompletionStage<Void> knows(PeerId peer, ReplicaId replica, long index) {
-    return ask(peer, replica, new ShardQuestion.Know(index)).thenApply(_ -> null);
+    return ask(peer, replica, new ReplicationRequest.AwaitCatalog(index));
   }
 
   @Override
@@ -116,10 +117,10 @@ public final class PeerReshardings implements ReshardingPort {
 
   @Override
   public CompletionStage<Void> pull(PeerId peer, ReplicaId replica, PeerId from) {
-    return ask(peer, replica, new ShardQuestion.Pull(from.value()))
+    return ask(peer, replica, new ReplicationRequest.Pull(from.value()))
         .thenAccept(
             answer -> {
-              if (!((ShardAnswer.Reached) answer).all()) {
+              if (answer == StepResult.WAL_TRUNCATED) {
                 throw new RefusedException(
                     new Refusal.ShardUnavailable(
                         "the log of peer " + from + " does not reach back far enough"));
@@ -129,7 +130,7 @@ public final class PeerReshardings implements ReshardingPort {
 
   @Override
   public CompletionStage<Void> give(PeerId peer, ReplicaId giver, long resharding) {
-    return untilAll(peer, giver, new ShardQuestion.GivePoints(resharding));
+    return untilAll(peer, giver, new TransferRequest.GivePoints(resharding));
   }
 
   @Override
@@ -145,11 +146,11 @@ public final class PeerReshardings implements ReshardingPort {
    */
   private void awaitGraphs(
       PeerId peer, ReplicaId replica, long points, CompletableFuture<Void> done) {
-    ask(peer, replica, new ShardQuestion.Figures())
+    ask(peer, replica, new ReadRequest.GetStats())
         .whenComplete(
-            (answer, _) -> {
+            (figures, failure) -> {
               if (!done.isDone()
-                  && answer instanceof ShardAnswer.Figured(var figures)
+                  && failure == null
                   && figures.status() == CollectionInfo.Status.YELLOW
                   && figures.indexedVectors() < points) {
                 scheduler.later(
@@ -163,21 +164,15 @@ public final class PeerReshardings implements ReshardingPort {
 
   @Override
   public CompletionStage<Void> clean(PeerId peer, ReplicaId shard) {
-    return untilAll(peer, shard, new ShardQuestion.Clean());
+    return untilAll(peer, shard, new TransferRequest.Clean());
   }
 
   private CompletionStage<Void> untilAll(
-      PeerId peer, ReplicaId replica, ShardQuestion.Ask question) {
-    return ask(peer, replica, question)
-        .thenCompose(
-            answer ->
-                ((ShardAnswer.Reached) answer).all()
-                    ? CompletableFuture.completedFuture(null)
-                    : untilAll(peer, replica, question));
+      PeerId peer, ReplicaId replica, TransferRequest.Step step) {
+    return peers.askUntilDone(peer, replica, step, "Resharding", LONGEST_STEP);
   }
 
-  private CompletionStage<ShardAnswer> ask(
-      PeerId peer, ReplicaId replica, ShardQuestion.Ask question) {
+  private <R> CompletionStage<R> ask(PeerId peer, ReplicaId replica, ShardRequest<R> question) {
     return peers.ask(peer, replica, question, "Resharding", LONGEST_STEP);
   }
 

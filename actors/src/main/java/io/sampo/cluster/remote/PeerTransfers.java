@@ -17,13 +17,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Implements the operations of a transfer as peer requests and catalog commands. */
 public final class PeerTransfers implements TransferPort {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerTransfers.class);
-
   /** Timeout of one peer request. Longer work is split into several requests. */
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
@@ -61,42 +57,31 @@ public final class PeerTransfers implements TransferPort {
 
   @Override
   public CompletionStage<StepResult> replayWal(Transfer transfer, PeerId source) {
-    return step(
-        transfer.to(), transfer, new ShardQuestion.Pull(source.value()), StepResult.WAL_TRUNCATED);
+    return ask(transfer.to(), transfer, new ReplicationRequest.Pull(source.value()));
   }
 
   @Override
   public CompletionStage<StepResult> copyPoints(Transfer transfer) {
-    var request = new ShardQuestion.PointCopy(transfer.from().value(), transfer.number());
-    return step(transfer.to(), transfer, request, StepResult.MORE);
+    var request = new ReplicationRequest.PointCopy(transfer.from().value(), transfer.number());
+    return ask(transfer.to(), transfer, request);
   }
 
   @Override
   public CompletionStage<StepResult> copyFiles(Transfer transfer) {
-    var request = new ShardQuestion.TakeFiles(transfer.from().value(), transfer.number());
-    return step(transfer.to(), transfer, request, StepResult.MORE);
+    var request = new TransferRequest.TakeFiles(transfer.from().value(), transfer.number());
+    return ask(transfer.to(), transfer, request);
   }
 
   @Override
   public CompletionStage<StepResult> sendSelectedPoints(Transfer transfer) {
     var selection = transfer.selection().orElseThrow();
     var request =
-        new ShardQuestion.SendChosen(
+        new TransferRequest.SendChosen(
             transfer.number(),
             selection.into().shard().value(),
             transfer.to().value(),
             selection.filter());
-    return step(transfer.from(), transfer, request, StepResult.MORE);
-  }
-
-  /**
-   * Runs one step at {@code peer}; returns {@code ifIncomplete} if the peer did not get all data.
-   */
-  private CompletionStage<StepResult> step(
-      PeerId peer, Transfer transfer, ShardQuestion.Ask request, StepResult ifIncomplete) {
-    return ask(peer, transfer, request)
-        .thenApply(
-            response -> ((ShardAnswer.Reached) response).all() ? StepResult.DONE : ifIncomplete);
+    return ask(transfer.from(), transfer, request);
   }
 
   @Override
@@ -126,8 +111,7 @@ public final class PeerTransfers implements TransferPort {
         activePeers(transfer).stream()
             .map(
                 peer ->
-                    ask(peer, transfer, new ShardQuestion.Know(index))
-                        .<Void>thenApply(_ -> null)
+                    ask(peer, transfer, new ReplicationRequest.AwaitCatalog(index))
                         .exceptionallyCompose(_ -> markDead(transfer, peer))
                         .toCompletableFuture())
             .toArray(CompletableFuture[]::new);
@@ -151,7 +135,8 @@ public final class PeerTransfers implements TransferPort {
 
   @Override
   public CompletionStage<Void> recoverTargetWrites(Transfer transfer) {
-    return ask(transfer.to(), transfer, new ShardQuestion.Know(catalog.state().index()))
+    return ask(
+            transfer.to(), transfer, new ReplicationRequest.AwaitCatalog(catalog.state().index()))
         .thenCompose(
             _ ->
                 CompletableFuture.allOf(
@@ -161,36 +146,21 @@ public final class PeerTransfers implements TransferPort {
   }
 
   private CompletionStage<Void> recoverTargetWrites(Transfer transfer, PeerId peer) {
-    return ask(peer, transfer, new ShardQuestion.Pull(transfer.to().value()))
+    return ask(peer, transfer, new ReplicationRequest.Pull(transfer.to().value()))
         .thenCompose(
-            answer -> {
-              if (((ShardAnswer.Reached) answer).all()) {
-                return CompletableFuture.completedFuture(null);
-              }
-              if (others.joinsPoints(peer)) {
-                return joinPoints(transfer, peer);
-              }
-              LOG.warn(
-                  "Peer {} may lack writes that only the target of {} has: its WAL is truncated",
-                  peer,
-                  transfer.describe());
-              return CompletableFuture.completedFuture(null);
-            });
-  }
-
-  /** Merges all points of the target into the replica on {@code peer}. */
-  private CompletionStage<Void> joinPoints(Transfer transfer, PeerId peer) {
-    var question = new ShardQuestion.PointJoin(transfer.to().value(), transfer.number());
-    return ask(peer, transfer, question)
-        .thenCompose(
-            answer ->
-                ((ShardAnswer.Reached) answer).all()
+            result ->
+                result == StepResult.DONE
                     ? CompletableFuture.completedFuture(null)
                     : joinPoints(transfer, peer));
   }
 
-  private CompletionStage<ShardAnswer> ask(
-      PeerId peer, Transfer transfer, ShardQuestion.Ask question) {
+  /** Merges all points of the target into the replica on {@code peer}. */
+  private CompletionStage<Void> joinPoints(Transfer transfer, PeerId peer) {
+    var request = new ReplicationRequest.PointJoin(transfer.to().value(), transfer.number());
+    return peers.askUntilDone(peer, transfer.replica(), request, "Transfer", STEP_TIMEOUT);
+  }
+
+  private <R> CompletionStage<R> ask(PeerId peer, Transfer transfer, ShardRequest<R> question) {
     return peers.ask(peer, transfer.replica(), question, "Transfer", STEP_TIMEOUT);
   }
 
@@ -210,11 +180,7 @@ public final class PeerTransfers implements TransferPort {
   public CompletionStage<Void> replace(Transfer transfer, TransferMethod method) {
     return commit(
         new CatalogCommand.ReplaceTransfer(
-            transfer.replica().collection(),
-            transfer.number(),
-            method == TransferMethod.SNAPSHOT && !others.takeFiles()
-                ? TransferMethod.STREAM_RECORDS
-                : method));
+            transfer.replica().collection(), transfer.number(), method));
   }
 
   @Override

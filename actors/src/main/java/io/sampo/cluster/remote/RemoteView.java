@@ -22,8 +22,8 @@ record RemoteView(Asking asking) implements ShardView {
 
   /** Sends a read request to the shard's peer. */
   interface Asking {
-    CompletionStage<ShardAnswer> ask(
-        ShardQuestion.Ask question, String operation, Duration limit, ReadLimits limits);
+    CompletionStage<ShardResponse> ask(
+        ReadRequest<?> question, String operation, Duration limit, ReadLimits limits);
   }
 
   @Override
@@ -36,19 +36,24 @@ record RemoteView(Asking asking) implements ShardView {
     var left = Duration.ofNanos(deadline.atNanos() - System.nanoTime());
     var usage = deadline.usage();
     var question = question(request);
-    return asking
-        .ask(
-            usage == null ? question : new ShardQuestion.Metered(question),
-            deadline.operation(),
-            left.compareTo(SHORTEST) < 0 ? SHORTEST : left,
-            ReadLimits.of(request, deadline))
-        .thenApply(
-            answer -> {
-              if (usage != null && answer instanceof ShardAnswer.Metered(_, var used)) {
-                used.forEach(usage::add);
-              }
-              return request.answer(found(answer));
-            });
+    var timeout = left.compareTo(SHORTEST) < 0 ? SHORTEST : left;
+    var limits = ReadLimits.of(request, deadline);
+    CompletionStage<ShardResponse> response;
+    if (usage == null) {
+      response = asking.ask(question, deadline.operation(), timeout, limits);
+    } else {
+      var metered = new ReadRequest.Metered(question);
+      response =
+          asking
+              .ask(metered, deadline.operation(), timeout, limits)
+              .thenApply(
+                  wire -> {
+                    var result = metered.responseType().decode(wire);
+                    result.usage().forEach(usage::add);
+                    return result.answer();
+                  });
+    }
+    return response.thenApply(wire -> request.answer(question.responseType().decode(wire)));
   }
 
   @Override
@@ -56,66 +61,41 @@ record RemoteView(Asking asking) implements ShardView {
     return true;
   }
 
-  private static ShardQuestion.Ask question(ShardRead<?> request) {
+  private static ReadRequest<?> question(ShardRead<?> request) {
     return switch (request) {
       case ShardRead.Retrieve(var ids, var payload, var vectors) ->
-          new ShardQuestion.Retrieve(ids, payload, vectors);
+          new ReadRequest.Retrieve(ids, payload, vectors);
       case ShardRead.Scroll(var from, var limit, var filter, var payload, var vectors) ->
-          new ShardQuestion.Scroll(from, limit, filter, payload, vectors);
+          new ReadRequest.Scroll(from, limit, filter, payload, vectors);
       case ShardRead.Ordered(var order, var limit, var filter, var payload, var vectors) ->
-          new ShardQuestion.Ordered(order, limit, filter, payload, vectors);
+          new ReadRequest.Ordered(order, limit, filter, payload, vectors);
       case ShardRead.Sample(var seed, var filter, var limit) ->
-          new ShardQuestion.Sample(seed, filter, limit);
-      case ShardRead.ByExamples(var search) -> new ShardQuestion.ByExamples(search);
-      case ShardRead.Ranked(var search) -> new ShardQuestion.Ranked(search);
+          new ReadRequest.Sample(seed, filter, limit);
+      case ShardRead.ByExamples(var search) -> new ReadRequest.ByExamples(search);
+      case ShardRead.Ranked(var search) -> new ReadRequest.Ranked(search);
       case ShardRead.Evaluate(
               var formula,
               var defaults,
               var candidates,
               var threshold,
               var limit) ->
-          new ShardQuestion.Evaluate(formula, defaults, candidates, threshold, limit);
+          new ReadRequest.Evaluate(formula, defaults, candidates, threshold, limit);
       case ShardRead.Facet(var key, var filter, var limit) ->
-          new ShardQuestion.Facet(key, filter, limit);
-      case ShardRead.Count(var filter, var exact) -> new ShardQuestion.Count(filter, exact);
-      case ShardRead.Matching(var filter) -> new ShardQuestion.Resolve(filter);
+          new ReadRequest.Facet(key, filter, limit);
+      case ShardRead.Count(var filter, var exact) -> new ReadRequest.Count(filter, exact);
+      case ShardRead.Matching(var filter) -> new ReadRequest.Matching(filter);
       case ShardRead.States(var after, var limit, var among) -> {
         if (!among.equals(Filter.ALL)) {
-          throw new IllegalArgumentException("other peers are asked for all states");
+          throw new IllegalArgumentException("point states of a remote shard cannot be filtered");
         }
-        yield new ShardQuestion.States(after, limit);
+        yield new ReadRequest.States(after, limit);
       }
-      case ShardRead.Sum() -> new ShardQuestion.DigestOfAll();
+      case ShardRead.Sum() -> new ReadRequest.GetDigest();
       case ShardRead.Complete(var hits, var payload, var vectors) ->
-          new ShardQuestion.Complete(hits, payload, vectors);
-      case ShardRead.Search search when search.isBare() ->
-          new ShardQuestion.Search(search.search());
+          new ReadRequest.Complete(hits, payload, vectors);
+      case ShardRead.Search search when search.isBare() -> new ReadRequest.Search(search.search());
       case ShardRead.Search(var search, var payload, var vectors) ->
-          new ShardQuestion.Find(search, payload, vectors);
-    };
-  }
-
-  private static Object found(ShardAnswer answer) {
-    return switch (answer) {
-      case ShardAnswer.Metered(var inner, _) -> found(inner);
-      case ShardAnswer.Amount(var value) -> value;
-      case ShardAnswer.Records(var points) -> points;
-      case ShardAnswer.Ids(var ids) -> ids;
-      case ShardAnswer.States(var points) -> points;
-      case ShardAnswer.Digested(var digest) -> digest;
-      case ShardAnswer.Hits(var points) -> points;
-      case ShardAnswer.Facets(var values) -> values;
-      case ShardAnswer.Refused _,
-          ShardAnswer.Figured _,
-          ShardAnswer.Visible _,
-          ShardAnswer.Updated _,
-          ShardAnswer.Moved _,
-          ShardAnswer.Offered _,
-          ShardAnswer.Reached _,
-          ShardAnswer.Held _,
-          ShardAnswer.Frozen _,
-          ShardAnswer.Come _ ->
-          throw new IllegalStateException("no answer to a read: " + answer);
+          new ReadRequest.Find(search, payload, vectors);
     };
   }
 }

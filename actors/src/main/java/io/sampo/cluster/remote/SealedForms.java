@@ -12,9 +12,10 @@ import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.ShardKey;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,11 +47,14 @@ final class SealedForms extends NopAnnotationIntrospector {
     if (!isSealed(type.getRawType())) {
       return null;
     }
-    var kinds = new ArrayList<NamedType>();
-    for (var kind : type.getRawType().getPermittedSubclasses()) {
-      kinds.add(new NamedType(kind, KindNames.of(kind)));
-    }
-    return kinds;
+    return records(type.getRawType()).map(kind -> new NamedType(kind, KindNames.of(kind))).toList();
+  }
+
+  /** Returns the records that implement a sealed interface, directly or through sub-interfaces. */
+  static Stream<Class<?>> records(Class<?> type) {
+    return type.isInterface()
+        ? Arrays.stream(type.getPermittedSubclasses()).flatMap(SealedForms::records)
+        : Stream.of(type);
   }
 
   private static boolean isSealed(Class<?> type) {

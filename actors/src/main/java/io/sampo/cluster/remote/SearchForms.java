@@ -61,12 +61,12 @@ final class SearchForms {
   /** Encodes a search or its hits; returns {@code null} for any other value. */
   static byte @Nullable [] write(Object value) {
     return switch (value) {
-      case ShardQuestion question when question.ask() instanceof ShardQuestion.Search(var search) ->
+      case RequestEnvelope question when question.ask() instanceof ReadRequest.Search(var search) ->
           question(question, search, PayloadSelector.NONE, VectorSelector.NONE, false);
-      case ShardQuestion question
-          when question.ask() instanceof ShardQuestion.Find(var search, var payload, var vectors) ->
+      case RequestEnvelope question
+          when question.ask() instanceof ReadRequest.Find(var search, var payload, var vectors) ->
           question(question, search, payload, vectors, true);
-      case ShardAnswer.Hits(var points) -> {
+      case ShardResponse.Hits(var points) -> {
         var out = new Bytes().put(HITS).putInt(points.size());
         points.forEach(point -> hit(out, point));
         yield out.toArray();
@@ -90,7 +90,7 @@ final class SearchForms {
   }
 
   private static byte[] question(
-      ShardQuestion question,
+      RequestEnvelope question,
       VectorSearch search,
       PayloadSelector payload,
       VectorSelector vectors,
@@ -141,7 +141,7 @@ final class SearchForms {
     return out.toArray();
   }
 
-  private static ShardQuestion question(ByteBuffer in) {
+  private static RequestEnvelope question(ByteBuffer in) {
     var collection = new UUID(in.getLong(), in.getLong());
     int shard = in.getInt();
     long limitMillis = in.getLong();
@@ -152,7 +152,7 @@ final class SearchForms {
     var params = params(in);
     @Nullable Float threshold = in.get() == NONE ? null : Float.intBitsToFloat(in.getInt());
     var search = new VectorSearch(using, query, filter, params, threshold, in.getInt());
-    ShardQuestion.Ask ask = new ShardQuestion.Search(search);
+    ShardRequest<?> ask = new ReadRequest.Search(search);
     if (in.get() == ALL) {
       var payload =
           switch (in.get()) {
@@ -166,9 +166,9 @@ final class SearchForms {
             case ALL -> VectorSelector.ALL;
             default -> part(in, VectorSelector.class);
           };
-      ask = new ShardQuestion.Find(search, payload, vectors);
+      ask = new ReadRequest.Find(search, payload, vectors);
     }
-    return new ShardQuestion(
+    return new RequestEnvelope(
         collection, shard, operation, limitMillis, ask, in.hasRemaining() ? in.getLong() : null);
   }
 
@@ -241,7 +241,7 @@ final class SearchForms {
     }
   }
 
-  private static ShardAnswer.Hits hits(ByteBuffer in) {
+  private static ShardResponse.Hits hits(ByteBuffer in) {
     int number = in.getInt();
     var points = new ArrayList<ScoredPoint>();
     for (int i = 0; i < number; i++) {
@@ -260,7 +260,7 @@ final class SearchForms {
               (flags & SHARD_KEY) == 0 ? null : part(in, ShardKey.class),
               (flags & ORDER_VALUE) == 0 ? null : part(in, OrderValue.class)));
     }
-    return new ShardAnswer.Hits(points);
+    return new ShardResponse.Hits(points);
   }
 
   private static Map<String, VectorValue> vectors(ByteBuffer in) {

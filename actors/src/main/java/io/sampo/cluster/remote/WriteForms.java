@@ -71,17 +71,17 @@ final class WriteForms {
    */
   static byte @Nullable [] write(Object value) {
     return switch (value) {
-      case ShardQuestion question
-          when question.ask() instanceof ShardQuestion.Write ask
+      case RequestEnvelope question
+          when question.ask() instanceof ReplicationRequest.Write ask
               && ask.write() instanceof ShardWrite.Points(UpdateRequest.Upsert upsert, var ring)
               && upsert.mode() == UpdateRequest.UpdateMode.UPSERT
               && upsert.filter() == null ->
           question(question, ask, new UpdateOperation.Upsert(upsert.points()), ring);
-      case ShardQuestion question
-          when question.ask() instanceof ShardQuestion.Write ask
+      case RequestEnvelope question
+          when question.ask() instanceof ReplicationRequest.Write ask
               && ask.write() instanceof ShardWrite.Moved(var resharding, var points) ->
           question(question, ask, new UpdateOperation.MergePoints(points), resharding);
-      case ShardAnswer.Updated(var result) -> updated(result);
+      case ShardResponse.Updated(var result) -> updated(result);
       default -> null;
     };
   }
@@ -105,8 +105,8 @@ final class WriteForms {
   }
 
   private static byte[] question(
-      ShardQuestion question,
-      ShardQuestion.Write ask,
+      RequestEnvelope question,
+      ReplicationRequest.Write ask,
       UpdateOperation operation,
       @Nullable Long ring) {
     var name = question.operation().getBytes(UTF_8);
@@ -134,7 +134,7 @@ final class WriteForms {
         });
   }
 
-  private static ShardQuestion question(ByteBuffer in, @Nullable Long ring) {
+  private static RequestEnvelope question(ByteBuffer in, @Nullable Long ring) {
     var collection = new UUID(in.getLong(), in.getLong());
     int shard = in.getInt();
     long limitMillis = in.getLong();
@@ -147,12 +147,12 @@ final class WriteForms {
     int hops = in.getInt();
     var handover = handover(in);
     var write = shardWrite(OperationCodec.read(in).operation(), ring);
-    return new ShardQuestion(
+    return new RequestEnvelope(
         collection,
         shard,
         name,
         limitMillis,
-        new ShardQuestion.Write(write, await, ordering, timeoutMillis, hops, handover));
+        new ReplicationRequest.Write(write, await, ordering, timeoutMillis, hops, handover));
   }
 
   private static ShardWrite shardWrite(UpdateOperation operation, @Nullable Long ring) {
@@ -173,9 +173,9 @@ final class WriteForms {
     return out.array();
   }
 
-  private static ShardAnswer.Updated updated(ByteBuffer in) {
+  private static ShardResponse.Updated updated(ByteBuffer in) {
     var status = STATUSES.get(in.get());
-    return new ShardAnswer.Updated(new UpdateResult(number(in), status));
+    return new ShardResponse.Updated(new UpdateResult(number(in), status));
   }
 
   private static void number(ByteBuffer out, @Nullable Long number) {

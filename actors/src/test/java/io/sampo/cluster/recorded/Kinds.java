@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What the values of a type are told apart by: the records of sealed interfaces and the constants
@@ -25,8 +26,16 @@ final class Kinds {
     return kinds.found;
   }
 
+  /** Returns the records that implement a sealed interface, directly or through sub-interfaces. */
+  static List<Class<?>> records(Class<?> type) {
+    return type.isSealed()
+        ? Stream.of(type.getPermittedSubclasses()).flatMap(kind -> records(kind).stream()).toList()
+        : List.of(type);
+  }
+
   private void visit(Type type) {
     if (type instanceof ParameterizedType generic) {
+      visit(generic.getRawType());
       List.of(generic.getActualTypeArguments()).forEach(this::visit);
     } else if (type instanceof Class<?> plain && plain != JsonPath.class && visited.add(plain)) {
       visit(plain);
@@ -37,7 +46,7 @@ final class Kinds {
     if (type.isEnum()) {
       found.addAll(List.of(type.getEnumConstants()));
     } else if (type.isSealed()) {
-      for (var kind : type.getPermittedSubclasses()) {
+      for (var kind : records(type)) {
         found.add(kind);
         visit((Type) kind);
       }

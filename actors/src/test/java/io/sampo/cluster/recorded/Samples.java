@@ -75,6 +75,9 @@ final class Samples {
   }
 
   private Object container(Class<?> type, Type[] of) {
+    if (type.isSealed()) {
+      return plain(type);
+    }
     if (type == Optional.class) {
       return bare ? Optional.empty() : Optional.of(value(of[0]));
     }
@@ -101,9 +104,7 @@ final class Samples {
   }
 
   private List<Class<?>> missing(Class<?> type) {
-    return Arrays.<Class<?>>stream(type.getPermittedSubclasses())
-        .filter(kind -> !shown.contains(kind))
-        .toList();
+    return Kinds.records(type).stream().filter(kind -> !shown.contains(kind)).toList();
   }
 
   private Object plain(Class<?> type) {
@@ -168,7 +169,7 @@ final class Samples {
    * One that was not there yet, or has parts of which this holds, its own first, or the simplest.
    */
   private Class<?> kind(Class<?> type) {
-    var kinds = List.<Class<?>>of(type.getPermittedSubclasses());
+    var kinds = Kinds.records(type);
     return missing(type).stream()
         .findFirst()
         .or(() -> kinds.stream().filter(kind -> !shown.containsAll(constants(kind))).findFirst())

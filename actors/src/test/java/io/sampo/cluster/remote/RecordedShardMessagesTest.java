@@ -15,18 +15,18 @@ class RecordedShardMessagesTest {
   }
 
   /** Moved points are recorded in CBOR, which efaf6ca sends until it knows the peer's version. */
-  private static byte[] encode(ShardQuestion request) {
-    var bytes = ShardCodec.write(request, ShardQuestion.class);
-    return WriteForms.isMoved(bytes) ? ShardCodec.writeCbor(request, ShardQuestion.class) : bytes;
+  private static byte[] encode(RequestEnvelope request) {
+    var bytes = ShardCodec.write(request, RequestEnvelope.class);
+    return WriteForms.isMoved(bytes) ? ShardCodec.writeCbor(request, RequestEnvelope.class) : bytes;
   }
 
   @Test
   void questionsAboutShardsAreAsReleased() {
     new Recording<>(
             "shard-question",
-            ShardQuestion.class,
+            RequestEnvelope.class,
             RecordedShardMessagesTest::encode,
-            bytes -> ShardCodec.read(bytes, ShardQuestion.class))
+            bytes -> ShardCodec.read(bytes, RequestEnvelope.class))
         .check();
   }
 
@@ -34,9 +34,9 @@ class RecordedShardMessagesTest {
   void answersAboutShardsAreAsReleased() {
     new Recording<>(
             "shard-answer",
-            ShardAnswer.class,
-            answer -> ShardCodec.write(answer, ShardAnswer.class),
-            bytes -> ShardCodec.read(bytes, ShardAnswer.class))
+            ShardResponse.class,
+            answer -> ShardCodec.write(answer, ShardResponse.class),
+            bytes -> ShardCodec.read(bytes, ShardResponse.class))
         .check();
   }
 

@@ -25,12 +25,11 @@ class RemoteViewTest {
       new RemoteView(
           (question, operation, limit, _) -> {
             assertThat(question)
-                .isEqualTo(
-                    new ShardQuestion.Retrieve(IDS, PayloadSelector.ALL, VectorSelector.NONE));
+                .isEqualTo(new ReadRequest.Retrieve(IDS, PayloadSelector.ALL, VectorSelector.NONE));
             assertThat(operation).isEqualTo("Retrieve");
             limits.add(limit);
             return CompletableFuture.completedFuture(
-                new ShardAnswer.Records(
+                new ShardResponse.Records(
                     List.of(new PointRecord(IDS.getFirst(), null, null, null, null))));
           });
 

@@ -42,16 +42,16 @@ class SearchFormsTest {
           Condition.Field.match("a.b[]", new Condition.Match.AnyInt(Set.of(1L, -5L))),
           new Condition.HasId(Set.of(NUMBER, NAME)));
 
-  static Stream<ShardQuestion.Ask> searches() {
+  static Stream<ShardRequest<?>> searches() {
     var usual = new VectorSearch("", DENSE, Filter.ALL, SearchParams.DEFAULT, null, 10);
     return Stream.of(
-        new ShardQuestion.Search(usual),
-        new ShardQuestion.Search(
+        new ReadRequest.Search(usual),
+        new ReadRequest.Search(
             new VectorSearch(
                 "ü", SPARSE, FILTER, params(null, true, false), -0.5f, Integer.MAX_VALUE)),
-        new ShardQuestion.Search(
+        new ReadRequest.Search(
             new VectorSearch("v", LONG, Filter.ALL, params(64L, false, true), Float.MIN_VALUE, 0)),
-        new ShardQuestion.Search(
+        new ReadRequest.Search(
             new VectorSearch(
                 "v",
                 new VectorValue.Multi(new float[] {1, 2, 3, 4}, 2),
@@ -65,9 +65,9 @@ class SearchFormsTest {
                     FILTER),
                 null,
                 1)),
-        new ShardQuestion.Find(usual, PayloadSelector.ALL, VectorSelector.NONE),
-        new ShardQuestion.Find(usual, PayloadSelector.NONE, VectorSelector.ALL),
-        new ShardQuestion.Find(
+        new ReadRequest.Find(usual, PayloadSelector.ALL, VectorSelector.NONE),
+        new ReadRequest.Find(usual, PayloadSelector.NONE, VectorSelector.ALL),
+        new ReadRequest.Find(
             usual,
             new PayloadSelector.Exclude(List.of(JsonPath.of("a.b"))),
             new VectorSelector.Named(List.of("", "v"))));
@@ -79,20 +79,20 @@ class SearchFormsTest {
 
   @ParameterizedTest
   @MethodSource("searches")
-  void aSearchArrivesAsItWas(ShardQuestion.Ask ask) {
-    var question = new ShardQuestion(new UUID(-1, 2), 3, "Query", 4_000, ask);
+  void aSearchArrivesAsItWas(ShardRequest<?> ask) {
+    var question = new RequestEnvelope(new UUID(-1, 2), 3, "Query", 4_000, ask);
 
     var bytes = requireNonNull(SearchForms.write(question));
 
     assertThat(SearchForms.isQuestion(bytes)).isTrue();
     assertThat(SearchForms.read(bytes)).usingRecursiveComparison().isEqualTo(question);
-    assertThat(ShardCodec.read(bytes, ShardQuestion.class))
+    assertThat(ShardCodec.read(bytes, RequestEnvelope.class))
         .usingRecursiveComparison()
         .isEqualTo(question);
   }
 
-  private static ShardAnswer.Hits hits() {
-    return new ShardAnswer.Hits(
+  private static ShardResponse.Hits hits() {
+    return new ShardResponse.Hits(
         List.of(
             new ScoredPoint(NUMBER, 1, 0.25f, null, null, null, null),
             new ScoredPoint(
@@ -111,20 +111,22 @@ class SearchFormsTest {
     var bytes = requireNonNull(SearchForms.write(hits()));
 
     assertThat(SearchForms.isOne(bytes)).isTrue();
-    assertThat(ShardCodec.read(bytes, ShardAnswer.class))
+    assertThat(ShardCodec.read(bytes, ShardResponse.class))
         .usingRecursiveComparison()
         .isEqualTo(hits());
-    assertThat(SearchForms.read(requireNonNull(SearchForms.write(new ShardAnswer.Hits(List.of())))))
-        .isEqualTo(new ShardAnswer.Hits(List.of()));
+    assertThat(
+            SearchForms.read(requireNonNull(SearchForms.write(new ShardResponse.Hits(List.of())))))
+        .isEqualTo(new ShardResponse.Hits(List.of()));
   }
 
   @Test
   void allElseHasAnotherForm() {
-    var question = new ShardQuestion(new UUID(1, 1), 0, "Count", 1, new ShardQuestion.Points());
+    var question =
+        new RequestEnvelope(new UUID(1, 1), 0, "Count", 1, new ReadRequest.Count(Filter.ALL, true));
 
     assertThat(SearchForms.write(question)).isNull();
-    assertThat(SearchForms.write(new ShardAnswer.Amount(3))).isNull();
-    assertThat(SearchForms.isOne(ShardCodec.write(question, ShardQuestion.class))).isFalse();
+    assertThat(SearchForms.write(new ShardResponse.Amount(3))).isNull();
+    assertThat(SearchForms.isOne(ShardCodec.write(question, RequestEnvelope.class))).isFalse();
     assertThat(SearchForms.isOne(new byte[0])).isFalse();
   }
 

@@ -82,26 +82,25 @@ class ShardCodecTest {
               true,
               null));
 
-  static Stream<ShardQuestion.Ask> questions() {
+  static Stream<ShardRequest<?>> questions() {
     return Stream.of(
-        new ShardQuestion.Figures(),
-        new ShardQuestion.Points(),
-        new ShardQuestion.Retrieve(
+        new ReadRequest.GetStats(),
+        new ReadRequest.Retrieve(
             List.of(NUMBER, NAME),
             new PayloadSelector.Include(List.of(JsonPath.of("a.b"))),
             new VectorSelector.Named(List.of("", "v"))),
-        new ShardQuestion.Scroll(null, 10, FILTER, PayloadSelector.ALL, VectorSelector.NONE),
-        new ShardQuestion.Ordered(
+        new ReadRequest.Scroll(null, 10, FILTER, PayloadSelector.ALL, VectorSelector.NONE),
+        new ReadRequest.Ordered(
             new OrderBy(JsonPath.of("o"), OrderBy.Direction.DESC, new OrderValue.Real(1.5)),
             3,
             Filter.ALL,
             PayloadSelector.NONE,
             VectorSelector.ALL),
-        new ShardQuestion.Count(FILTER, true),
-        new ShardQuestion.Resolve(Filter.ALL),
-        new ShardQuestion.States(NAME, 100),
-        new ShardQuestion.DigestOfAll(),
-        new ShardQuestion.Write(
+        new ReadRequest.Count(FILTER, true),
+        new ReadRequest.Matching(Filter.ALL),
+        new ReadRequest.States(NAME, 100),
+        new ReadRequest.GetDigest(),
+        new ReplicationRequest.Write(
             new ShardWrite.Schema(
                 new UpdateOperation.CreateFieldIndex(
                     JsonPath.of("a"), FieldSchema.of(FieldSchema.FieldType.KEYWORD))),
@@ -110,7 +109,7 @@ class ShardCodecTest {
             1500L,
             2,
             new Handover(new PeerId(5), 1_700_000_000_000L)),
-        new ShardQuestion.Write(
+        new ReplicationRequest.Write(
             new ShardWrite.Points(
                 new UpdateRequest.Delete(new PointSelector.Matching(FILTER), null)),
             false,
@@ -122,18 +121,19 @@ class ShardCodecTest {
 
   @ParameterizedTest
   @MethodSource("questions")
-  void aQuestionArrivesAsItWas(ShardQuestion.Ask ask) {
-    var question = new ShardQuestion(new UUID(1, 2), 3, "Query", 4_000, ask);
-    assertThat(again(question, ShardQuestion.class)).isEqualTo(question);
+  void aQuestionArrivesAsItWas(ShardRequest<?> ask) {
+    var question = new RequestEnvelope(new UUID(1, 2), 3, "Query", 4_000, ask);
+    assertThat(again(question, RequestEnvelope.class)).isEqualTo(question);
   }
 
   @ParameterizedTest
   @MethodSource({"questions", "questionsWithArrays"})
-  void whatReadsOrWritesPointsIsNoQuestionOfManagement(ShardQuestion.Ask ask) {
-    var question = new ShardQuestion(new UUID(1, 2), 3, "@", 4_000, ask);
+  void whatReadsOrWritesPointsIsNoQuestionOfManagement(ShardRequest<?> ask) {
+    var question = new RequestEnvelope(new UUID(1, 2), 3, "@", 4_000, ask);
 
-    assertThat(ManagementQuestions.isOne(ShardCodec.write(question, ShardQuestion.class)))
-        .isEqualTo(ask instanceof ShardQuestion.Figures || ask instanceof ShardQuestion.Lacking);
+    assertThat(ManagementQuestions.isOne(ShardCodec.write(question, RequestEnvelope.class)))
+        .isEqualTo(
+            ask instanceof ReadRequest.GetStats || ask instanceof ReplicationRequest.ReadWal);
   }
 
   @Test
@@ -142,9 +142,9 @@ class ShardCodecTest {
     assertThat(ManagementQuestions.isOne(new byte[] {(byte) 0xbf, 0x61})).isFalse();
   }
 
-  static Stream<ShardQuestion.Ask> questionsWithArrays() {
+  static Stream<ShardRequest<?>> questionsWithArrays() {
     return Stream.of(
-        new ShardQuestion.Search(
+        new ReadRequest.Search(
             new VectorSearch(
                 "v",
                 new VectorValue.Dense(new float[] {1, 2}),
@@ -152,9 +152,9 @@ class ShardCodecTest {
                 SearchParams.DEFAULT,
                 Float.NEGATIVE_INFINITY,
                 5)),
-        new ShardQuestion.Complete(hits(), PayloadSelector.ALL, VectorSelector.ALL),
-        new ShardQuestion.Lacking(7, new byte[] {1, 2}, 100),
-        new ShardQuestion.Write(
+        new ReadRequest.Complete(hits(), PayloadSelector.ALL, VectorSelector.ALL),
+        new ReplicationRequest.ReadWal(7, new byte[] {1, 2}, 100),
+        new ReplicationRequest.Write(
             new ShardWrite.Points(
                 new UpdateRequest.Upsert(
                     List.of(new Point(NAME, VECTORS, PAYLOAD)),
@@ -175,21 +175,21 @@ class ShardCodecTest {
     var ask = upsert(false, WriteOptions.Ordering.WEAK, 1500L, new Handover(new PeerId(5), -1));
     var bytes =
         ShardCodec.write(
-            new ShardQuestion(new UUID(1, 2), 3, "Update", 4_000, ask), ShardQuestion.class);
+            new RequestEnvelope(new UUID(1, 2), 3, "Update", 4_000, ask), RequestEnvelope.class);
     for (int length = 1; length < bytes.length; length++) {
       var cut = Arrays.copyOf(bytes, length);
-      assertThatThrownBy(() -> ShardCodec.read(cut, ShardQuestion.class))
+      assertThatThrownBy(() -> ShardCodec.read(cut, RequestEnvelope.class))
           .isInstanceOf(IllegalArgumentException.class);
     }
   }
 
-  private static ShardQuestion.Ask upsert(
+  private static ShardRequest<?> upsert(
       boolean await,
       WriteOptions.Ordering ordering,
       @Nullable Long timeoutMillis,
       @Nullable Handover handover) {
     var points = List.of(new Point(NAME, VECTORS, PAYLOAD), new Point(NUMBER, Map.of(), PAYLOAD));
-    return new ShardQuestion.Write(
+    return new ReplicationRequest.Write(
         new ShardWrite.Points(
             new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null)),
         await,
@@ -201,27 +201,29 @@ class ShardCodecTest {
 
   @ParameterizedTest
   @MethodSource("questionsWithArrays")
-  void vectorsAndPayloadsArriveAsTheyWere(ShardQuestion.Ask ask) {
-    var question = new ShardQuestion(new UUID(1, 2), 3, "Query", 4_000, ask);
-    assertThat(again(question, ShardQuestion.class)).usingRecursiveComparison().isEqualTo(question);
+  void vectorsAndPayloadsArriveAsTheyWere(ShardRequest<?> ask) {
+    var question = new RequestEnvelope(new UUID(1, 2), 3, "Query", 4_000, ask);
+    assertThat(again(question, RequestEnvelope.class))
+        .usingRecursiveComparison()
+        .isEqualTo(question);
   }
 
-  static Stream<ShardAnswer> answers() {
+  static Stream<ShardResponse> answers() {
     return Stream.of(
-        new ShardAnswer.Refused(new Refusal.Timeout("Query", Duration.ofSeconds(3))),
-        new ShardAnswer.Figured(
+        new ShardResponse.Refused(new Refusal.Timeout("Query", Duration.ofSeconds(3))),
+        new ShardResponse.Stats(
             new ShardFigures(
                 CollectionInfo.Status.YELLOW, null, 1, 2, 3, 4, Map.of("a.b", 5L), 6, 0, 0)),
-        new ShardAnswer.Amount(Long.MAX_VALUE),
-        new ShardAnswer.Records(
+        new ShardResponse.Amount(Long.MAX_VALUE),
+        new ShardResponse.Records(
             List.of(
                 new PointRecord(NUMBER, PAYLOAD, VECTORS, null, new OrderValue.Int(-7)),
                 new PointRecord(NAME, null, null, new ShardKey.Num(-1), null),
                 new PointRecord(NAME, null, null, new ShardKey.Name("ü7"), null))),
-        new ShardAnswer.Ids(List.of(NUMBER, NAME)),
-        new ShardAnswer.Hits(hits()),
-        new ShardAnswer.Digested(digest()),
-        new ShardAnswer.States(
+        new ShardResponse.Ids(List.of(NUMBER, NAME)),
+        new ShardResponse.Hits(hits()),
+        new ShardResponse.Digested(digest()),
+        new ShardResponse.States(
             List.of(
                 PointState.of(NUMBER, PointStamps.deleted(STAMP)),
                 new PointState(
@@ -230,14 +232,14 @@ class ShardCodecTest {
                         Stamp.BEGINNING, true, STAMP, Map.of("a", STAMP), Map.of("", STAMP)),
                     PAYLOAD,
                     VECTORS))),
-        new ShardAnswer.Updated(new UpdateResult(null, UpdateResult.Status.WAIT_TIMEOUT)),
-        new ShardAnswer.Updated(new UpdateResult(7L, UpdateResult.Status.COMPLETED)));
+        new ShardResponse.Updated(new UpdateResult(null, UpdateResult.Status.WAIT_TIMEOUT)),
+        new ShardResponse.Updated(new UpdateResult(7L, UpdateResult.Status.COMPLETED)));
   }
 
   @ParameterizedTest
   @MethodSource("answers")
-  void anAnswerArrivesAsItWas(ShardAnswer answer) {
-    assertThat(again(answer, ShardAnswer.class)).usingRecursiveComparison().isEqualTo(answer);
+  void anAnswerArrivesAsItWas(ShardResponse answer) {
+    assertThat(again(answer, ShardResponse.class)).usingRecursiveComparison().isEqualTo(answer);
   }
 
   private static Digest digest() {

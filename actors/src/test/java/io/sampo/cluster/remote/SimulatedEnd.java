@@ -2,7 +2,6 @@ package io.sampo.cluster.remote;
 
 import io.sampo.cluster.catalog.Catalog;
 import io.sampo.cluster.collection.routing.Handover;
-import io.sampo.cluster.collection.routing.ShardFigures;
 import io.sampo.cluster.collection.routing.ShardWrite;
 import io.sampo.cluster.collection.write.LocalUpdates;
 import io.sampo.cluster.transfer.PointMover;
@@ -12,10 +11,12 @@ import io.sampo.shard.port.Scheduler;
 import io.sampo.shard.replication.Replication;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardRead;
+import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,9 @@ public final class SimulatedEnd {
   }
 
   private final ReplicaRegistry replicas;
-  private final ReplicaAnswers answers;
+  private final ServedReplicas served;
+  private final ReplicationHandler replicationHandler;
+  private final boolean joinsPoints;
   private final CopyServer copies;
   private final Files files;
   private final Scheduler process;
@@ -44,39 +47,46 @@ public final class SimulatedEnd {
       Scheduler process,
       LocalUpdates updates,
       PointMover mover,
-      Files files) {
+      Files files,
+      boolean joinsPoints) {
+    this.joinsPoints = joinsPoints;
     this.updates = updates;
     this.mover = mover;
-    this.answers = new ReplicaAnswers(replicas, catalog, replication, process, process);
+    this.served = new ServedReplicas(replicas, process, process);
+    this.replicationHandler = new ReplicationHandler(served, catalog, replication, updates);
     this.copies = new CopyServer(replicas, replication.sets(), catalog, process, process);
     this.replicas = replicas;
     this.process = process;
     this.files = files;
   }
 
-  CompletionStage<ShardAnswer> answer(ReplicaId id, ShardQuestion.Ask ask, Duration limit) {
+  CompletionStage<ShardResponse> answer(ReplicaId id, ShardRequest<?> ask, Duration limit) {
     return CompletableFuture.completedFuture(ask)
         .thenComposeAsync(_ -> begin(id, ask, limit), process);
   }
 
-  private CompletionStage<ShardAnswer> begin(ReplicaId id, ShardQuestion.Ask ask, Duration limit) {
-    if (ask instanceof ShardQuestion.TakeFiles(var source, _)) {
-      return answers
-          .opened(id)
-          .thenCompose(_ -> files.take(new PeerId(source), id))
-          .thenApply(_ -> new ShardAnswer.Reached(true));
-    }
-    if (ask instanceof ShardQuestion.GivePoints(var resharding)) {
-      return mover.give(id, resharding).thenApply(ShardAnswer.Reached::new);
-    }
-    if (ask instanceof ShardQuestion.Figures) {
-      return CompletableFuture.completedFuture(
-          new ShardAnswer.Figured(ShardFigures.of(replicas.find(id).orElseThrow())));
-    }
-    if (ask instanceof ShardQuestion.Clean) {
-      return mover.clean(id).thenApply(ShardAnswer.Reached::new);
-    }
-    return answers.answer(id, ask, limit).orElseThrow();
+  private CompletionStage<ShardResponse> begin(ReplicaId id, ShardRequest<?> ask, Duration limit) {
+    return switch (ask) {
+      case ReadRequest<?> r ->
+          new ReadHandler(served, process)
+              .handle(
+                  new RequestEnvelope(
+                      id.collection(), id.shard().value(), "Read", limit.toMillis(), r),
+                  r,
+                  Reservation.UNLIMITED);
+      case ReplicationRequest.PointJoin r when !joinsPoints -> r.respondNow(StepResult.DONE);
+      case ReplicationRequest<?> r -> replicationHandler.handle(id, r, limit);
+      case TransferRequest.TakeFiles r ->
+          r.respond(
+              served
+                  .opened(id)
+                  .thenCompose(_ -> files.take(new PeerId(r.source()), id))
+                  .thenApply(_ -> StepResult.DONE));
+      case TransferRequest.GivePoints r ->
+          r.respond(mover.give(id, r.resharding()).thenApply(ResponseType::step));
+      case TransferRequest.Clean r -> r.respond(mover.clean(id).thenApply(ResponseType::step));
+      case TransferRequest<?> r -> throw new UnsupportedOperationException("not simulated: " + r);
+    };
   }
 
   CompletionStage<Digest> digest(ReplicaId id) {
@@ -97,7 +107,7 @@ public final class SimulatedEnd {
         .thenComposeAsync(it -> updates.write(id, it, options, hops, handover), process);
   }
 
-  PeerCopies.Results take(CopyCodec.Batch batch) {
+  BatchResults take(CopyCodec.Batch batch) {
     return copies.take(CompletableFuture.completedFuture(batch));
   }
 }

@@ -119,14 +119,10 @@ public final class SimulatedLine implements PeerQuestions, PeerCopies {
   }
 
   @Override
-  public CompletionStage<ShardAnswer> ask(
-      PeerId peer,
-      ReplicaId replica,
-      ShardQuestion.Ask question,
-      String operation,
-      Duration limit) {
+  public CompletionStage<ShardResponse> send(
+      PeerId peer, ReplicaId replica, ShardRequest<?> question, String operation, Duration limit) {
     return network
-        .<ShardAnswer>ask(peer, 1, end -> List.of(end.answer(replica, question, limit)), limit)
+        .<ShardResponse>ask(peer, 1, end -> List.of(end.answer(replica, question, limit)), limit)
         .getFirst()
         .exceptionally(
             failure -> {
@@ -145,7 +141,7 @@ public final class SimulatedLine implements PeerQuestions, PeerCopies {
   }
 
   @Override
-  public Function<PeerId, Results> send(Batch batch, Duration limit) {
+  public Function<PeerId, BatchResults> send(Batch batch, Duration limit) {
     return peer -> {
       var answers =
           network.<List<Result>>ask(
@@ -156,7 +152,7 @@ public final class SimulatedLine implements PeerQuestions, PeerCopies {
                 return List.of(results.logged(), results.applied());
               },
               limit);
-      return new Results(answers.getFirst(), answers.getLast());
+      return new BatchResults(answers.getFirst(), answers.getLast());
     };
   }
 }

@@ -154,7 +154,14 @@ final class SimulatedLife {
     var feed = new PointFeed(registry, process::nanoTime, process);
     var mover = new PointMover(catalog, feed, updates::merge, process::nanoTime);
     return new SimulatedEnd(
-        registry, catalog, replication, process, updates, mover, this::takeFiles);
+        registry,
+        catalog,
+        replication,
+        process,
+        updates,
+        mover,
+        this::takeFiles,
+        !lacks(Guard.JOIN));
   }
 
   private boolean lacks(Guard guard) {

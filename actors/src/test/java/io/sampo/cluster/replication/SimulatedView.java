@@ -102,14 +102,4 @@ final class SimulatedView implements PeerView {
   public boolean isRemoved() {
     return false;
   }
-
-  @Override
-  public boolean joinsPoints(PeerId peer) {
-    return !cluster.lacks(Guard.JOIN);
-  }
-
-  @Override
-  public boolean takeFiles() {
-    return true;
-  }
 }

@@ -69,15 +69,6 @@ public interface PeerView {
    */
   boolean isRemoved();
 
-  /**
-   * Whether all peers that were heard of lately can move a replica by its files: one of them may be
-   * the next to host the coordinator.
-   */
-  boolean takeFiles();
-
-  /** Whether that peer's replica can take over points and keep its own. */
-  boolean joinsPoints(PeerId peer);
-
   /** Returns the view of a standalone node. */
   static PeerView alone(PeerId self) {
     return new PeerView() {
@@ -124,16 +115,6 @@ public interface PeerView {
       @Override
       public boolean isRemoved() {
         return false;
-      }
-
-      @Override
-      public boolean joinsPoints(PeerId peer) {
-        return true;
-      }
-
-      @Override
-      public boolean takeFiles() {
-        return true;
       }
 
       @Override

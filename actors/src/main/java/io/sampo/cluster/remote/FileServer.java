@@ -1,0 +1,25 @@
+package io.sampo.cluster.remote;
+
+import io.sampo.cluster.transfer.FrozenReplicas;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.Service;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Serves chunks of this peer's pinned replica files to other peers. */
+public final class FileServer {
+  private FileServer() {}
+
+  /** Starts serving; files are read on {@code executor}. */
+  public static void start(PeerNetwork network, FrozenReplicas frozen, Executor executor) {
+    network.onFileQuestion(
+        Service.FILE,
+        body ->
+            CompletableFuture.supplyAsync(
+                () -> {
+                  var request = ChunkRequest.decode(body);
+                  return frozen.read(request.transfer(), request.chunk());
+                },
+                executor));
+  }
+}
