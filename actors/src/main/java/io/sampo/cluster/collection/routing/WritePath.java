@@ -1,5 +1,8 @@
 package io.sampo.cluster.collection.routing;
 
+import io.sampo.cluster.collection.routing.WriteRetryRules.Action;
+import io.sampo.cluster.collection.routing.WriteRetryRules.Failure;
+import io.sampo.cluster.collection.routing.WriteRetryRules.LeaderState;
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.core.ReplicaSetRules;
 import io.sampo.shard.model.ReplicaId;
@@ -23,7 +26,7 @@ import java.util.function.Supplier;
 /**
  * Routes one write to the replica that leads it. With weak ordering any in-sync replica can lead,
  * and the next is tried if one is down or not ready. A retry may apply the write twice, which is
- * safe because writes are idempotent.
+ * safe because writes are idempotent. {@link WriteRetryRules} decides what follows a failure.
  */
 final class WritePath {
   /** Timeout of a forwarded write. */
@@ -44,7 +47,7 @@ final class WritePath {
   /** The time within which healthy peers learn of a committed catalog change. */
   private static final Duration LONGEST_NEWS = Duration.ofSeconds(1);
 
-  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   private final ReplicaId id;
   private final ShardRouter.Dependencies dependencies;
@@ -91,55 +94,123 @@ final class WritePath {
     var set = dependencies.sets().of(id);
     var order = ReplicaSetRules.leaders(set, options.ordering(), dependencies.peers()::isAlive);
     if (order.isEmpty()) {
-      return later(
+      return retryLater(
           new Refusal.Internal(
               "The replica set for shard %s has no active replica".formatted(id.shard())));
     }
     failedElsewhere = Optional.empty();
-    return go(LeaderQueue.of(order));
+    return tryLeader(LeaderQueue.of(order));
   }
 
-  private CompletionStage<UpdateResult> go(LeaderQueue leaders) {
-    if (handover.filter(this::isOver).isPresent()) {
+  private CompletionStage<UpdateResult> tryLeader(LeaderQueue leaders) {
+    if (handover.filter(this::hasExpired).isPresent()) {
       return refuse(new Refusal.ShardUnavailable("the write came too late"));
     }
     var leader = leaders.first();
     if (leader.equals(dependencies.sets().self())) {
-      return here(leaders);
+      return leadLocally(leaders);
     }
     if (hops == 0 && hasMovedAway()) {
       return refuse(
           new Refusal.ShardUnavailable("the replica of shard " + id.shard() + " has moved away"));
     }
     if (hops == 0) {
-      return later( // one of the peers is about to apply the latest catalog change
+      return retryLater( // one of the peers is about to apply the latest catalog change
           new Refusal.Internal("the peers do not agree on who leads shard " + id.shard()));
     }
     var next = handover.or(() -> leaders.hasNext() ? Optional.of(handover()) : Optional.empty());
     return dependencies
         .others()
         .write(leader, id, write, options, hops - 1, next, LONGEST_UPDATE)
-        .exceptionallyCompose(failure -> lost(leaders, next, Failures.cause(failure)));
+        .exceptionallyCompose(failure -> onRemoteError(leaders, next, Failures.cause(failure)));
   }
 
   /** Tries to lead the write on the local replica. */
-  private CompletionStage<UpdateResult> here(LeaderQueue leaders) {
+  private CompletionStage<UpdateResult> leadLocally(LeaderQueue leaders) {
     var local = dependencies.here().apply(id);
-    if (local.filter(ReplicaHandle::leads).isPresent() && mayLead()) {
+    // A replica learns after the catalog that it is Dead, and would check conditions on stale
+    // points.
+    if (local.filter(ReplicaHandle::leads).isPresent()
+        && stateOf(leaders.first()) == LeaderState.ACTIVE) {
       return dependencies
           .lead()
           .write(id, local.get(), write.draft(), options, new Beginning())
-          .exceptionallyCompose(failure -> outdated(leaders, Failures.cause(failure)));
+          .exceptionallyCompose(
+              failure -> {
+                var error = Failures.cause(failure);
+                return perform(decide(Failure.ofLocal(error), leaders), leaders, error);
+              });
     }
     var damage = local.flatMap(ReplicaHandle::damage);
-    if (leaders.hasNext()) {
-      return go(damage.isEmpty() ? leaders.defer() : leaders.skip());
+    var action =
+        decide(damage.isEmpty() ? Failure.LOCAL_NOT_READY : Failure.LOCAL_DAMAGED, leaders);
+    if (action == Action.FAIL && write instanceof ShardWrite.Schema) {
+      // A damaged replica must not block changes to the collection's schema.
+      return CompletableFuture.completedFuture(new UpdateResult(0L, UpdateResult.Status.COMPLETED));
     }
-    // Do not retry failed peers while waiting for the local replica.
-    return failedElsewhere
-        .filter(_ -> mayLead())
-        .map(why -> later(why, () -> go(leaders)))
-        .orElseGet(() -> notHere(damage));
+    var error =
+        damage
+            .<Refusal>map(why -> new Refusal.Internal("Failed to Update Points,  " + why))
+            .orElseGet(
+                () ->
+                    new Refusal.ShardUnavailable("the replica of shard " + id.shard() + " starts"));
+    return perform(action, leaders, new RefusedException(error));
+  }
+
+  /** Handles an error or a missing response from the peer that the write was forwarded to. */
+  private CompletionStage<UpdateResult> onRemoteError(
+      LeaderQueue leaders, Optional<Handover> deadline, Throwable error) {
+    var action = decide(Failure.ofRemote(error), leaders);
+    if (action == Action.SKIP && error instanceof RefusedException rejected) {
+      failedElsewhere = Optional.of(rejected.refusal());
+    }
+    return (action == Action.SKIP || action == Action.DEFER) && deadline.isPresent()
+        ? awaitExpiry(deadline.get()).thenCompose(_ -> perform(action, leaders, error))
+        : perform(action, leaders, error);
+  }
+
+  private Action decide(Failure failure, LeaderQueue leaders) {
+    return WriteRetryRules.decide(
+        failure,
+        leaders.hasNext(),
+        options.ordering(),
+        stateOf(leaders.first()),
+        failedElsewhere.isPresent());
+  }
+
+  private CompletionStage<UpdateResult> perform(
+      Action action, LeaderQueue leaders, Throwable error) {
+    return switch (action) {
+      case DEFER -> tryLeader(leaders.defer());
+      case SKIP -> tryLeader(leaders.skip());
+      case AWAIT_LOCAL -> retryLater(failedElsewhere.orElseThrow(), () -> tryLeader(leaders));
+      case RESTART -> retryLater(((RefusedException) error).refusal());
+      case FORWARD_AS_MEDIUM -> {
+        var medium = new WriteOptions(options.await(), Ordering.MEDIUM, options.timeout());
+        yield new WritePath(id, dependencies, write, medium, hops, handover).go();
+      }
+      case DEACTIVATE_LEADER -> {
+        dependencies.deactivation().deactivate(id, List.of(leaders.first()));
+        yield refuse(
+            new Refusal.Internal(
+                "Failed to apply update with %s ordering via leader peer %s: %s"
+                    .formatted(
+                        options.ordering() == Ordering.MEDIUM ? "Medium" : "Strong",
+                        leaders.first(),
+                        error instanceof RefusedException e
+                            ? e.refusal().text()
+                            : error.getMessage())));
+      }
+      case FAIL -> CompletableFuture.failedFuture(error);
+    };
+  }
+
+  private LeaderState stateOf(PeerId peer) {
+    var state = dependencies.sets().of(id).states().get(peer);
+    if (state == null) {
+      return LeaderState.REMOVED;
+    }
+    return state.isUpdateTruth() ? LeaderState.ACTIVE : LeaderState.INACTIVE;
   }
 
   /**
@@ -148,17 +219,8 @@ final class WritePath {
    * failed.
    */
   private boolean hasMovedAway() {
-    var sets = dependencies.sets();
-    return !sets.of(id).states().containsKey(sets.self())
+    return stateOf(dependencies.sets().self()) == LeaderState.REMOVED
         && (options.ordering() == Ordering.WEAK || hasWaited(LONGEST_NEWS));
-  }
-
-  /**
-   * Checks the catalog, because a replica learns slightly later that it is Dead and would evaluate
-   * conditions on stale points.
-   */
-  private boolean mayLead() {
-    return !hasRetired(dependencies.sets().self());
   }
 
   private boolean hasWaited(Duration time) {
@@ -174,29 +236,9 @@ final class WritePath {
 
     @Override
     public boolean getAsBoolean() {
-      begun |= handover.filter(WritePath.this::isOver).isEmpty();
+      begun |= handover.filter(WritePath.this::hasExpired).isEmpty();
       return begun && dependencies.gate().admits(id, write);
     }
-  }
-
-  /** Handles the case that this peer should lead the write but its replica cannot. */
-  private CompletionStage<UpdateResult> notHere(Optional<String> damage) {
-    var sets = dependencies.sets();
-    var state = sets.of(id).states().get(sets.self());
-    if (options.ordering() == Ordering.STRONG && state != null && !state.isUpdateTruth()) {
-      // All strong writes pass through this peer, so the next leader receives them in one order.
-      var handed = new WriteOptions(options.await(), Ordering.MEDIUM, options.timeout());
-      return new WritePath(id, dependencies, write, handed, hops, handover).go();
-    }
-    if (damage.isEmpty()) {
-      return later(new Refusal.ShardUnavailable("the replica of shard " + id.shard() + " starts"));
-    }
-    return switch (write) {
-      case ShardWrite.Points _, ShardWrite.Moved _ ->
-          refuse(new Refusal.Internal("Failed to Update Points,  " + damage.get()));
-      case ShardWrite.Schema _ ->
-          CompletableFuture.completedFuture(new UpdateResult(0L, UpdateResult.Status.COMPLETED));
-    };
   }
 
   private Handover handover() {
@@ -205,92 +247,31 @@ final class WritePath {
         dependencies.peers().now().plus(LONGEST_HANDOVER).toEpochMilli());
   }
 
-  private boolean isOver(Handover of) {
+  private boolean hasExpired(Handover of) {
     return dependencies.peers().hasPassed(Instant.ofEpochMilli(of.endMillis()), of.giver());
   }
 
   /** Completes once the forwarding deadline has passed, so the peer cannot start the write late. */
-  private CompletionStage<Void> over(Handover of) {
-    return isOver(of)
+  private CompletionStage<Void> awaitExpiry(Handover of) {
+    return hasExpired(of)
         ? CompletableFuture.completedFuture(null)
-        : dependencies.scheduler().pause(POLL).thenCompose(_ -> over(of));
+        : dependencies.scheduler().pause(RETRY_DELAY).thenCompose(_ -> awaitExpiry(of));
   }
 
-  /** Tries the next leader if the local replica turns out to be deactivated or moved. */
-  private CompletionStage<UpdateResult> outdated(LeaderQueue leaders, Throwable why) {
-    if (!NotServedException.isOne(why)) {
-      return CompletableFuture.failedFuture(why);
-    }
-    return leaders.hasNext() ? go(leaders.defer()) : again(why);
+  private CompletionStage<UpdateResult> retryLater(Refusal orElse) {
+    return retryLater(orElse, this::go);
   }
 
-  private CompletionStage<UpdateResult> again(Throwable why) {
-    return why instanceof RefusedException refused
-        ? later(refused.refusal())
-        : CompletableFuture.failedFuture(why);
-  }
-
-  /** Returns true if, according to the catalog, the peer's replica cannot lead writes. */
-  private boolean hasRetired(PeerId leader) {
-    var state = dependencies.sets().of(id).states().get(leader);
-    return state == null || !state.isUpdateTruth();
-  }
-
-  /** Handles an error or a missing response from the peer that the write was forwarded to. */
-  private CompletionStage<UpdateResult> lost(
-      LeaderQueue leaders, Optional<Handover> given, Throwable why) {
-    // An overloaded leader is healthy, and another leader would replicate the write to it anyway.
-    if (why instanceof PointsMovedException
-        || (why instanceof RefusedException busy && busy.refusal() instanceof Refusal.Overloaded)) {
-      return CompletableFuture.failedFuture(why);
-    }
-    boolean mayPass =
-        !(why instanceof RefusedException refused)
-            || refused.refusal().isTransient()
-            || refused.refusal() instanceof Refusal.Precondition;
-    if (!mayPass) {
-      return CompletableFuture.failedFuture(why);
-    }
-    if (leaders.hasNext()) {
-      if (why instanceof RefusedException refused && !NotServedException.isOne(why)) {
-        failedElsewhere = Optional.of(refused.refusal());
-      }
-      return given
-          .map(this::over)
-          .orElse(CompletableFuture.completedFuture(null))
-          .thenCompose(_ -> go(NotServedException.isOne(why) ? leaders.defer() : leaders.skip()));
-    }
-    if (NotServedException.isOne(why)
-        && (options.ordering() == Ordering.WEAK || hasRetired(leaders.first()))) {
-      return again(why);
-    }
-    var text = why instanceof RefusedException e ? e.refusal().text() : why.getMessage();
-    return switch (options.ordering()) {
-      case WEAK -> CompletableFuture.failedFuture(why);
-      case MEDIUM, STRONG -> {
-        dependencies.deactivation().deactivate(id, List.of(leaders.first()));
-        yield refuse(
-            new Refusal.Internal(
-                "Failed to apply update with %s ordering via leader peer %s: %s"
-                    .formatted(
-                        options.ordering() == Ordering.MEDIUM ? "Medium" : "Strong",
-                        leaders.first(),
-                        text)));
-      }
-    };
-  }
-
-  private CompletionStage<UpdateResult> later(Refusal orElse) {
-    return later(orElse, this::go);
-  }
-
-  private CompletionStage<UpdateResult> later(
+  /**
+   * Runs {@code attempt} after a pause, or fails with {@code orElse} once the wait has timed out.
+   */
+  private CompletionStage<UpdateResult> retryLater(
       Refusal orElse, Supplier<CompletionStage<UpdateResult>> attempt) {
     var timeout = Objects.requireNonNullElse(options.timeout(), LONGEST_WAIT);
     if (hasWaited(LONGEST_WAIT) || hasWaited(timeout)) {
       return refuse(orElse);
     }
-    return dependencies.scheduler().pause(POLL).thenCompose(_ -> attempt.get());
+    return dependencies.scheduler().pause(RETRY_DELAY).thenCompose(_ -> attempt.get());
   }
 
   private static CompletionStage<UpdateResult> refuse(Refusal why) {
