@@ -6,5 +6,6 @@
   <logger name="io.microraft" level="OFF"/>
   <logger name="io.sampo.cluster.consensus" level="OFF"/>
   <logger name="io.sampo.shard.replication.Deactivation" level="OFF"/>
+  <logger name="io.sampo.transfer.actor" level="OFF"/>
   <root level="WARN"><appender-ref ref="console"/></root>
 </configuration>

@@ -1,9 +1,10 @@
 package io.sampo.cluster.resharding;
 
 import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
@@ -20,7 +21,7 @@ public final class ReshardingActor {
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  var mailbox = new Mailbox(context.getSelf(), timers);
+                  var mailbox = new Mailbox(context, timers);
                   var driver = new ReshardingDriver(entry, port, mailbox);
                   return Behaviors.receiveMessage(
                       event -> {
@@ -30,16 +31,22 @@ public final class ReshardingActor {
                 }));
   }
 
-  private record Mailbox(ActorRef<ReshardingEvent> self, TimerScheduler<ReshardingEvent> timers)
+  private record Mailbox(
+      ActorContext<ReshardingEvent> context, TimerScheduler<ReshardingEvent> timers)
       implements ReshardingDriver.Owner {
     @Override
     public void tell(ReshardingEvent event) {
-      self.tell(event);
+      context.getSelf().tell(event);
     }
 
     @Override
     public void tellAfter(Duration delay, ReshardingEvent event) {
       timers.startSingleTimer(event, delay);
+    }
+
+    @Override
+    public void spawn(TransferActor transfer) {
+      context.spawnAnonymous(transfer.behavior());
     }
   }
 }

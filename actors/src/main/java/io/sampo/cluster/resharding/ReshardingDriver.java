@@ -4,6 +4,7 @@ import io.sampo.cluster.catalog.CatalogCommand;
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.catalog.ReshardingStage;
 import io.sampo.storage.shard.Failures;
+import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ public final class ReshardingDriver {
 
     /** Enqueues the event after a delay. Called on the owner's thread. */
     void tellAfter(Duration delay, ReshardingEvent event);
+
+    /** Runs the transfer as a child, which stops with the owner. Called on the owner's thread. */
+    void spawn(TransferActor transfer);
   }
 
   private final ReshardingPort port;
@@ -52,6 +56,7 @@ public final class ReshardingDriver {
     long current = division.change().since();
     switch (event) {
       case ReshardingEvent.CatalogUpdated(var next) -> follow(next);
+      case ReshardingEvent.TransferRequested(var transfer) -> owner.spawn(transfer);
       case ReshardingEvent.StageFailed(var stage, var cause) when stage == current -> failed(cause);
       case ReshardingEvent.RetryDue(var stage) when stage == current -> work();
       case ReshardingEvent.StageFailed _, ReshardingEvent.RetryDue _ -> {}
@@ -81,7 +86,13 @@ public final class ReshardingDriver {
     if (loggedFailure == null) {
       LOG.info("resharding of {}: {}", entry.name(), division.change().stage().label());
     }
-    watch(new ReshardingWork(entry, division, port).go());
+    watch(
+        new ReshardingWork(
+                entry,
+                division,
+                port,
+                transfer -> owner.tell(new ReshardingEvent.TransferRequested(transfer)))
+            .go());
   }
 
   private void workAfter(Duration pause) {

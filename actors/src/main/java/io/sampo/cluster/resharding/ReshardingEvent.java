@@ -1,6 +1,7 @@
 package io.sampo.cluster.resharding;
 
 import io.sampo.cluster.catalog.CollectionEntry;
+import io.sampo.transfer.actor.TransferActor;
 
 /**
  * Input of a {@link ReshardingDriver}. A {@code stageIndex} is the catalog index at which a stage
@@ -12,6 +13,9 @@ public sealed interface ReshardingEvent {
 
   /** The work of a stage failed. */
   record StageFailed(long stageIndex, Throwable cause) implements ReshardingEvent {}
+
+  /** The work of a stage needs this transfer to be spawned as a child actor. */
+  record TransferRequested(TransferActor transfer) implements ReshardingEvent {}
 
   /** The backoff before the next attempt of a stage has elapsed. */
   record RetryDue(long stageIndex) implements ReshardingEvent {}

@@ -8,6 +8,9 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Refusal;
 import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.actor.ReshardingStreamRecordsActor;
+import io.sampo.transfer.actor.TransferActor;
+import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -35,12 +39,18 @@ final class ReshardingWork {
   private final CollectionEntry entry;
   private final Division division;
   private final ReshardingPort port;
+  private final Consumer<TransferActor> spawner;
   private final Map<ShardId, PeerId> sources = new ConcurrentHashMap<>();
 
-  ReshardingWork(CollectionEntry entry, Division division, ReshardingPort port) {
+  ReshardingWork(
+      CollectionEntry entry,
+      Division division,
+      ReshardingPort port,
+      Consumer<TransferActor> spawner) {
     this.entry = entry;
     this.division = division;
     this.port = port;
+    this.spawner = spawner;
   }
 
   /** Does it. */
@@ -106,7 +116,17 @@ final class ReshardingWork {
   }
 
   private CompletionStage<Void> give(ShardId giver) {
-    return port.give(source(giver), entry.replica(giver), division.change().number());
+    var source = source(giver);
+    var transfer =
+        new ReshardingStreamRecordsActor(
+            entry.name(),
+            giver,
+            source,
+            () ->
+                port.give(source, entry.replica(giver), division.change().number())
+                    .thenApply(_ -> StepResult.DONE));
+    spawner.accept(transfer);
+    return transfer.result();
   }
 
   /** A point that the source no longer has may still show where a deletion of it is under way. */

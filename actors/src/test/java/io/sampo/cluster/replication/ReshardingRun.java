@@ -3,12 +3,16 @@ package io.sampo.cluster.replication;
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.resharding.ReshardingDriver;
 import io.sampo.cluster.resharding.ReshardingEvent;
+import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** In the place of the actor of a resharding: owns the real driver. */
 final class ReshardingRun implements ReshardingDriver.Owner {
   private final VirtualProcess process;
   private final ReshardingDriver driver;
+  private final List<TransferRun> transfers = new ArrayList<>();
   private CollectionEntry entry;
   private boolean stopped;
 
@@ -27,6 +31,13 @@ final class ReshardingRun implements ReshardingDriver.Owner {
 
   void stop() {
     stopped = true;
+    transfers.forEach(TransferRun::stop);
+  }
+
+  @Override
+  public void spawn(TransferActor transfer) {
+    transfers.removeIf(TransferRun::isStopped);
+    transfers.add(new TransferRun(transfer, process));
   }
 
   @Override

@@ -19,6 +19,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.actor.TransferActor;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,10 +120,26 @@ class ReshardingWorkTest {
             state, new StartResharding(LIFE, new UUID(1, 2), up, null, List.of(new PeerId(1))));
   }
 
+  private static void runInline(TransferActor transfer) {
+    transfer.start(
+        new TransferActor.Mailbox() {
+          @Override
+          public void tell(TransferActor.Command command) {
+            transfer.receive(command, this);
+          }
+
+          @Override
+          public void tellLater(Duration delay, TransferActor.Command command) {
+            throw new AssertionError("a resharding transfer must not retry");
+          }
+        });
+  }
+
   private List<String> work() {
     peers.asked.clear();
     var entry = SpreadCollections.entry(state);
-    new ReshardingWork(entry, Division.of(entry).orElseThrow(), peers)
+    new ReshardingWork(
+            entry, Division.of(entry).orElseThrow(), peers, ReshardingWorkTest::runInline)
         .go()
         .toCompletableFuture()
         .join();
