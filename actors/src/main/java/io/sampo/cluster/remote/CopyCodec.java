@@ -93,7 +93,7 @@ final class CopyCodec {
 
   private static void checkVersion(byte version) {
     if (version != VERSION) {
-      throw new IllegalArgumentException("a message of version " + version + " is not known");
+      throw new IllegalArgumentException("unknown replication message version " + version);
     }
   }
 

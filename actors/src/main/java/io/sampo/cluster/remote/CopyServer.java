@@ -122,7 +122,7 @@ public final class CopyServer {
           CompletableFuture.failedFuture(
               new OutdatedException(
                   new Refusal.ShardUnavailable(
-                      "the replica of shard %s on peer %s is not to take writes"
+                      "the replica of shard %s on peer %s is not allowed to lead writes"
                           .formatted(batch.replica().shard(), batch.leader()))));
       return batch.operations().stream().map(_ -> new Progress(refused, refused)).toList();
     }

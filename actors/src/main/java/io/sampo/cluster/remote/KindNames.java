@@ -169,7 +169,7 @@ final class KindNames {
   static String of(Class<?> kind) {
     var name = NAMES.get(kind);
     if (name == null) {
-      throw new IllegalStateException(kind + " has no name to travel by");
+      throw new IllegalStateException(kind + " has no wire name");
     }
     return name;
   }

@@ -170,7 +170,7 @@ public final class PeerReplicas implements RemoteReplicas, PeerQuestions {
       return CompletableFuture.failedFuture(
           new RefusedException(
               new Refusal.BadRequest(
-                  "this takes more than %d bytes for one shard"
+                  "the request for one shard exceeds %d bytes"
                       .formatted(PeerNetwork.LARGEST_BYTES))));
     }
     return reach(peer, at -> network.ask(at, Service.SHARD, body, limit.plus(TRAVEL)));

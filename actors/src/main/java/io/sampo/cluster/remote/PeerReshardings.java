@@ -92,8 +92,7 @@ public final class PeerReshardings implements ReshardingPort {
             .findFirst();
     if (leader.isEmpty()) {
       return CompletableFuture.failedFuture(
-          new RefusedException(
-              new Refusal.ShardUnavailable("no peer lives that has shard " + shard)));
+          new RefusedException(new Refusal.ShardUnavailable("no live peer has shard " + shard)));
     }
     var made = new ArrayList<CompletableFuture<?>>();
     entry
@@ -123,7 +122,7 @@ public final class PeerReshardings implements ReshardingPort {
               if (answer == StepResult.WAL_TRUNCATED) {
                 throw new RefusedException(
                     new Refusal.ShardUnavailable(
-                        "the log of peer " + from + " does not reach back far enough"));
+                        "the WAL of peer " + from + " does not reach back far enough"));
               }
             });
   }

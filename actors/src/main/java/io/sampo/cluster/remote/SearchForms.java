@@ -85,7 +85,7 @@ final class SearchForms {
       var in = ByteBuffer.wrap(bytes);
       return in.get() == QUESTION ? question(in) : hits(in);
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("a search between peers ends too soon", e);
+      throw new IllegalArgumentException("truncated search message", e);
     }
   }
 

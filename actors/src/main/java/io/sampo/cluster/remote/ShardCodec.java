@@ -102,7 +102,7 @@ final class ShardCodec {
     try {
       return CBOR.writerFor(as).writeValueAsBytes(value);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("no form of " + value.getClass(), e);
+      throw new IllegalStateException("cannot encode " + value.getClass(), e);
     }
   }
 
@@ -110,7 +110,7 @@ final class ShardCodec {
     try {
       return CBOR.readValue(bytes, as);
     } catch (IOException e) {
-      throw new UncheckedIOException("a message about a shard cannot be read", e);
+      throw new UncheckedIOException("cannot decode a shard message", e);
     }
   }
 }

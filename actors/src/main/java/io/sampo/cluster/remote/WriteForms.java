@@ -100,7 +100,7 @@ final class WriteForms {
         default -> updated(in);
       };
     } catch (BufferUnderflowException | IndexOutOfBoundsException | OperationFormatException e) {
-      throw new IllegalArgumentException("a write between peers cannot be read", e);
+      throw new IllegalArgumentException("cannot decode a write message", e);
     }
   }
 
@@ -163,7 +163,7 @@ final class WriteForms {
     if (operation instanceof UpdateOperation.MergePoints(var points) && ring != null) {
       return new ShardWrite.Moved(ring, points);
     }
-    throw new IllegalArgumentException("a write between peers that is no upsert");
+    throw new IllegalArgumentException("unexpected operation in a write message");
   }
 
   private static byte[] updated(UpdateResult result) {
