@@ -37,7 +37,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Who may know whom. */
+/** Enforces the allowed dependencies between modules and packages. */
 class ArchitectureTest {
   private static final String[] PURE = {
     "io.sampo..model..", "io.sampo..core..", "io.sampo..port..", "io.sampo..placement.."
@@ -130,7 +130,8 @@ class ArchitectureTest {
                     "io.sampo..model..",
                     "io.sampo..core..",
                     "io.sampo.storage.schema..",
-                    // The engine's interface: a replica decides about views and holds none itself.
+                    // The storage engine's API: replica logic makes decisions about views but holds
+                    // none.
                     "io.sampo.storage.shard")
                 .or(primitivesAndArrays()))
         .check(all);
@@ -183,7 +184,7 @@ class ArchitectureTest {
   @Test
   void timeOfDayAndChanceComeThroughPorts() {
     noClasses()
-        // The journal plug-in is made by the actor library, which hands it no ports.
+        // Pekko instantiates the journal plugin, so ports cannot be injected into it.
         .that(not(resideInAnyPackage("io.sampo.node..", "io.sampo.storage.journal")))
         .should(
             callMethodWhere(
@@ -202,7 +203,9 @@ class ArchitectureTest {
         .check(all);
   }
 
-  /** One of them that reaches a kernel makes all kernels of the process slower, for good. */
+  /**
+   * A single heap segment passed to a SIMD kernel permanently slows down all kernels in the JVM.
+   */
   @Test
   void noMemorySegmentLiesOnTheHeap() {
     noClasses()
@@ -242,7 +245,7 @@ class ArchitectureTest {
         .check(all);
   }
 
-  /** Whoever records is handed an object or an interface of its own module. */
+  /** Code that records a metric does so through an object or interface of its own module. */
   @Test
   void instrumentsAreHeldByFewClasses() {
     noClasses()

@@ -21,8 +21,8 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 
 /**
- * A switch over a sealed type or an enum of ours names every case: a {@code default} would hide the
- * case that is added next.
+ * Checks that switches over our sealed types and enums list every case, because a {@code default}
+ * would hide a case added later.
  */
 class ExhaustiveSwitchTest {
   @Test

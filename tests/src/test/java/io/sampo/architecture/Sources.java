@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The sources of this project, as files. */
+/** Lists and reads the source files of this project. */
 final class Sources {
   private static final List<String> MODULES =
       List.of("storage", "shard-actors", "transfer-fsm", "actors", "http", "grpc", "node", "tests");
 
   private Sources() {}
 
-  /** The folder of the whole project. */
+  /** Returns the project's root directory. */
   static Path root() {
     var folder = Path.of("").toAbsolutePath();
     while (!Files.isRegularFile(folder.resolve("bin/sampo"))) {
@@ -26,14 +26,14 @@ final class Sources {
     return folder;
   }
 
-  /** All Java files of the product. */
+  /** Returns the Java files under {@code src/main} of all modules. */
   static List<Path> ofProduct() {
     return MODULES.stream()
         .flatMap(module -> java(root().resolve(module).resolve("src/main")))
         .toList();
   }
 
-  /** All Java files, of tests too. */
+  /** Returns all Java files, including tests. */
   static List<Path> all() {
     return MODULES.stream().flatMap(module -> java(root().resolve(module).resolve("src"))).toList();
   }
@@ -42,7 +42,7 @@ final class Sources {
     return files(folder).stream().filter(file -> file.toString().endsWith(".java"));
   }
 
-  /** All files below a folder; none if there is no such folder. */
+  /** Returns all files under a directory, or an empty list if it does not exist. */
   static List<Path> files(Path folder) {
     if (!Files.isDirectory(folder)) {
       return List.of();

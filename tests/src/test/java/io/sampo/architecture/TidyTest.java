@@ -11,11 +11,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Sources are tidy. */
+/**
+ * Checks source conventions: package comments, justified suppressions, no unused types and no
+ * silently skipped tests.
+ */
 class TidyTest {
   private static final Pattern WORD = Pattern.compile("\\w+");
 
-  /** Endings of files that may name a type: sources, configuration, service files, scripts. */
+  /**
+   * Extensions of files that can reference a type: sources, configuration, service files and
+   * scripts.
+   */
   private static final Set<String> USES =
       Set.of("java", "conf", "Configurator", "distribution", "sampo", "jvm", "pod");
 
@@ -47,7 +53,7 @@ class TidyTest {
                         line -> LEFT_TO_DO.matcher(line).find() && !ISSUE.matcher(line).find()));
   }
 
-  /** Of documents that a reader does not have. */
+  /** Comments must not cite sections of documents that the reader does not have. */
   @Test
   void commentsSayFactsInsteadOfCitingSections() {
     assertThat(Sources.all())
@@ -59,7 +65,7 @@ class TidyTest {
                     .doesNotContainPattern(SECTION));
   }
 
-  /** The reason stands behind it or in the line above. */
+  /** The reason must be on the same line as the suppression or on the line above. */
   @Test
   void whatSilencesAWarningSaysWhy() {
     for (var file : Sources.all()) {

@@ -1,6 +1,6 @@
 /**
- * Rules the build keeps: layers, what may be used where, tidy sources. Knows names of packages, and
- * must not know what the code does.
+ * Architecture tests: layering, allowed dependencies and source conventions. Knows package names,
+ * and must not know what the code does.
  */
 @NullMarked
 package io.sampo.architecture;

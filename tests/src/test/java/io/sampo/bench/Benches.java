@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * start}, {@code container} and {@code consensus} need no data.
  */
 public final class Benches {
-  /** A measurement over a data set, with a new folder for the server. */
+  /** A benchmark that runs on a data set, with a fresh directory for the server. */
   private interface Bench {
     void run(DataSet data, Path folder) throws IOException;
   }

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What replicas cost, and what their loss costs: {@code ./dev bench cluster --data DIR [PART …]}.
- * Three peers with two replicas of each of three shards, beside one peer with three shards in the
- * same run.
+ * Measures the cost of replication and of losing a replica: {@code ./dev bench cluster --data DIR
+ * [PART …]}. Compares three peers (three shards, two replicas each) with one peer (three shards) in
+ * the same run.
  */
 final class ClusterBench {
   static final int SHARDS = 3;
@@ -39,7 +39,7 @@ final class ClusterBench {
     this.folder = folder;
   }
 
-  /** Runs all parts, or those that are named. */
+  /** Runs the named parts, or all parts if none is named. */
   static void run(DataSet data, Path folder, List<String> names) throws IOException {
     var bench = new ClusterBench(data, folder);
     Map<String, Part> parts =
@@ -54,7 +54,7 @@ final class ClusterBench {
     }
   }
 
-  /** Peers that agree. */
+  /** Starts a cluster and waits until its peers agree. */
   private LocalCluster cluster(int peers, String fsync) throws IOException {
     var cluster =
         LocalCluster.direct(Files.createDirectory(folder.resolve("cluster-" + folders++)), peers);
@@ -111,7 +111,7 @@ final class ClusterBench {
     }
   }
 
-  /** The processes of all peers. */
+  /** Returns a CPU meter for each peer's process. */
   static List<ServerCpu> cpu(LocalCluster cluster) {
     var all = new ArrayList<ServerCpu>();
     for (Peer peer : cluster.peers()) {

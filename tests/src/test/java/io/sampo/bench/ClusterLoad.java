@@ -14,14 +14,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Two readers, and a writer of 150 points a second, over gRPC. */
+/** Background gRPC load: two readers, and one writer at 150 points per second. */
 final class ClusterLoad implements AutoCloseable {
   private static final int BATCH = 15;
   private static final Duration BETWEEN_WRITES = Duration.ofMillis(100);
   private static final Duration BETWEEN_READS = Duration.ofMillis(20);
   private static final double[] NO_SCORES = {};
 
-  /** No answer may be slower. */
+  /** Maximum acceptable latency of a request. */
   private static final Duration LONGEST = Duration.ofMillis(500);
 
   private final SpreadCollection collection;
@@ -34,10 +34,10 @@ final class ClusterLoad implements AutoCloseable {
   private volatile boolean stopped;
 
   /**
-   * What the clients met; times in nanoseconds.
+   * Client-side counts and latencies; times in nanoseconds.
    *
-   * @param mostWrites no more than one of a hundred writes took longer
-   * @param mostReads the same of reads
+   * @param mostWrites p99 write latency
+   * @param mostReads p99 read latency
    */
   record Result(
       int writes,
@@ -69,7 +69,7 @@ final class ClusterLoad implements AutoCloseable {
     }
   }
 
-  /** What readers do. */
+  /** The search request that readers send. */
   interface Search {
     void ask(GrpcDoor door, String collection, float[] vector) throws IOException;
   }
@@ -79,7 +79,7 @@ final class ClusterLoad implements AutoCloseable {
     this.data = data;
   }
 
-  /** Clients of these peers begin; readers search exactly. */
+  /** Starts clients against these peers; the readers run exact searches. */
   static ClusterLoad start(SpreadCollection collection, DataSet data, List<Peer> peers) {
     return start(collection, data, peers, ClusterLoad::searchExactly);
   }
@@ -91,7 +91,7 @@ final class ClusterLoad implements AutoCloseable {
         new Question("", Metric.COSINE, vector, Optional.empty(), NO_SCORES));
   }
 
-  /** The same with other searches. */
+  /** Starts clients against these peers; the readers run the given search. */
   static ClusterLoad start(
       SpreadCollection collection, DataSet data, List<Peer> peers, Search search) {
     var load = new ClusterLoad(collection, data);
@@ -136,7 +136,7 @@ final class ClusterLoad implements AutoCloseable {
     }
   }
 
-  /** Lets them finish what they do. */
+  /** Stops the clients after their current requests and returns the results. */
   Result end() {
     close();
     return new Result(

@@ -9,14 +9,14 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * How long searches take over three shards on three peers beside three shards on one, asked in
- * turns; then with one of the three dead.
+ * Compares search latency over three shards on three peers with three shards on one peer,
+ * alternating between the two; then measures again with one of the three peers down.
  */
 record ClusterSearch(DataSet data, LocalCluster one, LocalCluster three) {
   private static final int POINTS = 30_000;
   private static final int FIRST = 1_500;
 
-  /** After so many the compilers of all peers are nearly idle. */
+  /** Warm-up searches, after which the JIT compilers of all peers are nearly idle. */
   private static final int WARM_UP = 12_000;
 
   private static final int COUNTED = 1_500;

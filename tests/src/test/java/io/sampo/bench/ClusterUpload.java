@@ -7,24 +7,25 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What uploads cost all peers together; the compilers have less to do in each. Each goes to a
- * collection of its own, which is removed again: the memory of its files is used by the next one,
- * and is not touched for the first time, which costs a guest of a virtual machine more than to
- * write it.
+ * Measures the total CPU cost of uploads over all peers, in several passes as the JIT warms up.
+ * Each pass uses its own collection and deletes it, so the next pass reuses its page cache memory:
+ * in a VM guest, the first touch of a page costs more than writing it.
  */
 record ClusterUpload(LocalCluster cluster, DataSet data, int copies) {
   private static final int POINTS = 100_000;
   private static final int PASSES = 8;
   private static final int PER = 100_000;
 
-  /** Longer than the interval between flushes, so that what was uploaded is written and counted. */
+  /**
+   * Wait after an upload. Exceeds the flush interval, so that the flush is included in the cost.
+   */
   private static final Duration SETTLE = Duration.ofSeconds(8);
 
   /**
-   * CPU-seconds for 100,000 points.
+   * CPU-seconds per 100,000 points.
    *
-   * @param all of the processes while it went on
-   * @param idle what they take in such a time with nothing to do
+   * @param all CPU time of all processes during the upload
+   * @param idle CPU time of the idle processes over the same duration
    */
   record Cost(double all, double idle) {
     double own() {
@@ -32,7 +33,7 @@ record ClusterUpload(LocalCluster cluster, DataSet data, int copies) {
     }
   }
 
-  /** Of each pass, the first of which the JVMs pay with their start. */
+  /** Returns the cost of each pass. The first includes JVM warm-up. */
   List<Cost> costs() {
     int points = Math.min(POINTS, data.size());
     return IntStream.range(0, PASSES).mapToObj(_ -> pass(points)).toList();

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * How fast several peers agree: {@code ./dev bench consensus [--rounds N] [PART …]}. Each line
- * shows median and worst beside the limit.
+ * Measures consensus latencies: {@code ./dev bench consensus [--rounds N] [PART …]}. Each output
+ * line shows the median, the worst case and the limit.
  */
 final class ConsensusBench {
   private static final int ROUNDS = 20;
@@ -31,14 +31,16 @@ final class ConsensusBench {
   private static final int CLIENTS = 8;
   private static final Duration IDLE = Duration.ofSeconds(60);
 
-  /** From when on a cluster is idle: what is rarely done is by then compiled, as it stays. */
+  /**
+   * Time after which a cluster is in its idle steady state, with even rarely run code JIT-compiled.
+   */
   private static final Duration SETTLED = Duration.ofMinutes(5);
 
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration QUIET = Duration.ofSeconds(2);
   private static final Duration WRITE_LIMIT = Duration.ofSeconds(10);
 
-  /** Longer than the silence after which a peer counts as lost. */
+  /** Wait that exceeds the failure detector's timeout. */
   private static final Duration KNOWN_DEAD = Duration.ofSeconds(4);
 
   private static final double NONE = Double.POSITIVE_INFINITY;
@@ -69,7 +71,7 @@ final class ConsensusBench {
     parts.put("restart", this::restart);
   }
 
-  /** Measures below a new folder, and prints. */
+  /** Runs the benchmark in a fresh directory and prints the results. */
   static void run(Path folder, List<String> arguments) throws IOException {
     int rounds = ROUNDS;
     var names = new ArrayList<String>();
@@ -159,14 +161,14 @@ final class ConsensusBench {
     took.print();
   }
 
-  /** A write at a survivor, repeated until it is acknowledged. */
+  /** Retries a metadata write on a surviving peer until it is acknowledged. */
   private static void write(LocalCluster cluster) {
     cluster.awaitTrue("a metadata write", LIMIT, () -> writes(cluster.running().getFirst()));
   }
 
   /**
-   * One fault at a time: every peer is back in the control cluster before the next, and stays in
-   * it; one that goes on after a pause takes a moment to notice that it was dropped.
+   * Waits until every peer has rejoined the control cluster and stays in it, so that faults do not
+   * overlap. A peer that resumes after a pause takes a moment to notice that it was removed.
    */
   private static void settle(LocalCluster cluster) {
     cluster.awaitAgreement(LIMIT);
@@ -204,7 +206,7 @@ final class ConsensusBench {
         settle(cluster);
         var dead = cluster.followers().get(round % 2);
         dead.kill();
-        // It was dead before, and the others know it.
+        // Wait until the other peers have detected the dead peer.
         TimeUnit.MILLISECONDS.sleep(KNOWN_DEAD.toMillis());
         var name = cluster.newName();
         var from = System.nanoTime();
@@ -232,7 +234,7 @@ final class ConsensusBench {
     elsewhere.print();
   }
 
-  /** The living peer that holds the only shard; empty if the dead one does. */
+  /** Returns the running peer that holds the only shard, or empty if the dead peer holds it. */
   private static Optional<Peer> holder(LocalCluster cluster, String name) {
     return cluster.running().stream()
         .filter(

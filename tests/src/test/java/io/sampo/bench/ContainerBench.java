@@ -26,9 +26,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Whether a container of 512 MiB and one processor takes a million small points, indexes and serves
- * them. The server is told of such a machine; no limit of the kernel is set, so what it could not
- * have given back is measured instead: memory that is no file's, and page tables.
+ * Checks that a container with 512 MiB and one CPU can store, index and serve a million small
+ * points. The server sees those limits, but the kernel does not enforce them, so the benchmark
+ * measures non-reclaimable memory instead: anonymous memory and page tables.
  */
 final class ContainerBench {
   private static final long LIMIT_MIB = 512;
@@ -75,7 +75,7 @@ final class ContainerBench {
         what, mostKilo.get() >> 10, LIMIT_MIB);
   }
 
-  /** A folder that looks to the launcher like a container's {@code /}. */
+  /** Creates a directory that the launcher treats as a container's {@code /}. */
   private static Path machine(Path folder) throws IOException {
     var root = folder.resolve("machine");
     var limit = root.resolve("sys/fs/cgroup/memory.max");

@@ -6,23 +6,23 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * What a query costs, by how much of what is nearest it finds.
+ * An engine's recall versus query time curve.
  *
- * @param points ascending by recall
+ * @param points in ascending order of recall
  */
 record Curve(double buildSeconds, List<Point> points) {
-  /** At which engines are compared. */
+  /** Recall levels at which engines are compared. */
   static final double[] RECALLS = {0.90, 0.95, 0.98, 0.99};
 
-  /** Recall and milliseconds at one width. */
+  /** Recall and query time in milliseconds at one search width (ef). */
   record Point(int width, double recall, double millis) {}
 
-  /** The point of a width, which must be there. */
+  /** Returns the point measured at this search width; throws if there is none. */
   Point at(int width) {
     return points.stream().filter(point -> point.width() == width).findFirst().orElseThrow();
   }
 
-  /** Between the two widths around that recall; NaN if it is not reached. */
+  /** Interpolates the query time at this recall; returns NaN if the recall is not reached. */
   double millisAt(double recall) {
     for (int i = 0; i < points.size(); i++) {
       if (points.get(i).recall() >= recall) {
@@ -38,7 +38,7 @@ record Curve(double buildSeconds, List<Point> points) {
     return Double.NaN;
   }
 
-  /** The nearest points of each query of a data set whose answers are known. */
+  /** Returns the ground-truth nearest neighbors of each query in the data set. */
   static int[][] truth(DataSet data, int limit) throws IOException {
     var known = data.known().orElseThrow(() -> new IOException("the data set has no answers"));
     var truth = new int[data.queries().rows()][limit];
@@ -50,7 +50,7 @@ record Curve(double buildSeconds, List<Point> points) {
     return truth;
   }
 
-  /** The share of the truth that was found. */
+  /** Returns the fraction of ground-truth neighbors that were found. */
   static double recall(int[][] found, int[][] truth) {
     int hits = 0;
     int all = 0;

@@ -5,7 +5,10 @@ import io.sampo.truth.DataSet;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** How much of a shard is sent again when its peers cannot hear each other for a while. */
+/**
+ * Measures how much of a shard is sent again after a temporary network partition during its
+ * transfer.
+ */
 final class CutTransfer {
   private static final Duration CUT = Duration.ofSeconds(10);
 
@@ -13,23 +16,28 @@ final class CutTransfer {
 
   static void run(DataSet data, Path folder) {
     try (var cluster = LocalCluster.cuttable(folder, 3)) {
-      // So slowly that the cut comes where it is meant to.
+      // Throttle the transfer so that the partition starts at the intended offset.
       cluster.peers().forEach(peer -> peer.set("cluster.p2p.max_transfer_mb_per_sec", "100"));
       cluster.peers().forEach(peer -> peer.heap(TransferBench.HEAP_MB));
       cluster.start();
       var collection = TransferBench.create(cluster, data);
       collection.store(data, data.size());
       var holder = TransferBench.holder(cluster, collection);
-      TransferBench.await(() -> TransferBench.isIndexed(holder, collection)); // both copies alike
+      // so that both copies are identical
+      TransferBench.await(() -> TransferBench.isIndexed(holder, collection));
       long whole = copied(cluster, collection, 1, Long.MAX_VALUE);
-      long withCut = copied(cluster, collection, 2, whole * 4 / 5); // a peer that has nothing yet
+      // a peer without any of the files
+      long withCut = copied(cluster, collection, 2, whole * 4 / 5);
       System.out.printf(
           "link cut for %d s at 80 %%: %,d MB arrived instead of %,d MB, %.1f %% more%n",
           CUT.toSeconds(), withCut / 1_000_000, whole / 1_000_000, 100.0 * withCut / whole - 100);
     }
   }
 
-  /** Bytes that arrive at a new replica, which goes again; the link is cut after so many. */
+  /**
+   * Creates a replica, drops it again and returns the bytes that it received. Cuts the link after
+   * {@code cutAfter} bytes.
+   */
   private static long copied(
       LocalCluster cluster, SpreadCollection collection, int places, long cutAfter) {
     var network = cluster.network();

@@ -13,8 +13,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What the disk takes, and how long a small write that is forced waits meanwhile: beside a large
- * file that is forced at its end, and beside one that reaches the disk in steps.
+ * Measures disk throughput and the latency of a small fsynced write next to a large file write,
+ * once with a single fsync at the end and once with incremental syncs.
  */
 final class DiskTurns {
   private static final int MEGABYTES = 500;
@@ -59,7 +59,7 @@ final class DiskTurns {
     Files.delete(file);
   }
 
-  /** Writes as a log does. */
+  /** Makes small fsynced writes, as a WAL does. */
   private static final class Small implements Runnable {
     private final Path file;
     private final List<Long> nanos = new ArrayList<>();

@@ -37,9 +37,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 
 /**
- * The points of {@code ./dev bench features}: some of a data set, spread over all of it, each with
- * a dense vector, a sparse one of its gloss, and its payload. The glosses that are left out serve
- * as sparse queries.
+ * The points for {@code ./dev bench features}: an evenly spread sample of a data set, each point
+ * with a dense vector, a sparse vector of its gloss, and its payload. Glosses outside the sample
+ * serve as sparse queries.
  */
 final class FeaturePoints {
   static final String COLLECTION = "words";
@@ -61,7 +61,7 @@ final class FeaturePoints {
   private final int[] rows;
   private final Bm25 bm25 = Bm25.of(Map.of());
 
-  /** Ten terms each. */
+  /** Sparse queries of ten terms each. */
   private final List<VectorValue.Sparse> queries = new ArrayList<>();
 
   FeaturePoints(DataSet data) {
@@ -89,12 +89,12 @@ final class FeaturePoints {
     return data.queries().row(i % data.queries().rows());
   }
 
-  /** A point's id. */
+  /** Returns the id of the {@code i}-th point, wrapping around. */
   int id(int i) {
     return rows[Math.floorMod(i, rows.length)];
   }
 
-  /** Loads them, and waits until their graph is built. */
+  /** Uploads the points and waits until their HNSW graph is built. */
   void load(QdrantClient client) throws ExecutionException, InterruptedException {
     client.createCollectionAsync(definition()).get();
     for (var index : INDEXES.entrySet()) {
@@ -147,7 +147,7 @@ final class FeaturePoints {
     return point.build();
   }
 
-  /** Writes them where {@code tests/bench/features.py} reads them. */
+  /** Writes the points to the files that {@code tests/bench/features.py} reads. */
   void write(Path folder) throws IOException {
     try (var vectors =
             FileChannel.open(

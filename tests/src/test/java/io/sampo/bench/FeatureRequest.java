@@ -38,8 +38,8 @@ import io.qdrant.client.grpc.Points.SumExpression;
 import java.util.List;
 
 /**
- * What {@code ./dev bench features} asks for, in the order in which it is printed. {@code
- * tests/bench/features.py} asks the reference's engine for the same, by the same names.
+ * The request types of {@code ./dev bench features}, in output order. {@code
+ * tests/bench/features.py} sends the same requests, under the same names, to Qdrant's engine.
  */
 enum FeatureRequest {
   SPARSE_TERMS(1.2) {
@@ -145,7 +145,7 @@ enum FeatureRequest {
     }
   };
 
-  /** Of 0.2 to 3 % of the glosses each. */
+  /** Words that each occur in 0.2 to 3 % of the glosses. */
   private static final List<String> WORDS =
       List.of(
           "person", "water", "large", "family", "act", "small", "used", "body", "state", "tree");
@@ -153,19 +153,19 @@ enum FeatureRequest {
   private static final int LIMIT = 10;
   private static final int FACETS = 45;
 
-  /** What a server of the reference took on a busy machine, in milliseconds of CPU time. */
+  /** CPU time of a Qdrant server for this request on a busy machine, in milliseconds. */
   final double reference;
 
   FeatureRequest(double reference) {
     this.reference = reference;
   }
 
-  /** What a text must have. */
+  /** Returns the word that the text filter of request {@code i} requires. */
   static String word(int i) {
     return WORDS.get(i % WORDS.size());
   }
 
-  /** Sends the request of that number; which vectors, words and bounds it has depends on it. */
+  /** Sends request number {@code i}, which determines the vectors, words and bounds used. */
   abstract ListenableFuture<?> ask(QdrantClient client, FeaturePoints points, int i);
 
   private static QueryPoints.Builder query(Query query) {

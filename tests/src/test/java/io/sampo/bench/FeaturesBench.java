@@ -17,27 +17,30 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What sparse and hybrid searches, formulas, recommendations, groups, facets, counts and ordered
- * pages cost the server in CPU time, asked over gRPC one after the other; and beside it what the
- * reference's engine takes for the same in process, where Python has it.
+ * Measures server CPU time for sequential gRPC requests: sparse and hybrid searches, formulas,
+ * recommendations, groups, facets, counts and ordered scrolls. Compares with Qdrant's embedded
+ * engine if its Python package is installed.
  */
 final class FeaturesBench {
-  /** Requests of each kind before any counts, in turns of so many at the same time. */
+  /** Warm-up requests of each type, sent in concurrent batches of {@code WARM_UP_TURN}. */
   private static final int WARM_UP = 1_000;
 
   private static final int WARM_UP_TURN = 50;
 
-  /** CPU time of a second in which the server's compilers rest. */
+  /** CPU-seconds per second below which the server's JIT compilers count as idle. */
   private static final double IDLE_SECONDS = 0.05;
 
   private static final int MOST_SECONDS_TO_REST = 20;
 
   private static final int COUNTED = 200;
 
-  /** Of all kinds in turns. Those before the last few are slower: the compilers are still at it. */
+  /**
+   * Rounds over all request types. All but the last few are slower because the JIT is still
+   * compiling.
+   */
   private static final int ROUNDS = 9;
 
-  /** Of what the reference takes. */
+  /** Maximum CPU time as a fraction of Qdrant's. */
   private static final double LIMIT = 0.7;
 
   private FeaturesBench() {}

@@ -19,22 +19,22 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 
-/** What a search with a filter costs the server, and how much of what is nearest it finds. */
+/** Measures the server CPU cost and the recall of filtered searches. */
 final class FilteredOverGrpc {
   private static final int LIMIT = 10;
   private static final int EF = 128;
 
   private static final int ROUNDS = 40;
 
-  /** Rounds that warm the JVM and do not count. */
+  /** JVM warm-up rounds, which are not measured. */
   private static final int WARM_UP = 20;
 
   private static final int MOST_QUESTIONS = 200;
 
-  /** Neighbours whose scores differ by less may swap. */
+  /** Score difference below which two neighbors count as tied. */
   private static final double SAME = 1e-5;
 
-  /** One in sixteen passes it; the data set has no answers for it. */
+  /** A filter that matches one point in sixteen. The data set has no ground truth for it. */
   private static final JsonNode ANIMALS =
       DataSet.JSON.valueToTree(
           Map.of(
@@ -66,7 +66,7 @@ final class FilteredOverGrpc {
     }
   }
 
-  /** Answered by exact searches. */
+  /** Builds the queries for the animal filter, with ground truth from exact searches. */
   private static List<Question> animals(DataSet data, QdrantClient client, String collection)
       throws ExecutionException, InterruptedException {
     var questions = new ArrayList<Question>();

@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.ExecutionException;
 
-/** What a search on the graph costs the server, asked over gRPC one after the other. */
+/** Measures the server CPU cost of sequential HNSW searches over gRPC. */
 final class GraphOverGrpc {
   private static final int LIMIT = 10;
   private static final int ROUNDS = 3;
 
-  /** The JVM's compiler takes its time: searches go on getting cheaper for a minute. */
+  /** Long warm-up, because the JIT keeps making searches cheaper for about a minute. */
   private static final int WARM_UP = 100;
 
   private static final int MOST_SECONDS = 600;

@@ -7,7 +7,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.Http;
 
-/** The least that answers over HTTP on the same libraries: what Sampo's start is compared with. */
+/** A minimal HTTP server on the same libraries: the baseline for Sampo's startup time. */
 public final class HelloWorld {
   private HelloWorld() {}
 

@@ -24,14 +24,14 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Engines in process, one after the other over the same vectors, each on one thread: CPU time of a
- * build, and of a query by its recall@10. Needs the data set's known answers, and for the rivals
- * Python with the packages that {@code tests/bench/rivals.py} names.
+ * Compares engines in process, one at a time, single-threaded and on the same vectors: CPU time per
+ * index build, and per query by recall@10. Needs the data set's ground truth and, for other
+ * engines, Python with the packages listed in {@code tests/bench/rivals.py}.
  */
 final class InProcess {
   static final int LIMIT = 10;
 
-  /** At which the recall of searches is compared. */
+  /** Search width (ef) at which recall is compared. */
   static final int WIDTH = 128;
 
   private static final int BATCH = 100;
@@ -45,15 +45,15 @@ final class InProcess {
   private final int[][] truth;
   private final List<float[]> queries;
 
-  /** Looks for the nearest rows, at most {@link #LIMIT}. */
+  /** Finds up to {@link #LIMIT} nearest rows. */
   interface Search {
     int[] find(float[] query, int ef);
   }
 
-  /** What somebody built, and the CPU-seconds that it took. */
+  /** An index and the CPU-seconds that its build took. */
   record Built<T>(T index, double seconds) {}
 
-  /** Writes the vectors to the folder, from where the rivals take them too. */
+  /** Writes the vectors to the directory, where the other engines also read them. */
   InProcess(DataSet data, Path folder) throws IOException {
     this.folder = folder;
     dimension = data.vectors().columns();
@@ -68,7 +68,7 @@ final class InProcess {
     Files.writeString(folder.resolve("dimensions"), Integer.toString(dimension));
   }
 
-  /** All vectors, in memory. */
+  /** Returns all vectors as in-memory rows. */
   VectorRows rows(Arena arena) throws IOException {
     try (var channel = FileChannel.open(folder.resolve("vectors"))) {
       MemorySegment memory = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
@@ -77,7 +77,7 @@ final class InProcess {
     }
   }
 
-  /** As float32, each of length one; the way in which a segment gets its vectors. */
+  /** Writes the vectors as normalized float32, in the same way as a segment does. */
   private static void write(Path path, Float16Matrix matrix) {
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, CHUNK)) {
       var batch = new WriteBuffer(BATCH * (long) matrix.columns() * Float.BYTES);
@@ -122,7 +122,7 @@ final class InProcess {
     return new Built<>(index, (cpuNanos() - start) / 1e9);
   }
 
-  /** Searches at several widths, the best of some rounds each. */
+  /** Measures searches at several widths, taking the best of several rounds for each. */
   Curve curve(double buildSeconds, Search search) {
     for (int i = 0; i < ROUNDS; i++) {
       find(search, WIDTH);
@@ -149,7 +149,7 @@ final class InProcess {
     return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
   }
 
-  /** Of the whole process: compiler and garbage collector count. */
+  /** Returns the CPU time of the whole process, including JIT and GC. */
   private static long cpuNanos() {
     return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
   }
@@ -180,7 +180,7 @@ final class InProcess {
     return new Curve(build, points);
   }
 
-  /** In brackets what it takes as a share of what the other one needs. */
+  /** Prints a curve, with its ratio to the other curve in parentheses. */
   static void print(String name, Curve curve, Optional<Curve> other) {
     System.out.printf("%-20s build %6.1f CPU-s", name, curve.buildSeconds());
     other.ifPresent(by -> System.out.printf(" (%.2f)", curve.buildSeconds() / by.buildSeconds()));

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** What the graph index costs beside those of other engines. */
+/** Compares the cost of the HNSW index with that of other engines. */
 final class IndexBench {
   private static final List<String> RIVALS = List.of("hnswlib", "reference");
 

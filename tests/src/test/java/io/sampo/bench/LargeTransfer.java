@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
 
-/** A shard of 5 GB on its way to another peer, beside {@code cp} and {@code sync} of its files. */
+/**
+ * Measures the transfer of a 5 GB shard to another peer, against {@code cp} and {@code sync} of its
+ * files.
+ */
 final class LargeTransfer {
   private static final int DIMENSIONS = 4096;
   private static final int POINTS = 305_200;
@@ -57,7 +60,7 @@ final class LargeTransfer {
     LocalDisk.INSTANCE.delete(folder);
   }
 
-  /** Without optimizations, so that its files stay the same. */
+  /** Creates the collection with optimizers disabled, so that its files do not change. */
   private static SpreadCollection create(LocalCluster cluster) {
     var collection = new SpreadCollection(cluster, cluster.newName());
     var settings =
@@ -97,7 +100,10 @@ final class LargeTransfer {
     }
   }
 
-  /** Both begin alike: a virtual machine fills memory that was just freed several times as fast. */
+  /**
+   * Syncs and pauses so that both measurements start alike: a VM fills recently freed memory
+   * several times faster.
+   */
   private static void rest() throws IOException {
     execute("sync");
     Waits.sleep(REST);

@@ -3,7 +3,7 @@ package io.sampo.bench;
 import java.util.Arrays;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Latencies of one kind of request; added to by any thread. */
+/** Collects the latencies of one request type. Thread-safe. */
 final class Latencies {
   private final ConcurrentLinkedQueue<Long> nanos = new ConcurrentLinkedQueue<>();
 
@@ -15,7 +15,7 @@ final class Latencies {
     return quantile(sorted(), 0.5);
   }
 
-  /** One line of quantiles in milliseconds. */
+  /** Returns one line of percentiles in milliseconds. */
   String summary() {
     var all = sorted();
     return "n %d  p50 %.2f  p90 %.2f  p99 %.2f  p99.9 %.2f  max %.2f ms"

@@ -18,12 +18,14 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What searches over quantized vectors cost beside the reference's engine, rescored by both. */
+/**
+ * Compares the cost of searches over quantized vectors with Qdrant's engine, both with rescoring.
+ */
 final class QuantizationBench {
   /**
-   * A way to quantize.
+   * A quantization method.
    *
-   * @param oversampling candidates that are compared as they are, for each hit
+   * @param oversampling candidates per hit that are rescored with the original vectors
    */
   private record Kind(String name, int bits, int oversampling) {}
 
@@ -65,7 +67,7 @@ final class QuantizationBench {
         curve.at(InProcess.WIDTH).millis());
   }
 
-  /** The second one takes over the links of the first. */
+  /** Builds a graph index, reusing the links of {@code known} if it is given. */
   private static GraphIndex build(
       Path folder, VectorRows rows, GraphSettings settings, @Nullable GraphIndex known) {
     var all = IntStream.range(0, rows.count()).toArray();
@@ -80,7 +82,7 @@ final class QuantizationBench {
         new Workers(Runnable::run, 1, () -> false));
   }
 
-  /** By codes beside the links, whatever the kind. */
+  /** Searches using the quantized codes stored next to the links, for any quantization method. */
   private static int[] find(GraphIndex index, float[] query, int ef) {
     var ids = new ArrayList<Integer>(InProcess.LIMIT);
     index.search(query, ef, Scope.ALL, InProcess.LIMIT, (row, _) -> ids.add(row));

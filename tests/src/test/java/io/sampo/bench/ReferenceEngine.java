@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The reference's engine in a process of Python, where that has it. Takes its points in while the
- * server does the same, and answers nothing until it is told to.
+ * Qdrant's embedded engine in a Python process, if it is installed. Loads its points while the
+ * server loads them, and runs no queries until requested.
  */
 final class ReferenceEngine implements AutoCloseable {
   private static final Path SCRIPT = Path.of("tests", "bench", "features.py");
@@ -29,12 +29,12 @@ final class ReferenceEngine implements AutoCloseable {
             .start());
   }
 
-  /** Waits until it rests, or has ended. */
+  /** Waits until the engine has finished loading or has exited. */
   void awaitLoaded() throws IOException {
     lines.readLine();
   }
 
-  /** CPU-milliseconds by the name of the request; empty where there is no such engine. */
+  /** Returns CPU-milliseconds by request name, or an empty map if the engine is unavailable. */
   Map<String, Double> millis() throws IOException {
     var millis = new HashMap<String, Double>();
     if (!process.isAlive()) {

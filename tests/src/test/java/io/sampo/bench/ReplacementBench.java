@@ -14,10 +14,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Each of three peers is killed and comes back with an empty disk, while clients go on. Nobody
- * gives a command.
+ * Measures automatic recovery under load: each of three peers is killed and restarts with an empty
+ * disk, without any operator command.
  *
- * @param search what the readers do
+ * @param search the search that readers run
  */
 record ReplacementBench(SpreadCollection collection, DataSet data, ClusterLoad.Search search) {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -85,7 +85,10 @@ record ReplacementBench(SpreadCollection collection, DataSet data, ClusterLoad.S
         : 0;
   }
 
-  /** What manifests say of the files of a peer's replicas; the files themselves grow in advance. */
+  /**
+   * Returns the size of a peer's replicas according to their manifests, because the files
+   * themselves are preallocated.
+   */
   private long storedBytes(Peer peer) throws IOException {
     var folder = peer.process().folder().resolve("storage/collections/" + collection.name());
     long bytes = 0;

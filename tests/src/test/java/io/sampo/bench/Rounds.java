@@ -3,7 +3,7 @@ package io.sampo.bench;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Figures of one measurement, round by round, and what they must not exceed. */
+/** The per-round samples of one measurement, and their limits. */
 final class Rounds {
   private final String what;
   private final String unit;
@@ -12,9 +12,9 @@ final class Rounds {
   private final List<Double> figures = new ArrayList<>();
 
   /**
-   * Without figures yet.
+   * Creates an empty series.
    *
-   * @param worstLimit infinite where only the median is limited
+   * @param worstLimit infinite if only the median has a limit
    */
   Rounds(String what, String unit, double medianLimit, double worstLimit) {
     this.what = what;
@@ -31,7 +31,7 @@ final class Rounds {
     add((System.nanoTime() - nanos) / 1e9);
   }
 
-  /** One line: median, worst, limits, and whether they are kept. */
+  /** Prints one line: median, worst case, limits, and whether the limits are met. */
   void print() {
     var sorted = figures.stream().sorted().toList();
     if (sorted.isEmpty()) {

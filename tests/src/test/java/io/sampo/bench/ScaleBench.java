@@ -34,8 +34,8 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /**
- * What a search costs among ten times as many points: a tenth of a data set beside all of it. Then
- * a million vectors on a heap of 1 GB, and how searches fare while they are indexed.
+ * Measures how search cost scales from a tenth of a data set to all of it. Then loads a million
+ * vectors with a 1 GB heap and measures searches during indexing.
  */
 final class ScaleBench {
   private static final int TENTH = 10;
@@ -44,7 +44,9 @@ final class ScaleBench {
   private static final double VECTOR_BYTES = (double) MILLION * DIMENSION * Float.BYTES;
   private static final int BATCH = 1_000;
 
-  /** So little that also the tenth has graphs of nearly all. */
+  /**
+   * Indexing threshold, low enough that nearly all points of the small collection are indexed too.
+   */
   private static final int INDEXED_KILOBYTES = 1_000;
 
   private static final int QUERIES = 1_000;
@@ -61,7 +63,7 @@ final class ScaleBench {
     this.cpu = cpu;
   }
 
-  /** Vectors by number, and others to look for. */
+  /** A point set: generators of stored vectors and of query vectors, by index. */
   private record Points(
       String name, int count, IntFunction<float[]> vectors, IntFunction<float[]> queries) {}
 
@@ -125,7 +127,10 @@ final class ScaleBench {
     }
   }
 
-  /** Bytes of files of the large collection, which are all mapped: it has nothing else. */
+  /**
+   * Returns the total size of the large collection's matching files. All of its data is in
+   * memory-mapped files.
+   */
   private static double taken(Path folder, Predicate<String> names) throws IOException {
     try (var files = Files.walk(folder)) {
       double bytes = 0;
@@ -140,7 +145,7 @@ final class ScaleBench {
     }
   }
 
-  /** Between two vectors of the data set, which the number draws. */
+  /** Returns a vector between two random vectors of the data set, seeded by {@code number}. */
   private static float[] between(Float16Matrix rows, long number) {
     var random = new SplittableRandom(number);
     var one = rows.row(random.nextInt(rows.rows()));

@@ -22,9 +22,9 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 
 /**
- * What searches over the whole data set cost the server in CPU time: on the graph at four levels of
- * recall and with each named filter (on indexed fields), and exact ones; and how much longer
- * retrieving ten points takes than a call that does nothing.
+ * Measures server CPU time for searches over the whole data set: HNSW at four recall levels, HNSW
+ * with each named filter (on indexed fields), and exact search. Also compares retrieving ten points
+ * with a no-op call.
  */
 final class SearchBench {
   private static final int BATCH = 256;

@@ -14,14 +14,14 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Doubles the number of shards of a collection and halves it again while two readers and a writer
- * go on. Three peers, one replica a shard.
+ * Doubles and then halves a collection's shard count under two readers and a writer. Uses three
+ * peers and one replica per shard.
  */
 final class SelfDrivingBench {
   private static final int PEERS = 3;
   private static final int SHARDS = 4;
 
-  /** In the first one the peers still compile. */
+  /** Number of rounds. The first one still includes JIT compilation. */
   private static final int ROUNDS = 2;
 
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -52,7 +52,7 @@ final class SelfDrivingBench {
     }
   }
 
-  /** Reads during a resharding beside those right before it. */
+  /** Compares reads during resharding with reads just before it. */
   private void compare(String direction, int from, int to) {
     collection.awaitGreen();
     var before = underLoad("before", () -> Waits.sleep(BEFORE));
@@ -74,7 +74,7 @@ final class SelfDrivingBench {
     }
   }
 
-  /** One shard more or less at a time. */
+  /** Reshards from {@code from} to {@code to} shards, one shard at a time. */
   private void reshard(String direction, int from, int to) {
     long start = System.nanoTime();
     double movingBefore = secondsMoving();
@@ -101,7 +101,7 @@ final class SelfDrivingBench {
         from, to, (System.nanoTime() - start) / 1e9, moved, moving, moved / moving);
   }
 
-  /** What all stages took so far in which points are moved, as coordinators' logs tell. */
+  /** Returns the total time of point migration stages so far, from the coordinators' logs. */
   private double secondsMoving() {
     var stage =
         Pattern.compile(

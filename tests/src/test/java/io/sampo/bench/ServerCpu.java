@@ -5,9 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** CPU time of all threads of another process, user and system together. */
+/** Reads another process's CPU time: user plus system, over all threads. */
 record ServerCpu(ProcessHandle process) {
-  /** Of all kernels for Linux that are built today. */
+  /** Clock ticks per second (USER_HZ) on all current Linux kernels. */
   private static final double TICKS_PER_SECOND = 100;
 
   static ServerCpu of(long pid) {
@@ -18,14 +18,14 @@ record ServerCpu(ProcessHandle process) {
     return process.info().totalCpuDuration().orElseThrow();
   }
 
-  /** Seconds used since {@link #total()} gave {@code start}. */
+  /** Returns the CPU-seconds used since {@link #total()} returned {@code start}. */
   double secondsSince(Duration start) {
     return total().minus(start).toNanos() / 1e9;
   }
 
   /**
-   * Seconds that threads for work in the background have used: nearly all of it builds indexes.
-   * Linux keeps fifteen characters of their names.
+   * Returns the CPU-seconds of background threads, nearly all spent on index builds. Linux
+   * truncates thread names to fifteen characters.
    */
   double backgroundSeconds() throws IOException {
     double ticks = 0;
@@ -33,7 +33,7 @@ record ServerCpu(ProcessHandle process) {
       for (var thread : threads) {
         var stat = Files.readString(thread.resolve("stat"));
         if (stat.contains("(sampo-backgroun)")) {
-          // Behind the name, which may have blanks in it, time is the 12th and 13th field.
+          // utime and stime are the 12th and 13th fields after the name, which may contain spaces.
           var fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
           ticks += Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
         }

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A collection of a data set on the peers of a cluster. */
+/** A benchmark collection that is distributed over the peers of a cluster. */
 record SpreadCollection(LocalCluster cluster, String name) {
   static final Set<Metric> METRICS = Set.of(Metric.COSINE);
 
@@ -24,7 +24,7 @@ record SpreadCollection(LocalCluster cluster, String name) {
   private static final int BATCH = 256;
   private static final int STREAMS = 2;
 
-  /** One that gets no graphs, which would take most of the time that is measured. */
+  /** Creates a collection without HNSW indexing, which would dominate the measured time. */
   static SpreadCollection create(LocalCluster cluster, DataSet data, int copies) {
     return create(
         cluster,
@@ -34,7 +34,7 @@ record SpreadCollection(LocalCluster cluster, String name) {
         ", \"optimizers_config\": {\"indexing_threshold\": 0}");
   }
 
-  /** Creates one and waits until all of its replicas are complete. */
+  /** Creates a collection and waits until all of its replicas are Active. */
   static SpreadCollection create(LocalCluster cluster, DataSet data, int shards, int copies) {
     return create(cluster, data, shards, copies, "");
   }
@@ -59,7 +59,7 @@ record SpreadCollection(LocalCluster cluster, String name) {
     return collection;
   }
 
-  /** Removes it from all peers. */
+  /** Deletes the collection. */
   void delete() {
     var answer = cluster.peer(0).send("DELETE", "/collections/" + name, Optional.empty(), LIMIT);
     if (!answer.isOk()) {
@@ -67,7 +67,7 @@ record SpreadCollection(LocalCluster cluster, String name) {
     }
   }
 
-  /** Fails where points were lost or doubled. */
+  /** Fails if points were lost or duplicated. */
   void checkCount(int points) {
     var counted =
         cluster
@@ -97,7 +97,7 @@ record SpreadCollection(LocalCluster cluster, String name) {
     cluster.awaitTrue("active replicas", limit, this::isActive);
   }
 
-  /** Whether every running peer says that all replicas are complete. */
+  /** Returns whether every running peer reports all replicas as Active. */
   boolean isActive() {
     return cluster.running().stream().allMatch(this::isActive);
   }
@@ -116,7 +116,7 @@ record SpreadCollection(LocalCluster cluster, String name) {
         && states.stream().allMatch("Active"::equals);
   }
 
-  /** Stores the first points, by a few streams to different peers. */
+  /** Uploads the first {@code points} points over several streams to different peers. */
   void store(DataSet data, int points) {
     var next = new AtomicInteger();
     var failure = new AtomicReference<Throwable>();

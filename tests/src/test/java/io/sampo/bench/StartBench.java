@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 
 /**
- * How long a start takes: from the process to the first answer of {@code /readyz}, beside a bare
- * Pekko HTTP program with the same JVM options, with an AOT cache of its own and without. And five
- * launchers at once.
+ * Measures startup time, from process launch to the first {@code /readyz} response, with and
+ * without an AOT cache. The baseline is a bare Pekko HTTP program with the same JVM options. Also
+ * measures five concurrent launches.
  */
 final class StartBench {
   private static final int ROUNDS = 7;
@@ -41,7 +41,7 @@ final class StartBench {
     this.folder = folder;
   }
 
-  /** Measures below a new folder, and prints. */
+  /** Runs the benchmark in a fresh directory and prints the results. */
   static void run(Path folder) throws IOException {
     new StartBench(folder).run();
   }
@@ -90,7 +90,7 @@ final class StartBench {
     return sorted[sorted.length / 2];
   }
 
-  /** Seconds from the process to the answer. */
+  /** Returns the seconds from process launch to the first response. */
   private double measure(String name, Start start) throws IOException {
     var own = Files.createDirectory(folder.resolve(name));
     var port = FreePorts.next();
@@ -154,7 +154,10 @@ final class StartBench {
         .start();
   }
 
-  /** Only jars, as a cache asks: those of this program, and one made of the program to start. */
+  /**
+   * Returns a class path of jars only, as the AOT cache requires: this program's jars plus one
+   * built from the baseline program.
+   */
   private String jars() throws IOException {
     var own = folder.resolve("hello.jar").toAbsolutePath();
     if (!Files.exists(own)) {

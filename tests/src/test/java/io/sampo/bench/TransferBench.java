@@ -18,18 +18,20 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * How long a shard with its payloads and its graph takes from one peer to another, and into a
- * snapshot and back: {@code ./dev bench transfer --data DIR [PART …]}.
+ * Measures the time to transfer a shard, with its payloads and HNSW graph, between peers, and to
+ * snapshot and restore it: {@code ./dev bench transfer --data DIR [PART …]}.
  */
 final class TransferBench {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
-  /** Each look costs all peers some of the processor time that is measured. */
+  /** Poll interval. Each poll adds to the measured CPU time of all peers. */
   private static final Duration POLL = Duration.ofMillis(100);
 
   private static final int ROUNDS = 3;
 
-  /** With less, a graph of all points would get no codes. */
+  /**
+   * Heap size per peer. With less, a graph of all points would be built without quantized codes.
+   */
   static final int HEAP_MB = 512;
 
   /** One measurement, which prints its lines. */
@@ -37,13 +39,13 @@ final class TransferBench {
     void run(LocalCluster cluster, SpreadCollection collection, DataSet data);
   }
 
-  /** The part that needs a network of its own. */
+  /** Name of the benchmark part that needs its own network. */
   private static final String CUT = "cut";
 
-  /** The part that needs a shard of its own. */
+  /** Name of the benchmark part that needs its own shard. */
   private static final String LARGE = "large";
 
-  /** Comes before all others, and can be run alone. */
+  /** Name of the disk benchmark, which runs first and can run alone. */
   private static final String DISK = "disk";
 
   private static final Map<String, Part> PARTS =
@@ -60,7 +62,7 @@ final class TransferBench {
 
   private TransferBench() {}
 
-  /** Runs all parts, or those that are named. */
+  /** Runs the named parts, or all parts if none is named. */
   static void run(DataSet data, Path folder, List<String> names) throws IOException {
     if (!names.stream()
         .allMatch(name -> PARTS.containsKey(name) || List.of(CUT, DISK, LARGE).contains(name))) {
@@ -88,7 +90,7 @@ final class TransferBench {
     }
   }
 
-  /** One shard with one replica, indexed. */
+  /** Creates, fills and indexes a collection with one shard and one replica. */
   private static SpreadCollection store(LocalCluster cluster, DataSet data) {
     var collection = create(cluster, data);
     long start = System.nanoTime();
@@ -100,7 +102,7 @@ final class TransferBench {
     return collection;
   }
 
-  /** One shard with one replica, empty. */
+  /** Creates an empty collection with one shard and one replica. */
   static SpreadCollection create(LocalCluster cluster, DataSet data) {
     var collection = new SpreadCollection(cluster, cluster.newName());
     require(
@@ -117,7 +119,7 @@ final class TransferBench {
     return collection;
   }
 
-  /** Has another peer have a replica too. */
+  /** Requests replication of the shard from the source peer to the target peer. */
   static void replicate(SpreadCollection collection, Peer source, Peer target, String method) {
     command(
         collection,
@@ -126,7 +128,7 @@ final class TransferBench {
             .formatted(id(source), id(target), method));
   }
 
-  /** Has a peer do without its replica, and waits until no later copy can use its files. */
+  /** Drops a peer's replica and waits until no later transfer can reuse its files. */
   static void drop(SpreadCollection collection, Peer asked, Peer holder) {
     command(
         collection,
@@ -135,7 +137,7 @@ final class TransferBench {
     await(() -> !Files.exists(folder(holder, collection)) && collection.isActive());
   }
 
-  /** Where a peer keeps the shard. */
+  /** Returns the shard's directory on a peer. */
   static Path folder(Peer peer, SpreadCollection collection) {
     return peer.process().folder().resolve("storage/collections/" + collection.name() + "/0");
   }
@@ -144,7 +146,7 @@ final class TransferBench {
     for (int round = 0; round < ROUNDS; round++) {
       var source = holder(cluster, collection);
       var target = cluster.peer((source.number() + 1) % cluster.peers().size());
-      await(() -> isIndexed(source, collection)); // of what an earlier part has written
+      await(() -> isIndexed(source, collection)); // after the writes of an earlier part
       var cpus = List.of(cpu(source), cpu(target));
       var before = cpus.stream().map(ServerCpu::total).toList();
       long start = System.nanoTime();
@@ -161,7 +163,7 @@ final class TransferBench {
     }
   }
 
-  /** Round and round under two readers, who search by the graph, and a writer. */
+  /** Moves the shard from peer to peer under two HNSW readers and a writer. */
   private static void move(LocalCluster cluster, SpreadCollection collection, DataSet data) {
     System.out.println("the first searches and writes of each peer");
     move(cluster, collection, data, ROUNDS);
@@ -226,7 +228,7 @@ final class TransferBench {
     }
   }
 
-  /** Each is the first one, and so keeps all files. */
+  /** Measures full backups: each one is the first, so it stores all files. */
   private static void backUp(Peer peer) {
     for (int round = 0; round < ROUNDS; round++) {
       long start = System.nanoTime();
@@ -264,7 +266,9 @@ final class TransferBench {
         .isEmpty();
   }
 
-  /** Until the end only the target is asked, once a look. */
+  /**
+   * Waits for a transfer to finish. Until then it polls only the target, with one request per poll.
+   */
   static void awaitCopy(Peer target, SpreadCollection collection) {
     var path = "/collections/" + collection.name() + "/cluster";
     await(() -> get(target, path).at("/local_shards/0/state").asText().equals("Active"));
@@ -278,7 +282,7 @@ final class TransferBench {
         .orElseThrow();
   }
 
-  /** Whether the peer's optimizers have nothing left to do, and searches use a graph. */
+  /** Returns whether the peer's optimizers are idle and searches use an HNSW graph. */
   static boolean isIndexed(Peer peer, SpreadCollection collection) {
     var info = get(peer, "/collections/" + collection.name());
     return info.path("status").asText().equals("green")

@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * What it costs the server to take 100,000 points with their payloads, log and storage included, in
- * CPU time of all its threads, apart from what indexes take; and what searches meanwhile take. The
- * first pass warms the JVM.
+ * Measures the server CPU time (all threads) to ingest 100,000 points with payloads, including WAL
+ * and storage but excluding index builds, and search latency during the upload. The first pass
+ * warms up the JVM.
  */
 final class UploadBench {
   private static final int POINTS = 100_000;
@@ -32,10 +32,12 @@ final class UploadBench {
   private static final int REST_BATCH = 100;
   private static final int PASSES = 2;
 
-  /** Longer than the interval between flushes, so that what was uploaded is written and counted. */
+  /**
+   * Wait after an upload. Exceeds the flush interval, so that the flush is included in the cost.
+   */
   private static final Duration SETTLE = Duration.ofSeconds(8);
 
-  /** CPU-milliseconds a point until it can be found, without what its index takes. */
+  /** Maximum CPU-milliseconds per point until it is searchable, excluding index builds. */
   private static final double LIMIT = 0.078;
 
   private static final double[] NO_SCORES = {};
@@ -86,7 +88,7 @@ final class UploadBench {
     }
   }
 
-  /** Waits until all is flushed, and nothing has been indexed for a while. */
+  /** Waits until all data is flushed and indexing has been idle for a while. */
   private static void awaitIndexed(ServerCpu cpu) throws IOException {
     double indexed;
     do {
@@ -124,7 +126,7 @@ final class UploadBench {
     }
   }
 
-  /** Searches of a small collection, alone and beside an upload. */
+  /** Measures searches on a small collection, with and without a concurrent upload. */
   private static void searchMeanwhile(Door door, DataSet data) throws IOException {
     door.create("small", COSINE, data.vectors().columns());
     door.store("small", COSINE, data, 0, 1_000, false);

@@ -2,7 +2,7 @@ package io.sampo.bench;
 
 import java.time.Duration;
 
-/** Waits that nobody interrupts. */
+/** Sleep and join helpers for threads that are never interrupted. */
 final class Waits {
   private Waits() {}
 

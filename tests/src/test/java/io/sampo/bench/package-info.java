@@ -1,6 +1,6 @@
 /**
- * Measurements of a real server from outside: its CPU time, its latencies, ratios against something
- * in the same run. Must not know what is inside the server.
+ * Black-box benchmarks of a real server: CPU time, latencies, and ratios to a baseline in the same
+ * run. Must not know the server's internals.
  */
 @NullMarked
 package io.sampo.bench;

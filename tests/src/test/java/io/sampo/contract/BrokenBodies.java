@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** Makes bad bodies of good ones, the same ones for the same seed. */
+/** Mutates valid request bodies into malformed ones, deterministically for a seed. */
 final class BrokenBodies {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int DEEP = 20_000;
@@ -25,7 +25,9 @@ final class BrokenBodies {
     this.random = new Random(seed);
   }
 
-  /** No JSON at all, or none that an endpoint could take, whatever the object was. */
+  /**
+   * Returns a body that is invalid JSON or that no endpoint accepts, whatever the input object was.
+   */
   byte[] broken(String object) {
     var bytes = object.strip().getBytes(StandardCharsets.UTF_8);
     int at = 1 + random.nextInt(bytes.length - 1);
@@ -50,7 +52,7 @@ final class BrokenBodies {
     return longer;
   }
 
-  /** JSON in which one value is another one than it was; some endpoints may well take it. */
+  /** Returns valid JSON with one value replaced. Some endpoints may accept it. */
   byte[] strange(String object) {
     try {
       var tree = JSON.readTree(object);

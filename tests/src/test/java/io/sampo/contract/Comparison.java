@@ -12,11 +12,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of {@code oracle/README.md} by which an answer equals a recorded one. Finds the first
- * difference and says where it is.
+ * Compares a response with a recorded one by the rules in {@code oracle/README.md}, and reports the
+ * first difference with its path.
  */
 public final class Comparison {
-  /** Numbers agree within this: relative above 1, absolute below. */
+  /** Numeric tolerance: relative above 1, absolute below. */
   private static final double TOLERANCE = 1e-5;
 
   private final OracleStep.Mode mode;
@@ -27,7 +27,7 @@ public final class Comparison {
     this.ignored = ignored.stream().map(path -> path.split("\\.")).toList();
   }
 
-  /** Why the answer is not the recorded one, or empty where it is. */
+  /** Returns how the response differs from the recorded one, or empty if they match. */
   public static Optional<String> difference(OracleStep step, OracleAnswer answer) {
     boolean isAnyRefusal = step.status().equals("4xx");
     if (isAnyRefusal ? !answer.status().startsWith("4") : !step.status().equals(answer.status())) {
@@ -57,7 +57,10 @@ public final class Comparison {
     };
   }
 
-  /** What the answer holds of the members that the expected one has; all elements have the same. */
+  /**
+   * Projects the response onto the fields of the expected JSON. All array elements use the same
+   * fields.
+   */
   private static JsonNode named(JsonNode expected, JsonNode actual) {
     if (expected.isObject() && actual.isObject()) {
       var rest = JsonNodeFactory.instance.objectNode();
@@ -76,7 +79,7 @@ public final class Comparison {
     return actual;
   }
 
-  /** The first difference between two JSON values. */
+  /** Returns the first difference between two JSON values. */
   static Optional<String> difference(
       OracleStep.Mode mode, List<String> ignored, JsonNode expected, JsonNode actual) {
     var comparison = new Comparison(mode, ignored);
@@ -101,7 +104,7 @@ public final class Comparison {
     return colon < 0 ? text : text.substring(0, colon);
   }
 
-  /** {@code null} where they are equal. */
+  /** Returns the first difference, or {@code null} if the values are equal. */
   private @Nullable String compare(Deque<String> at, JsonNode expected, JsonNode actual) {
     if (isIgnored(at)) {
       return null;
@@ -178,7 +181,7 @@ public final class Comparison {
     return null;
   }
 
-  /** Hits, or groups by their best hit: runs of equal score may be in any order. */
+  /** Compares hits, or groups by their best hit. Elements with equal scores may be in any order. */
   private @Nullable String scored(Deque<String> at, JsonNode expected, JsonNode actual) {
     int start = 0;
     while (start < expected.size()) {
@@ -195,7 +198,7 @@ public final class Comparison {
     return null;
   }
 
-  /** The elements of {@code start..end} are the same, in whatever order. */
+  /** Compares the elements in {@code start..end}, ignoring their order. */
   private @Nullable String run(
       Deque<String> at, JsonNode expected, JsonNode actual, int start, int end) {
     if (end == start + 1) {
@@ -262,7 +265,10 @@ public final class Comparison {
     return expected.equals(actual);
   }
 
-  /** Integers exactly, others within the tolerance; the kinds matter only in a payload. */
+  /**
+   * Compares integers exactly and other numbers within the tolerance. Integer versus float matters
+   * only in payloads.
+   */
   private static boolean sameNumber(JsonNode expected, JsonNode actual, boolean kindMatters) {
     boolean integers = expected.isIntegralNumber() && actual.isIntegralNumber();
     if (integers) {

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Whether answers are as the server's own OpenAPI description says. Used by one thread.
+ * Validates responses against the server's own OpenAPI document. Not thread-safe.
  *
  * @see <a href="https://spec.openapis.org/oas/v3.1.0">OpenAPI 3.1</a>
  */
@@ -33,7 +33,10 @@ final class DescribedAnswers {
     this.description = JSON.readTree(description);
   }
 
-  /** Why the answer is not as described, empty where it is or where the path is nobody's. */
+  /**
+   * Returns how the response violates its schema, or empty if it conforms or the path is
+   * undocumented.
+   */
   Optional<String> violation(String method, String path, OracleAnswer answer) {
     var found = template(path).filter(name -> operation(name, method).isObject());
     if (found.isEmpty() || !answer.body().isObject()) {
@@ -57,7 +60,9 @@ final class DescribedAnswers {
     return description.path("paths").path(template).path(method.toLowerCase(Locale.ROOT));
   }
 
-  /** Of all that match the one with the most words of its own, as the server chooses. */
+  /**
+   * Returns the matching path template with the most literal segments, as the server's router does.
+   */
   private Optional<String> template(String path) {
     var segments = segments(path.split("\\?", 2)[0]);
     var matching = new ArrayList<String>();
@@ -92,7 +97,7 @@ final class DescribedAnswers {
     return true;
   }
 
-  /** The schema of an answer, with those that it refers to where it looks for them. */
+  /** Returns the response schema, together with the component schemas that it references. */
   private Schema schema(JsonNode operation, String status) {
     var responses = operation.path("responses");
     var response = responses.has(status) ? responses.path(status) : responses.path("default");

@@ -33,7 +33,7 @@ class DifferentialContractTest {
     }
   }
 
-  /** The exit status; one that does not exist has 127, as in a shell. */
+  /** Runs a command and returns its exit status, or 127 if it does not exist, as a shell does. */
   private int run(List<String> command) throws InterruptedException {
     var builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output().toFile());

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The recorded answers of gRPC against a server of this build. */
+/** Replays recorded Qdrant gRPC calls against a server of this build and compares the responses. */
 class GrpcOracleContractTest {
   @Test
   void answersWhatTheReferenceAnswers(@TempDir Path folder) throws IOException {

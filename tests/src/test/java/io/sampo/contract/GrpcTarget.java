@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Replays over gRPC, with nothing but what the server's reflection tells: requests and answers are
- * protobuf's JSON.
+ * Replays oracle steps over gRPC, using only server reflection. Requests and responses use the
+ * protobuf JSON mapping.
  */
 public final class GrpcTarget implements OracleTarget {
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -29,14 +29,17 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends bad requests to a server, made by seed of those that the oracle files hold: to each kind of
- * endpoint as many broken ones, and as many in which one value is odd. All must be refused or
- * served as the interface says, and a collection to which only broken ones go must stay as it is.
+ * Fuzzes a server with seeded mutations of the oracle requests. Each endpoint gets equal numbers of
+ * malformed requests and of requests with one unusual value. Each must be rejected or served as the
+ * API specifies, and a collection that receives only malformed requests must not change.
  */
 final class MalformedRequests implements Closeable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Broken ones go here, odd ones to the other. */
+  /**
+   * The collection that receives malformed requests. Requests with unusual values go to {@code
+   * TOY}.
+   */
   private static final String KEPT = "kept";
 
   private static final String TOY = "toy";
@@ -44,12 +47,12 @@ final class MalformedRequests implements Closeable {
   private static final String CREATION = "PUT /collections/{c}";
   private static final long DEADLINE_SECONDS = 30;
 
-  /** Refusals of the wire that are no fault of the server. */
+  /** Error texts of expected rejections, which do not indicate a server bug. */
   private static final String NO_MESSAGE = "failed to decode Protobuf message";
 
   private static final String NO_INFERENCE = "InferenceService";
 
-  /** What a kind of endpoint did: how many requests it got, and how long the slowest took. */
+  /** Request count and maximum latency of one endpoint. */
   record Figures(String kind, int requests, long slowestMillis) {}
 
   private final WireHttp http;
@@ -63,15 +66,15 @@ final class MalformedRequests implements Closeable {
     this.seed = seed;
   }
 
-  /** What went wrong, with what was sent. */
+  /** Returns the failures found, each with the request that caused it. */
   List<String> faults() {
     return List.copyOf(faults);
   }
 
   /**
-   * Sends so many of each sort to each kind of endpoint.
+   * Sends {@code each} requests of each mutation type to every endpoint.
    *
-   * @param only part of the names of those that get some
+   * @param only substring that selects endpoints by name
    */
   List<Figures> run(int each, String only) throws IOException {
     fill(KEPT);
@@ -114,7 +117,7 @@ final class MalformedRequests implements Closeable {
     }
   }
 
-  /** All that could have changed of the one collection. */
+  /** Returns the observable state of the collection that must not change. */
   private JsonNode state() throws IOException {
     var all = JSON.createArrayNode();
     for (var path : List.of("", "/digest", "/aliases")) {
@@ -125,7 +128,7 @@ final class MalformedRequests implements Closeable {
     return all;
   }
 
-  /** Good bodies by method and path, of which the last name of a variable is left out. */
+  /** Returns valid request bodies, keyed by method and path template. */
   private static Map<String, List<String>> rest() {
     var kinds = new TreeMap<String, List<String>>();
     for (var file : OracleFile.REST) {
@@ -158,7 +161,7 @@ final class MalformedRequests implements Closeable {
       var body = bodies.get(random.nextInt(bodies.size()));
       var sent = broken ? bad.broken(body) : bad.strange(body);
       var parts = kind.split(" ", 2);
-      // An odd definition is for a collection that is not there yet.
+      // A mutated create request must target a collection that does not exist yet.
       var name = broken ? KEPT : kind.equals(CREATION) ? NEW : TOY;
       var path = parts[1].replace("{c}", name);
       long start = System.nanoTime();
@@ -186,7 +189,7 @@ final class MalformedRequests implements Closeable {
     return refused && JSON.readTree(answer.body()).at("/status/error").isTextual();
   }
 
-  /** Good messages by method. */
+  /** Returns valid gRPC messages, keyed by method. */
   private Map<String, List<byte[]>> grpc() throws IOException {
     var services = new ReflectedServices(channel).all();
     var kinds = new TreeMap<String, List<byte[]>>();
@@ -226,7 +229,7 @@ final class MalformedRequests implements Closeable {
     return new Figures(kind, each, TimeUnit.NANOSECONDS.toMillis(slowest));
   }
 
-  /** Cut off, or with some other bytes. */
+  /** Returns the message truncated or with some bytes replaced. */
   private static byte[] damaged(byte[] message, Random random) {
     if (random.nextInt(3) == 0) {
       return Arrays.copyOf(message, random.nextInt(message.length));

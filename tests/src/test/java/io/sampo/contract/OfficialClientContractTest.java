@@ -45,7 +45,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The official Java client in this process against a server in another. */
+/** Tests the official Java client against a server in a separate process. */
 class OfficialClientContractTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final UUID SOME = UUID.fromString("550e8400-e29b-41d4-a716-446655440000");
@@ -153,7 +153,7 @@ class OfficialClientContractTest {
             .getFirst();
     var vector = point.getVectors().getVector();
     assertThat(vector.getDense().getDataList()).containsExactly(0f, 1f, 0f, 0f);
-    @SuppressWarnings("deprecation") // older clients read nothing else
+    @SuppressWarnings("deprecation") // older clients read only this field
     var old = vector.getDataList();
     assertThat(old).containsExactly(0f, 1f, 0f, 0f);
   }

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
 
 /**
- * What the server answered.
+ * A server response to an oracle step.
  *
- * @param status an HTTP status as a number, or the name of a gRPC code
- * @param body JSON, or a text node for anything else
- * @param headers names in lower case
+ * @param status a numeric HTTP status, or the name of a gRPC code
+ * @param body JSON, or a text node for any other content
+ * @param headers with lower-case names
  */
 public record OracleAnswer(String status, JsonNode body, Map<String, String> headers) {}

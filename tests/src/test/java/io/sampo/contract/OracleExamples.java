@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The other form of oracle files, whose first line explains it: each further one is a scenario, of
- * requests that must succeed and one that is judged by what its answer must hold at least.
+ * Parses the example format of oracle files. The first line describes the format. Each further line
+ * is a scenario: setup requests that must succeed, and one request whose response must contain the
+ * expected fields.
  */
 final class OracleExamples {
   private OracleExamples() {}
@@ -21,7 +22,7 @@ final class OracleExamples {
     return line.has("setup");
   }
 
-  /** The steps of a line. */
+  /** Expands one line into its steps. */
   static List<OracleStep> steps(OracleStep whole) {
     var line = whole.json();
     var steps = new ArrayList<OracleStep>();

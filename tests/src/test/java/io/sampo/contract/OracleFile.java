@@ -13,11 +13,11 @@ import java.util.Objects;
 /**
  * The scenarios of one oracle file, each a list of steps that run in order on an empty server.
  *
- * @param name name of the file without its ending
+ * @param name file name without extension
  */
 public record OracleFile(String name, Map<String, List<OracleStep>> scenarios) {
 
-  /** The files of REST. */
+  /** Names of the REST oracle files. */
   public static final List<String> REST =
       List.of(
           "aliases",
@@ -41,10 +41,10 @@ public record OracleFile(String name, Map<String, List<OracleStep>> scenarios) {
           "sparse",
           "strict_mode");
 
-  /** Examples of what version 1.20 of the interface adds, over REST. */
+  /** Name of the file with REST examples of the features added in API version 1.20. */
   public static final String VERSION_1_20 = "local-1.20";
 
-  /** The files of gRPC. */
+  /** Names of the gRPC oracle files. */
   public static final List<String> GRPC = List.of("grpc");
 
   private static final ObjectMapper JSON = new ObjectMapper();

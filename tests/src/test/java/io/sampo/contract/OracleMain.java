@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * {@code ./dev oracle [--url URL] [--grpc-port N] [--file NAME]... [--tier N] [--verbose]}: replays
  * the oracle over REST and gRPC against a running server, prints passes and failures per file, and
- * fails where tier 1 does. It deletes every collection of that server.
+ * fails if a tier 1 step fails. Deletes every collection on that server.
  */
 public final class OracleMain {
   private OracleMain() {}

@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs the scenarios of oracle files against a server and notes how each step went. */
+/** Runs the scenarios of oracle files against a server and records the outcome of each step. */
 public final class OracleReplay {
 
   /**
-   * How one step went.
+   * The outcome of one step.
    *
-   * @param difference why it failed, empty where the answers agree
+   * @param difference why it failed, or empty if the responses match
    */
   public record Outcome(OracleStep step, Optional<String> difference) {
     public boolean passed() {

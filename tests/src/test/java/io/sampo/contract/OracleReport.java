@@ -14,26 +14,26 @@ public final class OracleReport {
     byFile.computeIfAbsent(file, _ -> new ArrayList<>()).addAll(outcomes);
   }
 
-  /** The failed steps of a tier. */
+  /** Returns the failed steps of a tier. */
   public List<OracleReplay.Outcome> failures(int tier) {
     return all().stream()
         .filter(outcome -> outcome.step().tier() == tier && !outcome.passed())
         .toList();
   }
 
-  /** Those of these steps that failed, of whatever tier. */
+  /** Returns the failed steps that match the predicate, in any tier. */
   public List<OracleReplay.Outcome> failures(Predicate<OracleStep> steps) {
     return all().stream()
         .filter(outcome -> !outcome.passed() && steps.test(outcome.step()))
         .toList();
   }
 
-  /** How many steps of a tier passed. */
+  /** Returns the number of passed steps in a tier. */
   public long passes(int tier) {
     return count(all(), tier, true);
   }
 
-  /** One line per file, and a last one with the sums. */
+  /** Returns a table with one row per file and a row of totals. */
   public String table() {
     var table =
         new StringBuilder(row("file", "tier 1 passed", "failed", "tier 2 passed", "failed"));
@@ -41,7 +41,7 @@ public final class OracleReport {
     return table.append(counts("total", all())).toString();
   }
 
-  /** What failed and why, one paragraph per step. */
+  /** Describes the failures, one paragraph per step. */
   public static String details(List<OracleReplay.Outcome> failures) {
     var details = new StringBuilder();
     for (var failure : failures) {

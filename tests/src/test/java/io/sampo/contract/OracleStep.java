@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.stream.StreamSupport;
 
 /**
- * One recorded request and its answer: a line of an oracle file. What a line may hold stands in
+ * One recorded request and its response: a line of an oracle file, in the format described in
  * {@code oracle/README.md}.
  *
- * @param file name of the file without its ending
- * @param line number of the line, from 1
- * @param json the whole line, for the members that only one protocol has
+ * @param file file name without extension
+ * @param line 1-based line number
+ * @param json the whole line, for protocol-specific fields
  */
 public record OracleStep(String file, int line, JsonNode json) {
 
-  /** How an answer is compared. */
+  /** The comparison mode for a response. */
   public enum Mode {
     EXACT,
     UNORDERED,
@@ -33,7 +33,7 @@ public record OracleStep(String file, int line, JsonNode json) {
     return json.path("scenario").asText();
   }
 
-  /** 1 = a first single-node version must have it, 2 = the rest. */
+  /** Returns the priority: 1 for core single-node features, 2 for the rest. */
   public int tier() {
     return json.path("tier").asInt();
   }
@@ -42,7 +42,10 @@ public record OracleStep(String file, int line, JsonNode json) {
     return Mode.valueOf(json.path("compare").asText().toUpperCase(Locale.ROOT));
   }
 
-  /** An HTTP status as a number, {@code 4xx} for any refusal, or the name of a gRPC code. */
+  /**
+   * Returns the expected status: a numeric HTTP status, {@code 4xx} for any client error, or the
+   * name of a gRPC code.
+   */
   public String status() {
     return json.path("status").asText();
   }
@@ -51,29 +54,31 @@ public record OracleStep(String file, int line, JsonNode json) {
     return json.path("response");
   }
 
-  /** File, scenario and number within it. */
+  /** Returns the step's name: file, scenario and step number. */
   public String name() {
     return "%s %s %s".formatted(file, scenario(), json.path("step").asText()).strip();
   }
 
-  /** Dotted paths that are not compared; {@code *} is one step, {@code **} any depth. */
+  /**
+   * Returns the dotted paths that are not compared; {@code *} matches one segment, {@code **} any
+   * depth.
+   */
   public List<String> ignored() {
     var ignored = new ArrayList<>(texts(json.path("ignore")));
-    ignored.add("result.created_at"); // collections tell it since 1.20, which is newer
+    ignored.add("result.created_at"); // added in 1.20, after the recording
     return ignored;
   }
 
-  /** Whether members that the recorded answer lacks are free. */
+  /** Returns whether the response may have fields that the recorded one lacks. */
   public boolean isPartial() {
     return json.path("partial").asBoolean();
   }
 
-  /** Whether the answer holds for one shard only. */
+  /** Returns whether the recorded response is valid only for a single shard. */
   public boolean singleShard() {
     return json.path("single_shard").asBoolean();
   }
 
-  /** Whether this is a call of gRPC. */
   public boolean isGrpc() {
     return json.has("rpc");
   }
@@ -94,7 +99,7 @@ public record OracleStep(String file, int line, JsonNode json) {
     return headers;
   }
 
-  /** What goes over the wire; empty = no body at all. */
+  /** Returns the request body, or empty if the request has none. */
   public Optional<String> body() {
     if (!json.has("body")) {
       return Optional.empty();
@@ -104,7 +109,7 @@ public record OracleStep(String file, int line, JsonNode json) {
     return Optional.of(text + " ".repeat(json.path("body_pad").asInt()));
   }
 
-  /** Headers that the answer must have; {@code null} as value = any. */
+  /** Returns the required response headers; a {@code null} value matches any value. */
   public JsonNode responseHeaders() {
     return json.path("response_headers");
   }
@@ -121,7 +126,7 @@ public record OracleStep(String file, int line, JsonNode json) {
     return json.path("request");
   }
 
-  /** Where it stands and what it asks. */
+  /** Returns the step's location in its file and its request. */
   @Override
   public String toString() {
     var what = isGrpc() ? service() + "/" + rpc() : method() + " " + path();

@@ -19,7 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What a server tells of its services, asked one question per stream. */
+/** Discovers a server's services through gRPC reflection, using one stream per request. */
 public final class ReflectedServices {
   private static final long DEADLINE_SECONDS = 30;
 
@@ -30,7 +30,7 @@ public final class ReflectedServices {
     this.channel = channel;
   }
 
-  /** Its services by their full names. */
+  /** Returns the services by fully qualified name. */
   public Map<String, ServiceDescriptor> all() {
     var services = new LinkedHashMap<String, ServiceDescriptor>();
     var list = ask(ServerReflectionRequest.newBuilder().setListServices("*").build());

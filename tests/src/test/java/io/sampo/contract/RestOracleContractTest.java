@@ -13,15 +13,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The recorded answers of REST against a server of this build. */
+/**
+ * Replays recorded Qdrant REST requests against a server of this build and compares the responses.
+ */
 class RestOracleContractTest {
-  /** Steps of the REST files that are answered as recorded. */
+  /** Number of REST steps whose responses match the recording. */
   private static final int EQUAL = 3824;
 
   /**
-   * Steps that are answered otherwise, by their names. Version 1.20 compares whole words where
-   * there is no text index, and takes a text without a model as a query; the others stand in the
-   * compatibility page.
+   * Names of the steps whose responses differ from the recording. Version 1.20 matches whole words
+   * on fields without a text index, and accepts a text without a model as a query. The other
+   * differences are listed on the compatibility page.
    */
   private static final Set<String> OTHERWISE =
       Stream.of(
@@ -31,15 +33,15 @@ class RestOracleContractTest {
               steps("payload_index text_none", 3, 4, 5, 7, 11, 12, 16, 19, 20, 21, 22, 23, 24, 25),
               steps("payload_index text_none", 28, 35, 39, 40),
               steps("query bad_query", 66),
-              // A sparse vector is indexed also where it was added later.
+              // A sparse vector is indexed even if it was added later.
               steps("collections named_vector_crud", 15, 20),
-              // The refusal names the point that is missing.
+              // The error names the missing point.
               steps("groups_lookup groups", 23),
-              // ICU's dictionaries.
+              // Depends on ICU's dictionaries.
               steps("payload_index text_multilingual", 19),
-              // Word counts follow deletions, too.
+              // IDF term counts also reflect deletions.
               steps("sparse idf", 17),
-              // It ends among texts of equal score.
+              // The limit cuts through texts with equal scores.
               Stream.of("local-1.20 bm25_prefetch_then_nearest"))
           .flatMap(Function.identity())
           .collect(Collectors.toUnmodifiableSet());
@@ -67,7 +69,10 @@ class RestOracleContractTest {
     }
   }
 
-  /** Also where those of the reference do: its answers with one shard are the better ones. */
+  /**
+   * Holds even where Qdrant's responses depend on the shard count; its single-shard responses are
+   * the better ones.
+   */
   @Test
   void answersDoNotDependOnTheNumberOfShards(@TempDir Path folder) throws IOException {
     var threeShards = Map.of("QDRANT__STORAGE__COLLECTION__SHARD_NUMBER", "3");
@@ -87,7 +92,10 @@ class RestOracleContractTest {
     }
   }
 
-  /** Each shard counts its own words, and an error says how many shards have failed. */
+  /**
+   * Returns whether a step depends on the shard count: IDF is computed per shard, and an error
+   * states how many shards failed.
+   */
   private static boolean showsShards(OracleStep step) {
     return step.singleShard()
         && (step.scenario().equals("search_idf")

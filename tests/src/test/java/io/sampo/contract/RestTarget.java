@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Replays over REST. */
+/** Replays oracle steps over REST. */
 public final class RestTarget implements OracleTarget {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -20,14 +20,14 @@ public final class RestTarget implements OracleTarget {
   private final DescribedAnswers described;
   private final List<String> violations = new ArrayList<>();
 
-  /** A server, by its own description of itself. */
+  /** Connects to a server and loads its OpenAPI document. */
   public RestTarget(URI base) throws IOException {
     this.http = new WireHttp(base);
     this.described =
         new DescribedAnswers(http.send("GET", "/openapi.json", Optional.empty()).body());
   }
 
-  /** Answers that were not as the server describes them. */
+  /** Returns the responses that violated the server's OpenAPI document. */
   public List<String> violations() {
     return List.copyOf(violations);
   }

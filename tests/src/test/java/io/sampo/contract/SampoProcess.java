@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real server, started through {@code bin/sampo} on free ports of this machine with all its files
- * below one folder. It can be stopped, killed and started again on the same ports and files. Used
- * by one thread; a process left over when the tests end is killed with them.
+ * A real server process, started through {@code bin/sampo} on free local ports with all files in
+ * one directory. It can be stopped, killed and restarted on the same ports and files. Not
+ * thread-safe. A process still running when the tests end is killed.
  */
 public final class SampoProcess implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
@@ -40,7 +40,10 @@ public final class SampoProcess implements AutoCloseable {
     this.environment = Map.copyOf(environment);
   }
 
-  /** The launcher that the property {@code sampo.launcher} names, else that of this source tree. */
+  /**
+   * Returns the launcher set by the {@code sampo.launcher} property, or else that of this source
+   * tree.
+   */
   public static Optional<Path> launcher() {
     var named = System.getProperty("sampo.launcher");
     if (named != null) {
@@ -78,33 +81,36 @@ public final class SampoProcess implements AutoCloseable {
     return server;
   }
 
-  /** A server that is not started yet. */
+  /** Creates a server without starting it. */
   public static SampoProcess prepared(Path folder, Map<String, String> environment) {
     return new SampoProcess(folder, environment);
   }
 
-  /** The next starts are of another build. */
+  /** Sets the launcher for later starts, to run another build. */
   public void launcher(Path other) {
     launcher = Optional.of(other);
   }
 
-  /** What the next starts get on the command line. */
+  /** Sets the command-line arguments for later starts. */
   public void arguments(List<String> next) {
     arguments = List.copyOf(next);
   }
 
-  /** What the next starts get in the environment, beside what it was made with. */
+  /** Sets additional environment variables for later starts. */
   public void environment(Map<String, String> next) {
     more = Map.copyOf(next);
   }
 
-  /** Starts it again after {@link #stop} or {@link #kill}; same ports, same files. */
+  /**
+   * Starts the server and waits until it is ready. After {@link #stop} or {@link #kill}, it uses
+   * the same ports and files.
+   */
   public void start() {
     launch();
     awaitReady();
   }
 
-  /** Starts it without waiting. */
+  /** Starts the server without waiting for readiness. */
   public void launch() {
     var command =
         new ArrayList<>(
@@ -132,8 +138,8 @@ public final class SampoProcess implements AutoCloseable {
   }
 
   /**
-   * A shell that runs the tests in the background leaves SIGINT ignored, and a server started from
-   * there would inherit that; where the tool for it exists it begins as from a terminal.
+   * Returns the launch command. A shell that runs the tests in the background ignores SIGINT, and
+   * the server would inherit that, so on Linux the command restores the default handler.
    */
   private static List<String> command(Path launcher) {
     return System.getProperty("os.name").equals("Linux")
@@ -141,12 +147,12 @@ public final class SampoProcess implements AutoCloseable {
         : List.of(launcher.toString());
   }
 
-  /** Waits until {@code /readyz} says so. */
+  /** Waits until {@code /readyz} succeeds. */
   public void awaitReady() {
     awaitReady(START_LIMIT);
   }
 
-  /** Waits until {@code /readyz} says so, for so long. */
+  /** Waits up to {@code limit} until {@code /readyz} succeeds. */
   public void awaitReady(Duration limit) {
     long deadline = System.nanoTime() + limit.toNanos();
     while (!isReady()) {
@@ -165,13 +171,13 @@ public final class SampoProcess implements AutoCloseable {
     }
   }
 
-  /** Asks it to end and waits until it has; its exit code. */
+  /** Stops the server gracefully and returns its exit code. */
   public int stop() {
     running().destroy();
     return awaitExit();
   }
 
-  /** Sends it a signal, such as {@code STOP}. */
+  /** Sends the process a signal, such as {@code STOP}. */
   public void signal(String name) {
     try {
       var kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).start();
@@ -186,13 +192,13 @@ public final class SampoProcess implements AutoCloseable {
     }
   }
 
-  /** Ends it at once, as {@code kill -9} does. */
+  /** Kills the process, as {@code kill -9} does. */
   public void kill() {
     running().destroyForcibly();
     awaitExit();
   }
 
-  /** Waits for the exit code of a server that ends by itself. */
+  /** Waits for the server to exit and returns its exit code. */
   public int awaitExit() {
     var ending = running();
     try {
@@ -229,17 +235,17 @@ public final class SampoProcess implements AutoCloseable {
     return running().pid();
   }
 
-  /** What it has had of the processors so far. */
+  /** Returns the CPU time that the process has used. */
   public Duration cpuTime() {
     return running().info().totalCpuDuration().orElseThrow();
   }
 
-  /** Where everything that the server writes lies. */
+  /** Returns the directory that holds all of the server's files. */
   public Path folder() {
     return folder;
   }
 
-  /** What it printed so far, over all its starts. */
+  /** Returns the server's output so far, across all restarts. */
   public String output() {
     try {
       return Files.exists(log()) ? Files.readString(log()) : "";

@@ -63,7 +63,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Shard keys of a cluster of three processes, through the official client at each of them. */
+/** Tests shard keys on a three-process cluster, with the official client connected to each peer. */
 @Timeout(180)
 class ShardKeyClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -365,7 +365,7 @@ class ShardKeyClusterTest {
     return done(client.queryAsync(topmost().setShardKeySelector(selector).build()));
   }
 
-  /** Of all keys, unless it is narrowed. */
+  /** Builds a top-1 query, which covers all shard keys unless the caller restricts it. */
   private static QueryPoints.Builder topmost() {
     return QueryPoints.newBuilder().setCollectionName(NAME).setQuery(nearest(0f, 1f)).setLimit(1);
   }
@@ -379,7 +379,7 @@ class ShardKeyClusterTest {
         .toList();
   }
 
-  /** Peers with a replica of a shard of that key. */
+  /** Returns the ids of peers that hold a replica for the shard key. */
   private static Set<Long> holders(QdrantClient client, ShardKey key) {
     var info = done(client.getCollectionClusterInfoAsync(NAME));
     var holders = new TreeSet<Long>();
@@ -393,7 +393,7 @@ class ShardKeyClusterTest {
     return holders;
   }
 
-  /** Shards of that key. */
+  /** Returns the shard ids of the shard key. */
   private static Set<Integer> shards(QdrantClient client, ShardKey key) {
     var info = done(client.getCollectionClusterInfoAsync(NAME));
     var shards = new TreeSet<Integer>();

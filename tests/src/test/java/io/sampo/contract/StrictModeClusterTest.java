@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Limits of a collection hold at every peer, wherever its shards are. */
+/**
+ * Tests that every peer enforces a collection's strict mode limits, wherever its shards are placed.
+ */
 @Timeout(180)
 class StrictModeClusterTest {
   @RegisterExtension final Clusters clusters = new Clusters();

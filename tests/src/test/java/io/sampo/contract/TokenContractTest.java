@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a token for some collections can see on a running server. */
+/** Tests what a collection-scoped token can see on a running server. */
 class TokenContractTest {
   private static final String KEY = "full";
   private static final String TOKEN =

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Peers tell what requests take and how full they are, wherever the shards lie. */
+/**
+ * Tests that peers report request usage and their own utilization, wherever the shards are placed.
+ */
 @Timeout(180)
 class UsageClusterTest {
   private static final ObjectMapper JSON = new ObjectMapper();

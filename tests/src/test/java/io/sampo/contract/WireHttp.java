@@ -18,15 +18,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A plain HTTP/1.1 client that sends targets and headers exactly as they are given: the JDK's
- * refuses paths such as {@code /index/a[].b}, and some tests want requests that no decent client
- * sends. One connection, one request at a time, used by one thread.
+ * A raw HTTP/1.1 client that sends targets and headers verbatim. The JDK client rejects paths such
+ * as {@code /index/a[].b}, and some tests need malformed requests. Uses one connection with one
+ * request at a time. Not thread-safe.
  */
 public final class WireHttp implements Closeable {
   private static final Duration ANSWER_LIMIT = Duration.ofMinutes(2);
   private static final int CONNECT_MILLIS = 5_000;
 
-  /** An answer; names of headers in lower case. */
+  /** An HTTP response, with lower-case header names. */
   public record Response(int status, Map<String, String> headers, byte[] body) {
     public String text() {
       return new String(body, StandardCharsets.UTF_8);
@@ -44,9 +44,9 @@ public final class WireHttp implements Closeable {
   }
 
   /**
-   * Gives up on a server that is silent for so long.
+   * Creates a client with a read timeout.
    *
-   * @param answerLimit at least a millisecond
+   * @param answerLimit the timeout, at least one millisecond
    */
   public WireHttp(URI base, Duration answerLimit) {
     this.answerLimit = answerLimit;
@@ -54,12 +54,12 @@ public final class WireHttp implements Closeable {
     this.port = base.getPort();
   }
 
-  /** Sends without further headers. */
+  /** Sends a JSON request with no additional headers. */
   public Response send(String method, String target, Optional<String> body) throws IOException {
     return send(method, target, Map.of("Content-Type", "application/json"), body);
   }
 
-  /** Sends a request, and once more where the server had closed the kept connection. */
+  /** Sends a request, retrying once if the server had closed the keep-alive connection. */
   public Response send(
       String method, String target, Map<String, String> headers, Optional<String> body)
       throws IOException {
@@ -67,7 +67,7 @@ public final class WireHttp implements Closeable {
         method, target, headers, body.map(text -> text.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** The same with a body that is no text. */
+  /** Sends a request with a binary body. */
   Response sendBytes(
       String method, String target, Map<String, String> headers, Optional<byte[]> bytes)
       throws IOException {

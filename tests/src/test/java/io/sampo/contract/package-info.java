@@ -1,6 +1,6 @@
 /**
- * Replays recorded answers of a reference server against a running Sampo and compares. Talks over
- * the wire only; must not know how the server is made.
+ * Contract tests that replay recorded Qdrant requests against a running Sampo and compare the
+ * responses. Uses only the network APIs; must not know the server's internals.
  */
 @NullMarked
 package io.sampo.contract;

@@ -3,20 +3,23 @@ package io.sampo.fault;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A part of a point that has one value at a time; {@value #ABSENT} where there is none. */
+/**
+ * A part of a point (its vector or one payload key) that is checked as a single-value register.
+ * {@value #ABSENT} means that it has no value.
+ */
 enum Cell {
-  /** What the vector was made from; there is one as long as the point exists. */
+  /** The number that the vector was generated from; present as long as the point exists. */
   VECTOR,
-  /** Written with the vector. */
+  /** The payload key that is written together with the vector. */
   N,
-  /** Written where the whole payload is. */
+  /** The payload key that is written whenever the whole payload is written. */
   O,
   A,
   B;
 
   static final long ABSENT = 0;
 
-  /** The key of the payload; the vector has none. */
+  /** Returns the payload key of this cell. Not meaningful for the vector. */
   String key() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -9,21 +9,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * All changes of one cell of one point, to judge what was seen in it. A value is explained if its
- * change began before the read ended, and no change that must be seen lies, in real time, wholly
- * between the two. This is weaker than that all reads fit one order, and so says nothing wrong.
+ * All writes to one cell of one point, used to validate reads. A value is valid if its write began
+ * before the read ended, and no write that must be visible falls entirely between the two in real
+ * time. This is weaker than linearizability, so it reports no false violations.
  */
 final class CellHistory {
-  /** The latest end of changes with the same effect, by their begin. */
+  /** For each value, the latest end time of the writes of that value, indexed by start time. */
   private final Map<Long, TreeMap<Long, Long>> placed = new HashMap<>();
 
-  /** The change that began last, of those that must be seen, by their end. */
+  /** The latest-starting write among those that must be visible, indexed by end time. */
   private final TreeMap<Long, PastWrite> seen = new TreeMap<>();
 
   private final Optional<PastWrite> lastKept;
 
   /**
-   * Of changes that touch the cell.
+   * Builds the history from the writes that affect the cell.
    *
    * @param writes in any order
    */
@@ -58,13 +58,13 @@ final class CellHistory {
     seen.put(write.end(), later ? write : before.getValue());
   }
 
-  /** Whether such a value was ever asked for before that time. */
+  /** Returns whether a write of this value began before the read ended. */
   boolean wasWritten(long value, PastRead read) {
     var same = placed.get(value);
     return same != null && same.lowerEntry(read.end()) != null;
   }
 
-  /** The change that must be seen instead; empty if the value is explained. */
+  /** Returns the write that the read should have seen instead, or empty if the value is valid. */
   Optional<PastWrite> missing(long value, PastRead read) {
     long placedBefore = Objects.requireNonNull(placed.get(value)).lowerEntry(read.end()).getValue();
     return mustBeSeen(read).filter(write -> placedBefore < write.begin());

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** What can befall a cluster; each knows how to begin and how to end it. */
+/** The faults that can be injected into a cluster. Each can be started and healed. */
 enum ClusterFault {
   LEADER_KILLED {
     @Override
@@ -132,7 +132,7 @@ enum ClusterFault {
       return cluster.network()::heal;
     }
   },
-  /** Only of a peer with a {@link SmallDisk}. */
+  /** Fills a peer's disk. Affects only a peer with a {@link SmallDisk}. */
   DISK_FULL {
     @Override
     Runnable begin(LocalCluster cluster, Random random) {
@@ -141,7 +141,7 @@ enum ClusterFault {
       disk.ifPresent(SmallDisk::fill);
       return () -> {
         disk.ifPresent(SmallDisk::empty);
-        launch(peer); // it may have ended rather than go on without its log
+        launch(peer); // the peer may have exited because it could not write its log
       };
     }
   },
@@ -180,7 +180,7 @@ enum ClusterFault {
 
   private static final Duration REMOVAL_LIMIT = Duration.ofSeconds(20);
 
-  /** Begins it; what is returned ends it. */
+  /** Injects the fault and returns an action that heals it. */
   abstract Runnable begin(LocalCluster cluster, Random random);
 
   private static Runnable killed(List<Peer> peers) {
@@ -188,7 +188,7 @@ enum ClusterFault {
     return () -> peers.forEach(ClusterFault::launch);
   }
 
-  /** Another fault of the same peer may have started it again already. */
+  /** Starts the peer unless healing another fault has already restarted it. */
   private static void launch(Peer peer) {
     if (!peer.process().isAlive()) {
       peer.launch();

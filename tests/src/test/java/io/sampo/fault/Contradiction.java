@@ -1,37 +1,35 @@
 package io.sampo.fault;
 
 /**
- * Something that no order of the changes explains.
+ * A consistency violation that no ordering of the writes explains.
  *
- * @param changed when the change began that is not seen; 0 if it is not about one
- * @param begin of the read
- * @param at when it was seen
+ * @param changed start time of the write that is not visible, or 0 if no write is involved
+ * @param begin start time of the read
+ * @param at time of the observation
  */
 record Contradiction(Kind kind, long point, long changed, long begin, long at, String what) {
   enum Kind {
-    /** An acknowledged change is not there in the end. */
+    /** An acknowledged write is missing from the final state. */
     LOST,
-    /**
-     * A change of a point that had to be there was acknowledged, and in the end it is not there.
-     */
+    /** An acknowledged update of a point that had to exist is missing from the final state. */
     GONE,
-    /** The same at a moment before the end. */
+    /** Like {@code GONE}, but observed before the end of the run. */
     MISSED,
-    /** A deleted point is there in the end. */
+    /** A deleted point is present in the final state. */
     BACK,
-    /** A read does not see what was done before it began. */
+    /** A read misses a write that completed before the read began. */
     STALE,
-    /** Nobody wrote this, or only later. */
+    /** A read returned a value that was never written, or written only later. */
     MADE_UP,
-    /** Parts of one change without the others. */
+    /** A write is only partially visible. */
     TORN,
-    /** Replicas that should be equal. */
+    /** Replicas have diverged. */
     UNEQUAL,
-    /** What had to come back did not in time. */
+    /** The cluster did not recover in time. */
     NOT_WELL
   }
 
-  /** Of the cluster as a whole. */
+  /** Creates a cluster-wide violation that concerns no single point. */
   static Contradiction of(Kind kind, String what) {
     return new Contradiction(kind, -1, 0, 0, 0, what);
   }

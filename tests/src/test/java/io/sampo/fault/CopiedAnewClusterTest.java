@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A replica that was away for longer than the logs of the others reach back. */
+/**
+ * Tests the full copy of a replica that was down for longer than the other replicas retain their
+ * WAL.
+ */
 @Timeout(180)
 class CopiedAnewClusterTest {
   private static final Duration START = Duration.ofSeconds(60);
@@ -41,15 +44,15 @@ class CopiedAnewClusterTest {
             Optional.of("{\"dense\": {\"size\": 2, \"distance\": \"Dot\"}}"),
             CHANGE);
     assertThat(added.isOk()).as(added.toString()).isTrue();
-    // A start takes longer than the second between flushes, after which the log is given up; as a
-    // rule, so it is tried again.
+    // A restart usually outlasts the one-second flush interval, after which the WAL is truncated.
+    // Retry if it did not.
     cluster.awaitTrue("copy", START, () -> isCopied(collection, away));
     assertThat(away.get("/collections/" + collection.name() + "/points/1").toString())
         .contains("\"n\":2", "\"more\":[1.0,2.0]");
     assertThat(collection.number(away, POINTS)).contains(1L);
   }
 
-  /** The reference loses it for a moment when a proxy is put around it and taken away again. */
+  /** Qdrant briefly loses such a replica while it wraps it in a proxy shard and unwraps it. */
   @Test
   @Tag("long")
   void theOnlyCompleteReplicaFailsNoReadWhileItIsCopied() {

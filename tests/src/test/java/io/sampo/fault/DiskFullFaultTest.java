@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The disk of one peer is full; it is a file system in memory, which only root can make. */
+/** Tests a full disk on one peer. Uses an in-memory file system, which only root can mount. */
 @Timeout(240)
 @Tag("long")
 class DiskFullFaultTest {
@@ -25,7 +25,10 @@ class DiskFullFaultTest {
 
   private static final Duration FULL_LIMIT = Duration.ofSeconds(30);
 
-  /** A peer whose log stands still counts as lost after eight seconds. */
+  /**
+   * Timeout for the cluster to resume. A peer whose log makes no progress counts as lost after
+   * eight seconds.
+   */
   private static final Duration GO_ON_LIMIT = Duration.ofSeconds(20);
 
   @RegisterExtension final Clusters clusters = new Clusters();

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A replica that is dropped while nobody hears its peer may be alone with what clients wrote. */
+/**
+ * Tests that a replica dropped while its peer is unreachable does not lose writes that only it
+ * holds.
+ */
 @Timeout(120)
 class DroppedReplicaFaultTest {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);

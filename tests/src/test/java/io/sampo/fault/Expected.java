@@ -5,16 +5,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A point as it must be: one number from which its vector is made, and its payload.
+ * The expected state of a point: the number that generates its vector, and its payload.
  *
- * @param vector its components are {@code vector, vector + 1, …}
+ * @param vector the components are {@code vector, vector + 1, …}
  */
 record Expected(long vector, Map<String, Long> payload) {
   Expected {
     payload = Map.copyOf(payload);
   }
 
-  /** One change of a point; {@code empty} = the point does not exist. */
+  /**
+   * A write to a point, as a state transition. An empty state means that the point does not exist.
+   */
   interface Change {
     Optional<Expected> apply(Optional<Expected> before);
   }

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Function;
 
 /**
- * Two readers and a writer behind a load balancer: a request that a peer does not take, or drops
- * without a word, goes to the next one. Every answer but a success is a failure.
+ * Two readers and a writer with load balancer failover: a request whose connection is refused or
+ * dropped is retried on the next peer. Any non-success response counts as a failure.
  */
 final class FailoverLoad implements AutoCloseable {
   static final int POINTS = 60;
@@ -45,7 +45,7 @@ final class FailoverLoad implements AutoCloseable {
     this.peers = peers;
   }
 
-  /** Writes every point once before the others begin. */
+  /** Writes every point once, then starts the clients. */
   static FailoverLoad start(ReplicatedCollection collection, List<Peer> peers) {
     var load = new FailoverLoad(collection, peers);
     for (long number = 0; number < POINTS; number++) {
@@ -105,7 +105,10 @@ final class FailoverLoad implements AutoCloseable {
     return List.copyOf(failures);
   }
 
-  /** Points that a peer tells otherwise than they were written; to be asked at the end. */
+  /**
+   * Returns the points whose value on this peer differs from the last write. Call after the load
+   * has stopped.
+   */
   List<String> lost(Peer peer) {
     return written.entrySet().stream()
         .filter(
@@ -127,7 +130,7 @@ final class FailoverLoad implements AutoCloseable {
     }
   }
 
-  /** What was done so far, and the slowest request since the last report. */
+  /** Returns the request counts so far and the maximum latency since the last report. */
   String report() {
     return "%d reads and %d writes, %d dropped and sent again, %d failed, the slowest took %.2f s"
         .formatted(

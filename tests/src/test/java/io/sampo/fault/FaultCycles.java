@@ -18,10 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * {@code ./dev faults [--cycles N] [--seed S] [--minutes M] [--peers P] [--only FAULT,FAULT]}: one
- * cluster, and cycle by cycle a random fault while clients create and delete collections. After
- * each all peers must agree soon, and list exactly what was acknowledged. Each cycle prints its
- * seed: {@code --seed} with it and {@code --cycles 1} runs the same fault again.
+ * {@code ./dev faults [--cycles N] [--seed S] [--minutes M] [--peers P] [--only FAULT,FAULT]}:
+ * injects one random fault per cycle into a cluster while clients create and delete collections.
+ * After each cycle, all peers must converge quickly and list exactly the acknowledged collections.
+ * Each cycle prints its seed; {@code --seed} with {@code --cycles 1} reproduces its fault.
  */
 public final class FaultCycles {
   private static final int CLIENTS = 2;
@@ -30,10 +30,10 @@ public final class FaultCycles {
   private static final int LEAD_MILLIS = 500;
   private static final Duration WRITE_LIMIT = Duration.ofSeconds(5);
 
-  /** A JVM has to start in it, beside others. */
+  /** Restart timeout; allows for several JVMs starting at once. */
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(30);
 
-  /** More collections would only make the cycles slow. */
+  /** Maximum number of collections retained between cycles; more would slow the cycles down. */
   private static final int KEPT = 40;
 
   private final LocalCluster cluster;
@@ -118,7 +118,7 @@ public final class FaultCycles {
       TimeUnit.MILLISECONDS.sleep(millis);
       end.run();
     }
-    // The writers have had their answers: nothing is under way any more.
+    // All writers have received their responses, so no request is in flight.
     var from = System.nanoTime();
     cluster.awaitTrue(
         "started peers",
@@ -146,7 +146,7 @@ public final class FaultCycles {
     tidy();
   }
 
-  /** So that a long run does not become slower and slower. */
+  /** Deletes surplus collections, so that a long run does not slow down. */
   private void tidy() {
     var present = ledger.present();
     for (var name : present.subList(0, Math.max(0, present.size() - KEPT))) {
@@ -154,7 +154,7 @@ public final class FaultCycles {
     }
   }
 
-  /** A cluster that does not recover by itself gets one more chance. */
+  /** Heals the network and restarts all peers, for a cluster that did not recover by itself. */
   private void restart() {
     cluster.network().heal();
     for (var peer : cluster.peers()) {

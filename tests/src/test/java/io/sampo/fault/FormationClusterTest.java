@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Processes become one cluster. */
+/** Tests that separate processes form one cluster. */
 @Timeout(180)
 class FormationClusterTest {
   private static final String KEY = "/cluster/metadata/keys/made";
@@ -32,7 +32,7 @@ class FormationClusterTest {
     isOneCluster(clusters.direct(5));
   }
 
-  /** The vote of one that stands still would be missing for every change. */
+  /** If a new peer could vote at once and then stalled, it would block every commit. */
   @Test
   void whoHasJustJoinedHasNoVoteYet() {
     var cluster = clusters.direct(2);
@@ -48,7 +48,7 @@ class FormationClusterTest {
     assertThat(first.get(KEY).toString()).contains("\"result\":1");
   }
 
-  /** More than the machine has processors: all are busy with their start. */
+  /** Starts more peers than the machine has CPUs, so that startup saturates all of them. */
   @Test
   @Tag("long")
   void theFirstPeerLeadsAllTheTimeWhileFourJoinAtOnce() {

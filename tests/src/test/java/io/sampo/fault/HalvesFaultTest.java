@@ -14,14 +14,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Where one copy is enough for a write, peers without a majority go on, and are merged. */
+/**
+ * Tests that minority partitions keep accepting writes when one replica's acknowledgement is
+ * enough, and that their writes are merged afterwards.
+ */
 @Timeout(180)
 class HalvesFaultTest {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration ALONE_LIMIT = Duration.ofSeconds(20);
   private static final Duration READ_LIMIT = Duration.ofSeconds(5);
 
-  /** Peers have to hear each other again, and to give each other what they took. */
+  /** Timeout for the peers to reconnect and exchange the writes that they accepted. */
   private static final Duration MERGED_LIMIT = Duration.ofSeconds(30);
 
   private static final Duration COPIED_LIMIT = Duration.ofSeconds(100);
@@ -47,7 +50,9 @@ class HalvesFaultTest {
     merges(cluster, List.of(cluster.followers().getLast().number()));
   }
 
-  /** All three flush and give up their logs every second, so one of them has to be copied. */
+  /**
+   * All three peers flush and truncate their WAL every second, so one replica needs a full copy.
+   */
   @Test
   void whatASinglePeerTookAloneIsReadAlsoWhereItsLogHasGivenThatUp() {
     var cluster = clusters.cuttable(3);

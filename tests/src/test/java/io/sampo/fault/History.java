@@ -16,11 +16,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Everything that clients asked for and saw, and whether it fits together. Any thread records; it
- * is judged after the last one.
+ * Records all client reads and writes and checks them for consistency. Recording is thread-safe;
+ * the check runs after the last operation.
  */
 final class History {
-  /** Of the history of a point that is told. */
+  /** Maximum number of lines printed from a point's history. */
   private static final int LINES = 60;
 
   private final ConcurrentLinkedQueue<PastWrite> writes = new ConcurrentLinkedQueue<>();
@@ -42,7 +42,7 @@ final class History {
     return reads;
   }
 
-  /** At most one of each read. */
+  /** Returns the violations found, at most one per read. */
   List<Contradiction> contradictions() {
     var changes = byPoint();
     var seen = reads.stream().collect(groupingBy(PastRead::point));
@@ -110,7 +110,7 @@ final class History {
         kind, read.point(), 0, read.begin(), read.end(), line(read) + ": " + what);
   }
 
-  /** What happened to a point until shortly after that time, a line each. */
+  /** Returns a point's history until shortly after the given time, one operation per line. */
   String of(long point, long until) {
     record Line(long begin, String text) {}
     var lines =

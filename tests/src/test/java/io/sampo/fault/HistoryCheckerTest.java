@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What the checker must find, and what it must not take for wrong. */
+/** Tests that the history checker finds real violations and reports no false ones. */
 class HistoryCheckerTest {
   private static final long POINT = 7;
   private static final int WALKS = 200;
@@ -179,7 +179,10 @@ class HistoryCheckerTest {
     }
   }
 
-  /** Each change takes place at one moment between its begin and its end, or never. */
+  /**
+   * Generates a random history in which each write takes effect atomically between its start and
+   * end, or never.
+   */
   private static History walk(Random random) {
     var walked = new History();
     Optional<Expected> now = Optional.empty();
