@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The command line as it was given.
+ * The parsed command line.
  *
- * @param uri this peer's own address; means nothing without a cluster
- * @param bootstrap a peer to join; means nothing without a cluster
- * @param configPath one more configuration file
- * @param snapshots collections to recover at the start, {@code PATH:NAME}
- * @param storageSnapshot a full snapshot to recover at the start
- * @param forceSnapshot whether those replace what exists
- * @param reinit whether consensus state is dropped
+ * @param uri this peer's own address; ignored without a cluster
+ * @param bootstrap a peer to join; ignored without a cluster
+ * @param configPath an additional configuration file
+ * @param snapshots collections to recover at startup, as {@code PATH:NAME}
+ * @param storageSnapshot a full snapshot to recover at startup
+ * @param forceSnapshot whether those snapshots may replace existing collections
+ * @param reinit whether the consensus state is discarded
  */
 record Arguments(
     Optional<String> uri,

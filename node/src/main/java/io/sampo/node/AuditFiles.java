@@ -23,8 +23,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The audit log: one JSON object a line, in a file for each day or hour. Requests wait for their
- * line only while a thousand others are not written yet. Any thread.
+ * Writes the audit log as JSON lines, with one file per day or hour. A request blocks only if the
+ * queue of unwritten lines is full. Thread-safe.
  */
 final class AuditFiles implements AuditLog {
   private static final int MOST_WAITING = 1024;
@@ -46,7 +46,7 @@ final class AuditFiles implements AuditLog {
     this.clock = clock;
   }
 
-  /** Begins to write. */
+  /** Creates the directory and starts the writer. */
   static AuditFiles open(ServiceSettings.Audit settings, InstantSource clock) throws StartFailure {
     try {
       Files.createDirectories(settings.folder());
@@ -71,7 +71,7 @@ final class AuditFiles implements AuditLog {
             .resolve(
                 "audit.%d{" + (settings.hourly() ? "yyyy-MM-dd-HH" : "yyyy-MM-dd") + ", UTC}.log")
             .toString());
-    // It counts earlier files, and takes 0 for all of them.
+    // Logback counts only archived files, and 0 means that all are kept.
     rolling.setMaxHistory(settings.mostFiles() == 0 ? 0 : Math.max(settings.mostFiles() - 1, 1));
     rolling.setCleanHistoryOnStart(true);
     rolling.start();
@@ -126,7 +126,10 @@ final class AuditFiles implements AuditLog {
     return ClientText.abbreviate(field, MAX_FIELD_BYTES);
   }
 
-  /** The first that proxies name is the client; the others are proxies. */
+  /**
+   * Returns the client's address. In {@code X-Forwarded-For} the first entry is the client and the
+   * rest are proxies.
+   */
   private String client(Optional<InetAddress> from, Function<String, Optional<String>> headers) {
     return (settings.trustsForwarded() ? headers.apply(FORWARDED) : Optional.<String>empty())
         .map(all -> all.split(",", 2)[0].strip())
@@ -144,7 +147,7 @@ final class AuditFiles implements AuditLog {
     }
   }
 
-  /** Writes what waits, for a second at most. */
+  /** Flushes the queued lines, waiting at most one second. */
   @Override
   public void close() {
     waiting.stop();
@@ -152,7 +155,7 @@ final class AuditFiles implements AuditLog {
     context.stop();
   }
 
-  /** Lines are made where the request is. */
+  /** A pass-through encoder; lines are already formatted on the request's thread. */
   private static final class Bytes extends EncoderBase<byte[]> {
     private static final byte[] NOTHING = {};
 

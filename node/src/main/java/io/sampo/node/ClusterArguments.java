@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the command line says of the cluster, read and normalised.
+ * The validated cluster options of the command line.
  *
- * @param uri where other peers reach this one
+ * @param uri the address at which other peers reach this one
  * @param bootstrap a peer to join; never this one
- * @param reinit whether the state of consensus is dropped
- * @param warnings what an operator should know, a line each
+ * @param reinit whether the consensus state is discarded
+ * @param warnings messages to log for the operator
  */
 record ClusterArguments(
     Optional<PeerUri> uri, Optional<PeerUri> bootstrap, boolean reinit, List<String> warnings) {
@@ -22,34 +22,35 @@ record ClusterArguments(
     warnings = List.copyOf(warnings);
   }
 
-  /** How a peer begins. */
+  /** How a peer enters its cluster at startup. */
   sealed interface Beginning {
-    /** As the first one of a new cluster. */
+    /** It forms a new cluster as its first peer. */
     record First(PeerUri uri) implements Beginning {}
 
     /**
-     * By joining, with nothing agreed upon yet or all of it dropped.
+     * It joins an existing cluster, with no consensus state or after discarding it.
      *
-     * @param uri empty: the address that it has towards the other
+     * @param uri if empty, the local address of its connection to the bootstrap peer
      */
     record Joining(PeerUri bootstrap, Optional<PeerUri> uri) implements Beginning {}
 
     /**
-     * As the member it was. It joins again only if it was removed and has a bootstrap peer.
+     * It restarts as an existing member, and rejoins only if it was removed and has a bootstrap
+     * peer.
      *
-     * @param uri empty: the stored one
+     * @param uri if empty, the stored address
      */
     record Returning(Optional<PeerUri> uri) implements Beginning {}
 
     /**
-     * As the only member that is left of the cluster it was in.
+     * It restarts as the only remaining member of its former cluster.
      *
-     * @param uri empty: the stored one
+     * @param uri if empty, the stored address
      */
     record Alone(Optional<PeerUri> uri) implements Beginning {}
   }
 
-  /** Reads them; without a cluster they are passed over with a warning. */
+  /** Validates the options. If cluster mode is disabled, they are ignored with a warning. */
   static ClusterArguments of(Arguments given, boolean clusterEnabled) throws StartFailure {
     if (!clusterEnabled) {
       return ignored(given);
@@ -98,9 +99,9 @@ record ClusterArguments(
   }
 
   /**
-   * How this peer begins.
+   * Selects the startup mode.
    *
-   * @param hasState whether the state of consensus of an earlier start is in its storage
+   * @param hasState whether the storage holds consensus state from an earlier run
    */
   Beginning beginning(boolean hasState) throws StartFailure {
     if (bootstrap.isPresent() && (reinit || !hasState)) {

@@ -10,28 +10,28 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Understands the reference's flags. Built by hand rather than from annotations, which would be
- * read by reflection at every start.
+ * Parses the command line, which has Qdrant's flags. The picocli model is built in code, because
+ * annotations would need reflection at every start.
  */
 final class CommandLineParser {
   private CommandLineParser() {}
 
-  /** What a command line asks for. */
+  /** The result of parsing a command line. */
   sealed interface Outcome {
-    /** To start a node. */
+    /** Start a node. */
     record Start(Arguments arguments) implements Outcome {}
 
-    /** To say something and stop. */
+    /** Print the help or version text and exit. */
     record Say(String text) implements Outcome {}
 
-    /** It was not understood. */
+    /** The command line is invalid. */
     record Misused(String reason) implements Outcome {}
   }
 
   /**
-   * Reads it.
+   * Parses the arguments.
    *
-   * @param environment stands in for {@code --uri} and {@code --bootstrap} where they are not given
+   * @param environment supplies {@code --uri} and {@code --bootstrap} if they are not given
    */
   static Outcome parse(String[] arguments, Map<String, String> environment) {
     var line = new CommandLine(spec());

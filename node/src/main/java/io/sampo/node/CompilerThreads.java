@@ -9,7 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The JVM's compilers, which take up to half of a small machine whenever the kind of work changes.
+ * Lowers the priority of the JIT compiler threads, which can take half of a small machine whenever
+ * the workload changes.
  */
 final class CompilerThreads {
   private static final Logger LOG = LoggerFactory.getLogger(CompilerThreads.class);
@@ -17,7 +18,10 @@ final class CompilerThreads {
 
   private CompilerThreads() {}
 
-  /** Has those that run now give way to requests. Only larger machines get more of them later. */
+  /**
+   * Lowers the priority of the compiler threads that exist now. Only large machines start more
+   * later.
+   */
   static void giveWay() {
     try (var threads = Files.newDirectoryStream(THREADS)) {
       for (var thread : threads) {

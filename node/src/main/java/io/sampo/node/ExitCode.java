@@ -1,16 +1,16 @@
 package io.sampo.node;
 
-/** How the process ends; supervisors read these numbers. */
+/** The exit codes of the process, which supervisors rely on. */
 enum ExitCode {
   /** A graceful stop. */
   STOPPED(0),
-  /** The start failed: configuration, data, a port in use. */
+  /** Startup failed because of the configuration, the data or a port in use. */
   FAILED(1),
-  /** The command line was not understood. */
+  /** The command line is invalid. */
   USAGE(2),
-  /** The peer was refused by its cluster, or consensus could not start. */
+  /** The cluster rejected this peer, or consensus could not start. */
   CONSENSUS(101),
-  /** A snapshot that the command line names was not recovered. */
+  /** A snapshot given on the command line could not be recovered. */
   SNAPSHOT(101);
 
   private final int number;

@@ -30,7 +30,7 @@ final class FileSystemCheck {
     }
   }
 
-  /** What can go wrong on a file system, given its type in the mount table. */
+  /** Returns the risk of using a file system of this mount type, if there is one. */
   static Optional<String> risk(String type) {
     return Optional.ofNullable(
         switch (type.startsWith("fuse") || type.endsWith("fuse") ? "fuse" : type) {

@@ -19,8 +19,8 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * The gRPC calls of the {@link Rehearsal}, in bytes: the messages' classes belong to the gRPC
- * module. They need the collection that it has made.
+ * The gRPC calls of the {@link Rehearsal}, encoded by hand because the message classes belong to
+ * the gRPC module. They use the collection that the training run has created.
  */
 final class GrpcRehearsal {
   private static final int FRAME_HEADER_BYTES = 5;
@@ -28,9 +28,9 @@ final class GrpcRehearsal {
   private GrpcRehearsal() {}
 
   /**
-   * Makes them, again and again.
+   * Makes the calls {@code rounds} times.
    *
-   * @param limit for the body of each answer
+   * @param limit timeout for the body of each response
    */
   static void call(int port, int rounds, Duration limit) throws Exception {
     var system = ActorSystem.<Void>create(Behaviors.empty(), "rehearsal");
@@ -85,7 +85,7 @@ final class GrpcRehearsal {
     }
   }
 
-  /** A field of a protobuf message that holds bytes; all numbers here fit seven bits. */
+  /** Encodes a length-delimited protobuf field. Its tag and length must each fit in seven bits. */
   private static byte[] field(int number, byte[] content) {
     return joined(new byte[] {(byte) (number << 3 | 2), (byte) content.length}, content);
   }

@@ -7,7 +7,9 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The empty file that says to scripts that the node is ready. */
+/**
+ * The empty marker file, {@code .qdrant-initialized}, that tells scripts that the node is ready.
+ */
 final class InitFile {
   private static final Logger LOG = LoggerFactory.getLogger(InitFile.class);
 
@@ -19,7 +21,7 @@ final class InitFile {
             environment.getOrDefault("QDRANT_INIT_FILE_PATH", ".qdrant-initialized"));
   }
 
-  /** Takes back what an earlier process said. */
+  /** Deletes the marker of an earlier run. */
   void remove() {
     try {
       Files.deleteIfExists(file);

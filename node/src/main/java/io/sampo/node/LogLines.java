@@ -21,8 +21,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How a line of the log looks: for people, or one JSON object with the members that the reference
- * writes. Of the context only what an operator knows is shown.
+ * Formats log events as text, or as JSON with the same fields as Qdrant's. Of the MDC, only
+ * collection, shard, peer and term are included.
  */
 final class LogLines extends EncoderBase<ILoggingEvent> {
   private static final DateTimeFormatter TIME =

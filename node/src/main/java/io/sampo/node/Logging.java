@@ -16,11 +16,11 @@ import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets up logging from the settings, in code: an XML file would cost a parser at every start. Until
- * {@link #configure} is called nothing is logged.
+ * Configures Logback in code, because parsing XML would slow down every start. Nothing is logged
+ * until {@link #configure} is called.
  */
 public final class Logging extends ContextAwareBase implements Configurator {
-  /** Found by the logging library through its service file; the library makes it. */
+  /** Called by Logback through its service loader. */
   public Logging() {}
 
   @Override
@@ -49,9 +49,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
                 root.setLevel(level(disk.level()));
               }
             });
-    // It logs a port in use with a stack trace; the start says it in one line.
+    // It logs a port in use with a stack trace; startup reports that in one line.
     context.getLogger("org.apache.pekko.io.TcpListener").setLevel(Level.OFF);
-    // It misses a snapshot store, which we do not use.
+    // It warns about a missing snapshot store, which replicas do not use.
     context.getLogger("org.apache.pekko.persistence.Persistence").setLevel(Level.ERROR);
     for (var chatty :
         List.of(
@@ -60,20 +60,20 @@ public final class Logging extends ContextAwareBase implements Configurator {
             "org.apache.pekko.actor.CoordinatedShutdown")) {
       context.getLogger(chatty).setLevel(Level.WARN);
     }
-    // What it warns of, elections and changes of members, is daily life; our own lines say it.
+    // It warns about routine elections and membership changes, which Sampo logs itself.
     context.getLogger("io.microraft").setLevel(Level.ERROR);
-    // A peer that is away is told of once, by us, and not at every attempt to connect.
+    // Sampo logs an unreachable peer once; these would log every connection attempt.
     context.getLogger("org.apache.pekko.remote").setLevel(Level.ERROR);
     context.getLogger("org.apache.pekko.stream.Materializer").setLevel(Level.ERROR);
     if (root.getLevel().levelInt < Level.INFO.levelInt) {
-      // Libraries tell every frame below INFO; an operator who asks for DEBUG asks for Sampo's.
+      // Below INFO these libraries log every frame, which would bury Sampo's own debug output.
       for (var library : List.of("org.apache.pekko", "io.grpc")) {
         context.getLogger(library).setLevel(Level.INFO);
       }
     }
   }
 
-  /** Writes out what is still in buffers and closes the log file. */
+  /** Flushes the buffers and closes the log file. */
   static void stop() {
     ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
   }

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process: reads the command line and the configuration, starts the node, and stops it when a
- * signal asks for it.
+ * The entry point: reads the command line and the configuration, starts the node, and stops it on a
+ * signal.
  */
 public final class Main {
   private Main() {}
@@ -80,7 +80,7 @@ public final class Main {
     }
   }
 
-  /** Whether the launcher gave the JVM a cache that it does not use. */
+  /** Returns true if the launcher passed an AOT cache that the JVM is not using. */
   private static boolean lacksItsCache() {
     return Boolean.getBoolean("sampo.aot")
         && !System.getProperty("java.vm.info", "").contains("sharing");

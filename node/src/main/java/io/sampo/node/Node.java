@@ -39,13 +39,13 @@ import org.slf4j.LoggerFactory;
 final class Node {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-  /** What requests in flight get before their connections are cut. */
+  /** Grace period for in-flight requests at shutdown, after which their connections are closed. */
   private static final Duration LONGEST_REQUEST_AT_STOP = Duration.ofSeconds(5);
 
-  /** From when no connection is taken any more until those without a request are closed. */
+  /** Time between unbinding the ports and closing idle connections. */
   private static final Duration LAST_REQUESTS = Duration.ofMillis(200);
 
-  /** Longer than any step should take, shorter than what supervisors wait before they kill. */
+  /** Timeout of each shutdown step, shorter than the usual grace period of a supervisor. */
   private static final Duration LONGEST_STEP = Duration.ofSeconds(20);
 
   private final StorageLock storageLock;
@@ -55,7 +55,7 @@ final class Node {
   private @Nullable LocalNode local;
   private AuditLog audit = AuditLog.NONE;
 
-  /** Whether all servers listen. */
+  /** True while all servers are listening. */
   private volatile boolean serving;
 
   private volatile boolean stopping;
@@ -65,18 +65,19 @@ final class Node {
     this.system = system;
   }
 
-  /** The same without snapshots to restore. */
+  /** Starts a node without restoring snapshots. */
   static Node start(NodeSettings settings, ClusterArguments arguments) throws StartFailure {
     return start(settings, arguments, StartSnapshots.NONE);
   }
 
   /**
-   * Starts one. Health is answered as soon as the metadata are known; on return all shards serve.
+   * Starts a node. Health checks succeed as soon as the metadata is loaded. A standalone node
+   * returns when all shards serve.
    */
   static Node start(NodeSettings settings, ClusterArguments arguments, StartSnapshots snapshots)
       throws StartFailure {
     var storageLock = StorageLock.take(settings.storage().storagePath());
-    // Side by side: reading the metadata takes about as long as starting the actor system.
+    // In parallel, because reading the metadata takes about as long as starting the actor system.
     var system =
         CompletableFuture.supplyAsync(
             () -> dataPlane(settings), task -> new Thread(task, "sampo-start").start());
@@ -133,7 +134,7 @@ final class Node {
       audit = AuditFiles.open(service.audit().get(), InstantSource.system());
     }
     var telemetry = Wiring.telemetry(settings, opened, metrics, audit);
-    // Before REST: where that answers /healthz, clients may use both.
+    // gRPC binds first, so that both APIs are available once /healthz responds.
     if (service.grpcPort().isPresent()) {
       var port = service.grpcPort().getAsInt();
       var grpc =
@@ -195,7 +196,10 @@ final class Node {
     }
   }
 
-  /** A peer serves what it can: the others may have what it has not. */
+  /**
+   * Logs the result of opening the shards. A peer keeps running after a failure, because others may
+   * have the shard.
+   */
   private static void loadedAsPeer(@Nullable Throwable failure) {
     if (failure == null) {
       LOG.info("All shards are ready");
@@ -264,12 +268,12 @@ final class Node {
     return null;
   }
 
-  /** What it records of itself. */
+  /** Returns the node's Kamon metrics. */
   OwnMetrics metrics() {
     return metrics;
   }
 
-  /** Calls back if the actor system ends without having been asked to. */
+  /** Runs the callback if the actor system terminates unexpectedly. */
   void whenBroken(Runnable reaction) {
     system
         .getWhenTerminated()
@@ -282,7 +286,7 @@ final class Node {
             });
   }
 
-  /** Lets requests in flight finish, closes what is open, and returns when all is done. */
+  /** Lets in-flight requests finish, closes the storage, and returns when the node has stopped. */
   void stop() {
     stopping = true;
     LOG.info("Stopping");
@@ -291,7 +295,8 @@ final class Node {
       await(opened.handOver(), "the part in the cluster");
     }
     endAll(ServerBinding::unbind);
-    serving = false; // not before: connections made in the moment of the unbinding are lost
+    // only now: clients would reconnect, and connections made during the unbind are lost
+    serving = false;
     awaitLastRequests();
     endAll(server -> server.terminate(LONGEST_REQUEST_AT_STOP));
     audit.close();
@@ -313,7 +318,8 @@ final class Node {
   }
 
   /**
-   * What clients were sending meanwhile would be lost with the connections that have no request.
+   * Waits briefly for requests that are still being sent, which closing idle connections would
+   * drop.
    */
   private static void awaitLastRequests() {
     try {

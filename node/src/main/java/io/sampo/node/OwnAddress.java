@@ -9,16 +9,16 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 
-/** The address of this peer as a peer that it joins sees it, for one that was not told. */
+/** Detects this peer's address, as the bootstrap peer sees it, when {@code --uri} is not given. */
 final class OwnAddress {
-  /** Between two attempts to connect; peers of one deployment start in any order. */
+  /** Delay between connection attempts. The peers of a deployment may start in any order. */
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   private OwnAddress() {}
 
   /**
-   * Connects to the other peer's port and looks where from; tries until {@code bootstrapTimeout}.
-   * Blocks.
+   * Connects to the bootstrap peer and returns the local address of that connection. Blocks and
+   * retries until {@code bootstrapTimeout}.
    */
   static PeerUri towards(PeerUri bootstrap, ClusterSettings settings) throws StartFailure {
     long deadline = System.nanoTime() + settings.bootstrapTimeout().toNanos();

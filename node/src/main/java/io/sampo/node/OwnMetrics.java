@@ -30,7 +30,7 @@ final class OwnMetrics {
 
   private OwnMetrics() {}
 
-  /** An empty registry. */
+  /** Creates an empty registry. */
   static OwnMetrics start() {
     return new OwnMetrics();
   }
@@ -45,7 +45,7 @@ final class OwnMetrics {
     refreshes.add(refresh);
   }
 
-  /** The node's instruments, followed by gauges for the replicas of these collections. */
+  /** Renders the node's instruments, followed by gauges for the replicas of these collections. */
   String text(List<CollectionTelemetry> collections, Anonymity anonymity) {
     // A registry per scrape, because the labels depend on the request and on the current replicas.
     var replicas = new Instruments(KamonConfig.registry());
@@ -53,7 +53,7 @@ final class OwnMetrics {
     return text() + format(replicas).replace(ReplicaMetrics.ESCAPE, '\\');
   }
 
-  /** The node's instruments in Prometheus' text format 0.0.4. */
+  /** Renders the node's instruments in Prometheus text format 0.0.4. */
   String text() {
     refreshes.forEach(Runnable::run);
     return format(instruments);

@@ -10,13 +10,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The ports that this node is to listen on. A peer that joined a cluster and ended for a port would
- * leave that cluster with a voter that never answers, so they are looked at before.
+ * Checks that all of this node's ports are free before it joins a cluster. A peer that joined and
+ * then exited over a port would leave the cluster with an unreachable voter.
  */
 final class OwnPorts {
   private OwnPorts() {}
 
-  /** Listens on all of them at once for a moment. */
+  /** Binds all ports at the same time, then releases them. */
   static void check(NodeSettings settings) throws StartFailure {
     var listening = new ArrayDeque<ServerSocket>();
     try {
@@ -48,13 +48,13 @@ final class OwnPorts {
       var socket = new ServerSocket();
       try {
         socket.setReuseAddress(
-            true); // as the servers do: a connection of the last start may linger
+            true); // as the servers do, because a connection of the last run may be in TIME_WAIT
         socket.bind(new InetSocketAddress(host, port));
       } catch (BindException e) {
         close(socket);
         throw taken(key, port, e);
       } catch (IOException _) {
-        // Not about the port: the server itself tells what is wrong.
+        // Not a port conflict. The server reports the error when it binds.
       }
       return socket;
     } catch (IOException e) {
@@ -62,7 +62,7 @@ final class OwnPorts {
     }
   }
 
-  /** What an operator is told of a port that cannot be had. */
+  /** Returns the startup error for a port that is in use. */
   static StartFailure taken(String key, int port, BindException cause) {
     var reason =
         "%s %d cannot be listened on (%s): another process may use it"
@@ -76,7 +76,7 @@ final class OwnPorts {
     try {
       socket.close();
     } catch (IOException _) {
-      // It was only looked at.
+      // The socket was only a probe.
     }
   }
 

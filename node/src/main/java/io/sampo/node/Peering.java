@@ -8,14 +8,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where this peer is, and whom it asks to be let in.
+ * This peer's address and how it joins its cluster.
  *
- * @param bootstrap the peer to join if this one is not a member, or was removed
- * @param reinit whether what consensus holds is dropped
+ * @param bootstrap the peer to join if this one is not a member or was removed
+ * @param reinit whether the consensus state is discarded
  */
 record Peering(PeerUri self, Optional<PeerUri> bootstrap, boolean reinit) {
 
-  /** From the command line and what an earlier start has left. */
+  /** Derives the settings from the command line and the stored state of an earlier run. */
   static Peering of(ClusterArguments arguments, ClusterSettings settings, Path storage)
       throws StartFailure {
     var held = LocalNode.held(storage);

@@ -30,7 +30,7 @@ final class QdrantStorage {
     if (found.isEmpty()) {
       return;
     }
-    if (raftState.contains("\"applied\"")) { // a member that only Sampo writes
+    if (raftState.contains("\"applied\"")) { // a field that only Sampo writes
       LOG.warn(
           "{} was written by Qdrant. Sampo has run in this folder before, and does not read"
               + " Qdrant's data: move Qdrant's files out of it",
@@ -56,7 +56,7 @@ final class QdrantStorage {
     return Stream.concat(ofNode, ofCollections).filter(LocalDisk.INSTANCE::exists).findFirst();
   }
 
-  /** Files that a collection of Qdrant has and one of Sampo never has. */
+  /** Returns the paths that exist in a Qdrant collection but never in a Sampo collection. */
   private static Stream<Path> markers(Path collection) {
     return Stream.concat(
         Stream.of(collection.resolve("version.info")),
@@ -67,7 +67,8 @@ final class QdrantStorage {
     try {
       return WholeFiles.isFolder(folder) ? FileNames.children(folder) : List.of();
     } catch (StorageException _) {
-      return List.of(); // such as lost+found; opening the storage reports what matters
+      // an unreadable directory such as lost+found; real problems are reported on opening
+      return List.of();
     }
   }
 

@@ -21,14 +21,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The training run of a start cache: starts a server in an empty folder, or three peers of a
- * cluster, all in this one process; makes the requests of which their first minute consists, over
- * both protocols; has one peer miss writes and come back; adds a shard; and ends by a normal exit,
- * at which the JVM writes down what it has learnt. Run by the build alone.
+ * The training run for the JVM's AOT cache, run only by the build. It starts a standalone server or
+ * three peers in this process, sends typical first requests over REST and gRPC, recovers a peer
+ * that missed writes, and adds a shard. On exit the JVM writes the cache.
  */
 public final class Rehearsal {
   private static final int ROUNDS = 5;
-  private static final int POINTS_MISSED = 20; // so that some belong to each shard
+  private static final int POINTS_MISSED = 20; // enough for every shard to get some
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration POLL = Duration.ofMillis(50);
 
@@ -39,10 +38,10 @@ public final class Rehearsal {
   private final HttpClient client = HttpClient.newBuilder().connectTimeout(LIMIT).build();
   private final Path folder;
 
-  /** A server of this process, by the ports that it listens on. */
+  /** The ports of a server in this process. */
   private record Server(int httpPort, int grpcPort) {}
 
-  /** How a server is started. */
+  /** A server and the command line that starts it. */
   private record Start(Server server, List<String> arguments) {}
 
   private Rehearsal(Path folder) {
@@ -50,10 +49,9 @@ public final class Rehearsal {
   }
 
   /**
-   * Rehearses.
+   * Runs the training workload.
    *
-   * @param arguments an empty folder, and what to rehearse: a node {@code alone}, or a {@code
-   *     cluster}
+   * @param arguments an empty directory, and the mode: {@code alone} or {@code cluster}
    */
   public static void main(String[] arguments) {
     try {
@@ -84,7 +82,7 @@ public final class Rehearsal {
     search(first);
     reshard(first);
     ask(first, "DELETE", COLLECTION, "");
-    try (var arena = Arena.ofConfined()) { // as shards do that are larger than these
+    try (var arena = Arena.ofConfined()) { // larger shards allocate huge pages
       LargePages.allocate(LargePages.SIZE, arena);
     }
     ask(first, "PUT", "/cluster/metadata/keys/rehearsal?wait=true", "1");
@@ -138,7 +136,7 @@ public final class Rehearsal {
     return new Start(server, arguments);
   }
 
-  /** A server that can be stopped before the process is. */
+  /** Starts a node that can be stopped before the process ends. */
   private Node node(Start start) throws Exception {
     var flags = CommandLineParser.parse(start.arguments().toArray(String[]::new), Map.of());
     if (flags instanceof CommandLineParser.Outcome.Start(var given)
@@ -151,7 +149,10 @@ public final class Rehearsal {
     throw new IOException("the settings of the rehearsal are not understood");
   }
 
-  /** One of three peers misses writes and gets them from the others. */
+  /**
+   * Stops one of three peers, writes to the others, and waits until the restarted peer has caught
+   * up.
+   */
   private void comeBack(Server first, Start second, Node node) throws Exception {
     create(first);
     for (var id = 0; id < POINTS_MISSED; id++) {
@@ -159,7 +160,7 @@ public final class Rehearsal {
     }
     node.metrics().text();
     node.stop();
-    for (var id = 0; id < POINTS_MISSED; id++) { // the same points, so the same shards
+    for (var id = 0; id < POINTS_MISSED; id++) { // the same ids, so that every shard is written
       write(first, id);
     }
     await(first, REPLICAS, Rehearsal::isIncomplete);
@@ -176,7 +177,10 @@ public final class Rehearsal {
     return Stream.of("Dead", "Recovery", "Partial").anyMatch(replicas::contains);
   }
 
-  /** A peer that votes has the log, and is about to be in the control cluster. */
+  /**
+   * Waits until the peer is a Raft voter. It then has the log and is about to join the control
+   * cluster.
+   */
   private void awaitVote(Server peer) throws Exception {
     await(peer, "/cluster", answer -> answer.contains("\"is_voter\":true"));
     ask(peer, "GET", "/readyz", "");
@@ -192,7 +196,7 @@ public final class Rehearsal {
     }
   }
 
-  /** What is asked of a server in its first minute. */
+  /** Sends the requests that are typical of a server's first minute. */
   private void use(Server server) throws Exception {
     create(server);
     for (var round = 0; round < ROUNDS; round++) {

@@ -18,16 +18,16 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * A program that runs in a pod before the pod ends, started by {@code bin/pod stop}. If the
- * StatefulSet has become so small that this pod does not come back, it has the peer emptied and
- * removed, and ends when that is done. At a restart, or when the whole set goes, it does nothing.
+ * The pre-stop hook of a Kubernetes pod, started by {@code bin/pod stop}. If the StatefulSet was
+ * scaled down so that this pod will not return, it drains and removes the peer. On a restart, or
+ * when the whole set is deleted, it does nothing.
  */
 final class ScaleDown {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
   private static final Duration LONGEST_ANSWER = Duration.ofSeconds(30);
 
-  /** An answer to each question about a drain takes so long while it goes on. */
+  /** How long each drain request waits for the drain to finish. */
   private static final int WAIT_SECONDS = 10;
 
   private static final int MOST_FAILURES = 60;
@@ -40,7 +40,7 @@ final class ScaleDown {
     this.environment = environment;
   }
 
-  /** Ends with 0 where there is nothing to do, or all is done. */
+  /** Exits with 0 if there was nothing to do or the drain has finished. */
   public static void main(String[] arguments) throws InterruptedException {
     try {
       System.out.println("pod: " + new ScaleDown(System.getenv()).run());
@@ -50,7 +50,7 @@ final class ScaleDown {
     }
   }
 
-  /** What was done. */
+  /** Runs the hook and returns a description of what it did. */
   String run() throws IOException, GeneralSecurityException, InterruptedException {
     var pod = needed("POD_NAME");
     int dash = pod.lastIndexOf('-');
@@ -67,7 +67,10 @@ final class ScaleDown {
     return drain(ask("GET", "/cluster").path("peer_id").asText());
   }
 
-  /** The cluster may be electing a leader, or this peer may only just hear that it has left. */
+  /**
+   * Drains the peer. Errors are retried, because the cluster may be electing a leader or may have
+   * just removed this peer.
+   */
   private String drain(String peer) throws IOException, InterruptedException {
     int failures = 0;
     while (true) {
@@ -88,7 +91,10 @@ final class ScaleDown {
     }
   }
 
-  /** Once the node knows that it has left, it can join again with the same volume. */
+  /**
+   * Waits until the node knows that it was removed, so that it can later rejoin with the same
+   * volume.
+   */
   private void awaitFarewell() throws IOException, InterruptedException {
     var status = "consensus_thread_status";
     for (int i = 0; i < MOST_FAILURES; i++) {
@@ -111,7 +117,7 @@ final class ScaleDown {
       throws IOException, GeneralSecurityException, InterruptedException {
     var path =
         "/apis/apps/v1/namespaces/%s/statefulsets/%s".formatted(needed("POD_NAMESPACE"), name);
-    var proxy = environment.get("KUBERNETES_PROXY"); // as `kubectl proxy` is one
+    var proxy = environment.get("KUBERNETES_PROXY"); // the URL of a `kubectl proxy`
     if (proxy != null) {
       return send(node, HttpRequest.newBuilder(URI.create(proxy + path)));
     }
@@ -142,7 +148,7 @@ final class ScaleDown {
     return context;
   }
 
-  /** The result that the node in this pod answers. */
+  /** Sends a request to the node in this pod and returns its result. */
   private JsonNode ask(String method, String path) throws IOException, InterruptedException {
     var port = environment.getOrDefault("QDRANT__SERVICE__HTTP_PORT", "6333");
     var host = environment.getOrDefault("QDRANT__SERVICE__HOST", "127.0.0.1");

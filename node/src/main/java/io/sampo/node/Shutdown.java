@@ -5,10 +5,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of the process. A signal (SIGTERM, SIGINT, SIGHUP) is a graceful stop and exit code 0; a
- * JVM by itself would answer 128 and more. An error that no thread can go on after, such as a lack
- * of memory, ends the process at once: what is logged is safe, and nobody waits for a server that
- * does only half of its work.
+ * Ends the process. SIGTERM, SIGINT and SIGHUP cause a graceful stop with exit code 0, where the
+ * JVM would return 128 or more. A fatal error such as out-of-memory halts the process at once: the
+ * WAL is durable, and a restart is better than a half-working server.
  */
 final class Shutdown {
   private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
@@ -21,8 +20,8 @@ final class Shutdown {
   private Shutdown() {}
 
   /**
-   * Stands by for signals, and for errors that nobody caught. Whoever ends the process must do it
-   * through {@link #exit}.
+   * Installs the shutdown hook and the uncaught exception handler. Code that ends the process must
+   * call {@link #exit}.
    */
   static Shutdown onSignal() {
     var shutdown = new Shutdown();
@@ -31,7 +30,7 @@ final class Shutdown {
     return shutdown;
   }
 
-  /** From now on this node is stopped first. If a signal came meanwhile, it is stopped at once. */
+  /** Registers the node to stop at shutdown. If a signal has already arrived, stops it now. */
   void stops(Node started) {
     synchronized (lock) {
       if (!ending) {
@@ -65,7 +64,7 @@ final class Shutdown {
     }
   }
 
-  /** Whether it concerns more than the work at which it was met. */
+  /** Returns true for errors that affect more than the task in which they occurred. */
   private static boolean endsProcess(Throwable failure) {
     return failure instanceof Error
         && !(failure instanceof StackOverflowError

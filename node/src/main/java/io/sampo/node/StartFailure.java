@@ -2,7 +2,7 @@ package io.sampo.node;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why the node could not start, in one line for an operator, and how the process ends then. */
+/** A startup failure, with a one-line reason for the operator and the exit code. */
 final class StartFailure extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -23,22 +23,25 @@ final class StartFailure extends Exception {
     this.exitCode = exitCode;
   }
 
-  /** This peer cannot take part in its cluster; supervisors know that by the exit code. */
+  /** Creates a failure to join or start consensus, which has its own exit code. */
   static StartFailure consensus(String reason) {
     return new StartFailure(reason, null, ExitCode.CONSENSUS);
   }
 
-  /** The same, with what led to it. */
+  /** Creates a consensus failure with its cause. */
   static StartFailure consensus(String reason, Throwable cause) {
     return new StartFailure(reason, cause, ExitCode.CONSENSUS);
   }
 
-  /** A snapshot that the command line names is not recovered. */
+  /** Creates a failure to recover a snapshot given on the command line. */
   static StartFailure snapshot(String reason) {
     return new StartFailure(reason, null, ExitCode.SNAPSHOT);
   }
 
-  /** One line. Operators search logs for how it begins where consensus is the reason. */
+  /**
+   * Returns the reason as one line. Consensus failures have Qdrant's prefix, which operators search
+   * for.
+   */
   String reason() {
     return switch (exitCode) {
       case CONSENSUS -> "Can't initialize consensus: " + getMessage();

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots that the command line names, to be restored before the node is ready.
+ * The snapshots given on the command line, which are restored before the node is ready.
  *
- * @param overwrites whether collections that exist may change
+ * @param overwrites whether existing collections may be replaced
  */
 record StartSnapshots(List<Given> given, boolean overwrites) {
   private static final Logger LOG = LoggerFactory.getLogger(StartSnapshots.class);
@@ -27,10 +27,13 @@ record StartSnapshots(List<Given> given, boolean overwrites) {
     given = List.copyOf(given);
   }
 
-  /** One of them, and what it is for. */
+  /** A snapshot file and what it restores. */
   record Given(Path file, SnapshotScope scope) {}
 
-  /** Fails where a file or a name is missing; nothing has begun then. */
+  /**
+   * Validates the arguments before anything is restored. Fails if a file or collection name is
+   * missing.
+   */
   static StartSnapshots of(Arguments arguments, Path workingFolder) throws StartFailure {
     var given = new ArrayList<Given>();
     if (arguments.storageSnapshot().isPresent()) {
@@ -58,7 +61,7 @@ record StartSnapshots(List<Given> given, boolean overwrites) {
     return file;
   }
 
-  /** Restores one after the other. */
+  /** Restores the snapshots in order. */
   void restore(SnapshotsApi snapshots) throws StartFailure {
     var recovery = new Recovery(Recovery.Priority.SNAPSHOT, null, null, overwrites);
     for (var one : given) {

@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The right of one process to a storage folder. The operating system gives it back when the process
- * ends, however it ends.
+ * An exclusive file lock on the storage directory. The operating system releases it when the
+ * process ends, even after a crash.
  */
 final class StorageLock implements AutoCloseable {
   private static final String NAME = ".lock";
-  private static final int PID_BYTES = 20; // a decimal long
+  private static final int PID_BYTES = 20; // digits of a long
 
   private final FileChannel channel;
 
@@ -23,7 +23,9 @@ final class StorageLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Takes it, and makes the folder if it is not there. Writes nothing to a folder of Qdrant. */
+  /**
+   * Creates the directory if needed and locks it. Fails without writing if it holds Qdrant's data.
+   */
   static StorageLock take(Path folder) throws StartFailure {
     QdrantStorage.reject(folder);
     try {

@@ -4,18 +4,19 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** What this program says it is: to clients the version they check for, to people its own. */
+/** The versions that the server reports: its own, and the Qdrant version that clients check. */
 final class Version {
-  /** Sampo's own. */
+  /** Sampo's version. */
   static final String SAMPO = "0.1.0";
 
-  /** The one whose interface is served; official clients compare it with their own. */
+  /** The Qdrant API version that is served. Official clients compare it with their own. */
   static final String WIRE = "1.20.0";
 
   private Version() {}
 
   /**
-   * The commit this was built from: 40 hexadecimal digits, zeros where the build had no history.
+   * Returns the Git commit of this build as 40 hexadecimal digits, or zeros if it was built without
+   * Git.
    */
   static String commit() {
     try (var resource = Version.class.getResourceAsStream("commit")) {

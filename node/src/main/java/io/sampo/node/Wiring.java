@@ -43,11 +43,14 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** The node's settings as each module wants them, with the clock and the chance of this process. */
+/**
+ * Converts the node's settings to each module's settings, and supplies the real clock and random
+ * sources.
+ */
 final class Wiring {
   private static final String TITLE = "qdrant - vector search engine";
 
-  /** Ids travel through JSON, whose readers are sure of 53 bits. */
+  /** Peer ids appear in JSON, where many parsers are exact only up to 53 bits. */
   private static final long PEER_ID_BOUND = 1L << 53;
 
   private Wiring() {}
@@ -99,7 +102,7 @@ final class Wiring {
         cluster);
   }
 
-  /** This peer's part in a cluster; its control plane is an actor system of its own. */
+  /** Returns the cluster setup of this peer. Its control plane is a separate actor system. */
   static ClusterSetup cluster(NodeSettings settings, Peering peering) throws StartFailure {
     var cluster = settings.cluster();
     var network = network(settings, peering.self());
@@ -147,14 +150,15 @@ final class Wiring {
     }
   }
 
-  /** As peers know each other: without the slash that operators see. */
+  /** Returns the URI as peers exchange it, without the trailing slash that the API shows. */
   private static String text(PeerUri uri) {
     var text = uri.toString();
     return text.substring(0, text.length() - 1);
   }
 
   /**
-   * Left to itself, background work gets half of the processors, so that searches keep the rest.
+   * Returns the number of optimizer threads. The default is half of the processors, which leaves
+   * the rest for searches.
    */
   private static int backgroundThreads(int budget, int processors) {
     if (budget > 0) {
@@ -163,7 +167,10 @@ final class Wiring {
     return Math.max(1, budget == 0 ? processors / 2 : processors + budget);
   }
 
-  /** What clients pass; only those of REST show certificates, as in the reference. */
+  /**
+   * Returns the TLS, authentication and audit settings for clients. As in Qdrant, only REST
+   * verifies client certificates.
+   */
   static Entrance entrance(
       ServiceSettings service, Existence existence, AuditLog audit, boolean rest)
       throws StartFailure {
@@ -210,7 +217,7 @@ final class Wiring {
         .withMetricsPrefix(service.metricsPrefix());
   }
 
-  /** For metrics alone. */
+  /** Returns the settings of the metrics-only server. */
   static RestSettings metrics(ServiceSettings service, MemoryBudget memory, int port) {
     return RestSettings.of(
             service.host(),
@@ -222,7 +229,7 @@ final class Wiring {
         .withMetricsPrefix(service.metricsPrefix());
   }
 
-  /** What the node tells of itself. */
+  /** Creates the node's telemetry. */
   static NodeTelemetry telemetry(
       NodeSettings settings, LocalNode node, OwnMetrics metrics, AuditLog audit) {
     var clock = InstantSource.system();

@@ -1,5 +1,5 @@
 /**
- * The process: command line, wiring, signals, exit codes. Knows every module from above, and must
+ * The process: command line, wiring, signals and exit codes. Depends on all other modules, and must
  * not know what a request or a file means.
  */
 @NullMarked

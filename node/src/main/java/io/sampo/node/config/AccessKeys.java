@@ -5,11 +5,11 @@ import io.sampo.cluster.wire.PeerKeys;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The keys and tokens that clients may show. */
+/** Reads the API key and JWT settings. */
 final class AccessKeys {
   private AccessKeys() {}
 
-  /** Where others were meant to be kept out, and would not be. */
+  /** Returns errors for settings that are meant to restrict access but would not. */
   static List<Fault> faults(Merged from) {
     if (from.flag("service.jwt_rbac") && full(from).isEmpty()) {
       return List.of(
@@ -25,7 +25,7 @@ final class AccessKeys {
         full(from), from.optionalText("service.read_only_api_key"), from.flag("service.jwt_rbac"));
   }
 
-  /** The read-only key and tokens do not open the ports between peers. */
+  /** Returns the keys for the peer ports, which do not accept the read-only key or tokens. */
   static PeerKeys ofPeers(Merged from) {
     return new PeerKeys(full(from));
   }

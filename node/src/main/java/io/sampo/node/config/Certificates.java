@@ -11,14 +11,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The PEM files of the section {@code tls}, by which this node identifies itself. */
+/** Reads and validates the PEM files of the {@code tls} section. */
 final class Certificates {
   private static final List<String> OWN = List.of("tls.cert", "tls.key");
   private static final List<String> ALL = List.of("tls.cert", "tls.key", "tls.ca_cert");
 
   private Certificates() {}
 
-  /** Why nobody could talk over TLS who is to; one line for all files. */
+  /**
+   * Returns the errors that would prevent the configured TLS from working, one line for all files.
+   */
   static List<Fault> faults(Merged from, Path workingFolder) {
     var faults = new ArrayList<Fault>();
     if (areForPeers(from)) {
@@ -70,7 +72,7 @@ final class Certificates {
     return faults.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", faults));
   }
 
-  /** The files, if peers are to talk over TLS. */
+  /** Returns the TLS files for peer connections, if TLS is enabled for them. */
   static Optional<Tls> ofPeers(Merged from, Path workingFolder) {
     return areForPeers(from)
         ? Optional.of(
@@ -82,7 +84,7 @@ final class Certificates {
         : Optional.empty();
   }
 
-  /** The files, if clients are to talk over TLS. */
+  /** Returns the TLS files for client connections, if TLS is enabled for them. */
   static Optional<ServiceSettings.Tls> ofClients(Merged from, Path workingFolder) {
     return from.flag("service.enable_tls")
         ? Optional.of(

@@ -8,25 +8,25 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * How this peer takes part in a cluster; without one only {@code peerId} means anything.
+ * The cluster settings of this peer. Without a cluster only {@code peerId} is used.
  *
- * @param peerId the id that this node takes on its very first start; empty = a random one
- * @param host of the interface on which it listens for other peers
- * @param port where other peers reach the data plane
- * @param controlPort where other peers reach the control plane; 0 = any free one
- * @param transferBytesPerSecond most that comes as files of replicas; 0 = no limit
- * @param balance how replicas are kept whole and evenly spread
- * @param tls what peers show each other; empty = they talk in plain text
+ * @param peerId the id that the node takes on its first start; empty for a random one
+ * @param host the interface on which it listens for other peers
+ * @param port the data plane's port
+ * @param controlPort the control plane's port; 0 selects a free one
+ * @param transferBytesPerSecond rate limit for incoming replica files; 0 for none
+ * @param balance settings of re-replication and rebalancing
+ * @param tls certificates for mutual TLS; empty for plain text
  * @param keys the API keys with which peers authenticate
- * @param enforceKeys whether its ports demand one of them
- * @param tick the unit of time of consensus
- * @param compactEntries applied entries after which the log of consensus is cut; 0 = never
- * @param bootstrapTimeout how long a peer to join is waited for
- * @param maxMessageQueue messages of consensus that may wait for one peer
- * @param silenceLimit after this long without a word a peer is taken for lost
- * @param requestTimeout the longest a request between peers may take
- * @param connectTimeout the longest that connecting to a peer may take
- * @param resharding whether clients may have the number of shards changed
+ * @param enforceKeys whether the peer ports require one of the keys
+ * @param tick the Raft tick period
+ * @param compactEntries applied entries after which the Raft log is compacted; 0 for never
+ * @param bootstrapTimeout how long to wait for the bootstrap peer
+ * @param maxMessageQueue maximum number of Raft messages queued for one peer
+ * @param silenceLimit time without a heartbeat after which a peer is considered lost
+ * @param requestTimeout timeout of a request between peers
+ * @param connectTimeout timeout for connecting to a peer
+ * @param resharding whether clients may change the number of shards
  */
 public record ClusterSettings(
     boolean enabled,
@@ -49,12 +49,12 @@ public record ClusterSettings(
     boolean resharding) {
 
   /**
-   * Certificates in PEM files.
+   * The PEM files for TLS between peers.
    *
-   * @param certificate of this peer
-   * @param key to it, not encrypted
-   * @param authority whose certificates are trusted
-   * @param reload how long the files are kept in memory; empty = as long as the process lives
+   * @param certificate this peer's certificate
+   * @param key its unencrypted private key
+   * @param authority the trusted CA
+   * @param reload interval after which the files are read again; empty for never
    */
   public record Tls(Path certificate, Path key, Path authority, Optional<Duration> reload) {}
 }

@@ -11,14 +11,14 @@ import io.sampo.storage.schema.WalConfig;
 import java.util.List;
 import java.util.Objects;
 
-/** What the configuration says of all collections. */
+/** Reads the default settings for new collections from the configuration. */
 final class CollectionKeys {
   static final String QUANTIZATION = "storage.collection.quantization.";
   static final List<String> QUANTIZATIONS = List.of("scalar", "product", "binary", "turbo");
 
   private CollectionKeys() {}
 
-  /** Why no collection could be made with it. */
+  /** Returns the errors in the default quantization settings. */
   static List<Fault> faults(Merged from) {
     var kinds = quantizations(from);
     if (kinds.size() > 1) {

@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 import org.slf4j.event.Level;
 
 /**
- * Reads the configuration in the reference's order, later wins: built-in values, {@code
+ * Loads the configuration in Qdrant's order, where later sources win: defaults, {@code
  * config/config.yaml}, {@code config/$RUN_MODE.yaml}, {@code config/local.yaml}, the file of {@code
  * --config-path}, environment {@code QDRANT__…}, environment {@code SAMPO__…}.
  */
@@ -28,9 +28,9 @@ public final class Configuration {
   private Configuration() {}
 
   /**
-   * Reads all of it.
+   * Loads and validates all sources.
    *
-   * @param workingFolder where {@code config/} is looked for, and what relative paths start from
+   * @param workingFolder the base of {@code config/} and of relative paths
    * @param extra the file of {@code --config-path}
    */
   public static Loaded load(
@@ -140,7 +140,7 @@ public final class Configuration {
         : Optional.empty();
   }
 
-  /** Of what is open although it may not be meant to be. */
+  /** Returns warnings about unknown keys and unprotected peer ports. */
   private static List<String> warnings(Merged from) {
     var warnings = new ArrayList<>(from.unknown());
     if (AccessKeys.of(from).areNeeded()

@@ -1,24 +1,24 @@
 package io.sampo.node.config;
 
 /**
- * One value as it was written.
+ * One raw configuration value and its origin.
  *
- * @param path the key's names from the root, joined by dots
+ * @param path the dotted key
  */
 record Entry(String path, Written value, Origin origin) {
 
-  /** What can stand behind a key. */
+  /** The YAML type of a raw value. */
   sealed interface Written {
-    /** A single value, not yet read as a number or a word. */
+    /** A single value, not yet parsed. */
     record Scalar(String text) implements Written {}
 
     /** A list. */
     record Listed() implements Written {}
 
-    /** A section with keys of its own; those have entries too. */
+    /** A mapping. Its keys have their own entries. */
     record Section() implements Written {}
 
-    /** Nothing, or the word {@code null}. */
+    /** An empty value or {@code null}. */
     record Nothing() implements Written {}
   }
 }

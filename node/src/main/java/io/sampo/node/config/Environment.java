@@ -7,11 +7,11 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Environment variables as entries: {@code QDRANT__SERVICE__HTTP_PORT} is {@code
- * service.http_port}, in whatever case it is written.
+ * Converts environment variables to configuration entries, ignoring case: {@code
+ * QDRANT__SERVICE__HTTP_PORT} becomes {@code service.http_port}.
  */
 final class Environment {
-  /** Of two names that differ in case alone the one in capitals is last, and wins. */
+  /** If two names differ only in case, the upper-case one sorts last and wins. */
   private static final Comparator<String> ORDER =
       String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.reverseOrder());
 
@@ -37,7 +37,7 @@ final class Environment {
     return name.toLowerCase(Locale.ROOT).replace("__", ".");
   }
 
-  /** Files of variables and mounted secrets leave theirs at the value. */
+  /** Strips trailing line breaks, which env files and mounted secrets often leave in a value. */
   private static String withoutLineEnd(String value) {
     int end = value.length();
     while (end > 0 && (value.charAt(end - 1) == '\n' || value.charAt(end - 1) == '\r')) {

@@ -1,9 +1,6 @@
 package io.sampo.node.config;
 
-/**
- * Why the configuration cannot be used: one line that names the place, the key, the value, the
- * rule.
- */
+/** A configuration error: one line with the location, the key, the value and the violated rule. */
 public record Fault(String text) {
 
   static Fault of(Entry entry, Key key, String rule) {

@@ -4,16 +4,16 @@ import kamon.metric.MetricRegistry;
 import kamon.prometheus.PrometheusSettings;
 import kamon.util.Clock;
 
-/** What Kamon is configured with: its defaults, and {@code application.conf} over them. */
+/** Creates Kamon objects from its defaults, overridden by {@code application.conf}. */
 public final class KamonConfig {
   private KamonConfig() {}
 
-  /** An empty registry; without a scheduler, so that nothing in it happens by itself. */
+  /** Creates an empty registry without a scheduler, so that it runs no background tasks. */
   public static MetricRegistry registry() {
     return new MetricRegistry(PekkoConfig.base(), new Clock.Anchored());
   }
 
-  /** How metrics are written, the buckets of histograms above all. */
+  /** Returns the Prometheus output settings, such as histogram buckets. */
   public static PrometheusSettings.Generic format() {
     return PrometheusSettings.readSettings(PekkoConfig.base().getConfig("kamon.prometheus"));
   }

@@ -3,16 +3,18 @@ package io.sampo.node.config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key the configuration may have.
+ * The definition of a configuration key.
  *
- * @param path its names from the root, joined by dots
- * @param builtIn what holds when nobody says anything; {@code null} = nothing
- * @param nullable whether {@code null} in a file means "nothing" rather than the built-in value
+ * @param path the dotted key
+ * @param builtIn the default value, or {@code null} for none
+ * @param nullable whether {@code null} in a file unsets the key instead of restoring the default
  */
 record Key(
     String path, Kind kind, @Nullable Object builtIn, boolean nullable, boolean secret, Use use) {
 
-  /** Whether an empty text is a value, and says "none of it", rather than nothing at all. */
+  /**
+   * Returns true if an empty string is a real value of this key, and not the same as omitting it.
+   */
   boolean mayBeEmpty() {
     return nullable
         && !secret
@@ -28,12 +30,12 @@ record Key(
         };
   }
 
-  /** What this version does with the key. */
+  /** Whether this version implements the key. */
   sealed interface Use {
-    /** It has its effect. */
+    /** The key is implemented. */
     record Effective() implements Use {}
 
-    /** It is taken for what it is and has no effect yet; going without does no harm. */
+    /** The key is validated but has no effect yet, which is harmless. */
     record NoEffectYet() implements Use {}
   }
 }

@@ -10,7 +10,10 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
-/** Engines of remoting for a peer with an API key: the challenge, then TLS or plain TCP. */
+/**
+ * Supplies Pekko remoting with engines that run the API key challenge, followed by TLS or plain
+ * TCP.
+ */
 record KeyedEngines(PeerAuth auth, Optional<LineSecurity> tls) implements SSLEngineProvider {
   @Override
   public SSLEngine createServerSSLEngine(String hostname, int port) {

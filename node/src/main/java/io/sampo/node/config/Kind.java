@@ -7,26 +7,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** What a value must be. */
+/** The type and valid range of a configuration value. */
 sealed interface Kind {
-  /** Yes or no. */
+  /** A boolean. */
   record Flag() implements Kind {}
 
-  /** An integer between two bounds, both allowed. */
+  /** An integer within inclusive bounds. */
   record Whole(long least, long most) implements Kind {}
 
-  /** A number between two bounds, both allowed. */
+  /** A decimal number within inclusive bounds. */
   record Decimal(double least, double most) implements Kind {}
 
   /** Any text. */
   record Text() implements Kind {}
 
-  /** The beginning of a metric's name, or nothing. */
+  /** A Prometheus metric name prefix, which may be empty. */
   record MetricName() implements Kind {
     private static final Pattern FORM = Pattern.compile("([a-zA-Z_:][a-zA-Z0-9_:]*)?");
   }
 
-  /** One of a few words, whatever their case. */
+  /** One of a fixed set of words, ignoring case. */
   record Word(Set<String> words) implements Kind {
     public Word {
       words = Collections.unmodifiableSet(new LinkedHashSet<>(words));
@@ -34,18 +34,18 @@ sealed interface Kind {
   }
 
   /**
-   * How much is logged. The reference's filter language knows a level for each of its own modules,
-   * {@code info,raft=warn}; here the word without a module counts.
+   * A log level. Qdrant accepts per-module filters such as {@code info,raft=warn}; only the entry
+   * without a module is used here.
    */
   record LogLevel() implements Kind {
     private static final Set<String> WORDS =
         Set.of("TRACE", "DEBUG", "INFO", "WARN", "ERROR", "OFF");
   }
 
-  /** Anything, with keys of its own that are not checked. */
+  /** A section whose contents are not validated. */
   record Tree() implements Kind {}
 
-  /** The value as Boolean, Long, Double or String; empty if the rule is broken. */
+  /** Parses the value as a Boolean, Long, Double or String. Returns empty if it is invalid. */
   default Optional<Object> read(String text) {
     return switch (this) {
       case Flag() ->
@@ -87,7 +87,7 @@ sealed interface Kind {
     };
   }
 
-  /** The rule, as the end of a sentence. */
+  /** Describes the valid values, as the end of an error message. */
   default String rule() {
     return switch (this) {
       case Flag() -> "must be true or false";

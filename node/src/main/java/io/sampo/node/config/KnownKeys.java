@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All keys a configuration may have: the reference's names, with what each must be, what holds when
- * it is not given, and what this version does with it. Sampo's own keys are marked as such.
+ * All configuration keys, with their types, defaults and whether they are implemented. The names
+ * are Qdrant's; Sampo's own keys are marked.
  */
 final class KnownKeys {
   private static final long MAX = Long.MAX_VALUE;
@@ -61,13 +61,13 @@ final class KnownKeys {
     add("storage.wal.wal_capacity_mb", new Kind.Whole(1, 4096), 32L, EFFECTIVE);
     add("storage.wal.wal_segments_ahead", new Kind.Whole(0, 1024), 0L, EFFECTIVE);
     add("storage.wal.wal_retain_closed", new Kind.Whole(1, 1024), 1L, EFFECTIVE);
-    // Sampo's own: when an acknowledged write is forced to the disk.
+    // Sampo's own: when the WAL is fsynced.
     add(
         "storage.wal.fsync",
         new Kind.Word(words("always", "interval", "never")),
         "always",
         EFFECTIVE);
-    // Sampo's own: what the log keeps behind the shards' flushes, for replicas that were away.
+    // Sampo's own: WAL retained after flushes, from which lagging replicas catch up.
     add("storage.wal.history_mb", new Kind.Whole(0, 1 << 20), 256L, EFFECTIVE);
     add("storage.node_type", new Kind.Word(words("Normal", "Listener")), "Normal", EFFECTIVE);
     optional("storage.recovery_mode", new Kind.Text(), EFFECTIVE);
@@ -175,11 +175,11 @@ final class KnownKeys {
     add("cluster.p2p.port", new Kind.Whole(1, 65_535), 6335L, EFFECTIVE);
     add("cluster.p2p.enable_tls", new Kind.Flag(), false, EFFECTIVE);
     optional("cluster.p2p.connection_pool_size", new Kind.Whole(1, 1024), LATER);
-    // Sampo's own: metadata and membership have a port of their own; 0 = any free one.
+    // Sampo's own: the port of the control plane; 0 selects a free one.
     add("cluster.p2p.control_port", new Kind.Whole(0, 65_535), 0L, EFFECTIVE);
-    // Sampo's own: most of what comes as files of replicas; 0 = no limit.
+    // Sampo's own: rate limit for incoming replica files; 0 for none.
     add("cluster.p2p.max_transfer_mb_per_sec", new Kind.Whole(0, 1 << 20), 0L, EFFECTIVE);
-    // Sampo's own: how the replicas of all shards are kept whole and evenly spread.
+    // Sampo's own: re-replication and rebalancing.
     optional("cluster.zone", new Kind.Text(), EFFECTIVE);
     add("cluster.balance.auto", new Kind.Word(words("off", "plan", "on")), "plan", EFFECTIVE);
     add("cluster.balance.max_transfers", new Kind.Whole(1, 1024), 2L, EFFECTIVE);
@@ -189,14 +189,14 @@ final class KnownKeys {
     add("cluster.consensus.bootstrap_timeout_sec", new Kind.Whole(1, 86_400), 15L, EFFECTIVE);
     optional("cluster.consensus.message_timeout_ticks", new Kind.Whole(1, MAX), LATER);
     add("cluster.consensus.max_message_queue_size", new Kind.Whole(1, 1 << 20), 100L, EFFECTIVE);
-    // Sampo's own: how long a peer may be silent before the others go on without it.
+    // Sampo's own: time without a heartbeat after which a peer is considered lost.
     add("cluster.consensus.silence_limit_ms", new Kind.Whole(500, 60_000), 1500L, EFFECTIVE);
     add("cluster.grpc_timeout_ms", new Kind.Whole(1, 86_400_000), 60_000L, EFFECTIVE);
     add("cluster.connection_timeout_ms", new Kind.Whole(1, 86_400_000), 2000L, EFFECTIVE);
     add("cluster.resharding_enabled", new Kind.Flag(), true, EFFECTIVE);
     optional("cluster.peer", new Kind.Tree(), LATER);
 
-    // What peers see with cluster.p2p.enable_tls, and clients with service.enable_tls.
+    // Used for peers with cluster.p2p.enable_tls, and for clients with service.enable_tls.
     optional("tls.cert", new Kind.Text(), EFFECTIVE);
     optional("tls.key", new Kind.Text(), EFFECTIVE);
     optional("tls.ca_cert", new Kind.Text(), EFFECTIVE);
@@ -213,12 +213,12 @@ final class KnownKeys {
 
   private KnownKeys() {}
 
-  /** The key of this name, or the one it is another name of. */
+  /** Looks up a key by its name or an alias. */
   static Optional<Key> find(String path) {
     return Optional.ofNullable(KEYS.get(OTHER_NAMES.getOrDefault(path, path)));
   }
 
-  /** The key that takes all that stands below it, and this too. */
+  /** Returns the unvalidated section that contains this path, if any. */
   static Optional<Key> treeAbove(String path) {
     for (var end = path.lastIndexOf('.'); end > 0; end = path.lastIndexOf('.', end - 1)) {
       var key = KEYS.get(path.substring(0, end));
@@ -229,7 +229,7 @@ final class KnownKeys {
     return Optional.empty();
   }
 
-  /** Whether keys stand below this name. */
+  /** Returns true if the path is a prefix of known keys. */
   static boolean isSection(String path) {
     return KEYS.keySet().stream().anyMatch(key -> key.startsWith(path + '.'));
   }
@@ -238,9 +238,9 @@ final class KnownKeys {
     return KEYS.values();
   }
 
-  /** The known name that is most like this one, if any is much like it. */
+  /** Returns the most similar known key, if one is close enough to suggest. */
   static Optional<String> nearest(String path) {
-    var limit = 1 + path.length() / 5; // one slip in five letters is a slip; more is another word
+    var limit = 1 + path.length() / 5; // up to one edit in five letters counts as a typo
     @Nullable String nearest = null;
     var least = limit + 1;
     for (var name : KEYS.keySet()) {
@@ -253,7 +253,7 @@ final class KnownKeys {
     return Optional.ofNullable(nearest);
   }
 
-  /** Letters to insert, drop or change to make one of the other (Levenshtein 1966). */
+  /** Returns the Levenshtein distance between two strings. */
   private static int distance(String one, String other) {
     var row = new int[other.length() + 1];
     for (var j = 0; j <= other.length(); j++) {
@@ -272,7 +272,7 @@ final class KnownKeys {
     return row[other.length()];
   }
 
-  /** The keys of one section once more in another, without built-in values. */
+  /** Copies the keys of one section to another, without their defaults. */
   private static void overwrite(String section, String other) {
     for (var key : List.copyOf(KEYS.values())) {
       if (key.path().startsWith(section)) {
@@ -298,7 +298,7 @@ final class KnownKeys {
     optional(section + "turbo.bits", oneOf(QuantizationConfig.Bits.values()), EFFECTIVE);
   }
 
-  /** Limits of collections that say nothing of them. */
+  /** Adds the keys for the default strict mode limits. */
   private static void strictMode(String section) {
     for (var flag :
         List.of(
@@ -331,7 +331,7 @@ final class KnownKeys {
     }
     optional(section + "search_max_oversampling", new Kind.Decimal(0, Double.MAX_VALUE), EFFECTIVE);
     optional(section + "max_resident_memory_percent", new Kind.Whole(1, 100), EFFECTIVE);
-    // They name vectors, which differ from collection to collection.
+    // These are keyed by vector name, which differs between collections.
     optional(section + "multivector_config", new Kind.Tree(), LATER);
     optional(section + "sparse_config", new Kind.Tree(), LATER);
   }

@@ -3,9 +3,9 @@ package io.sampo.node.config;
 import java.util.List;
 
 /**
- * What one file, or the environment, says; later entries win over earlier ones.
+ * The entries of one configuration file or of the environment. Later entries override earlier ones.
  *
- * @param faults why it could not be read; entries are complete only if there are none
+ * @param faults errors from reading it; if there are any, the entries are incomplete
  */
 record Layer(List<Entry> entries, List<Fault> faults) {
   Layer {

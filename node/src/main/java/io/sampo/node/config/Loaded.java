@@ -2,17 +2,17 @@ package io.sampo.node.config;
 
 import java.util.List;
 
-/** What came of reading the configuration. */
+/** The result of loading the configuration. */
 public sealed interface Loaded {
   /**
-   * It can be used.
+   * A valid configuration.
    *
-   * @param errors to be logged as such, though the start goes on
+   * @param errors problems to log as errors, which do not prevent the start
    */
   record Usable(
       NodeSettings settings, List<String> notes, List<String> warnings, List<String> errors)
       implements Loaded {}
 
-  /** It cannot; all faults at once. */
+  /** An invalid configuration, with all its errors. */
   record Faulty(List<Fault> faults) implements Loaded {}
 }

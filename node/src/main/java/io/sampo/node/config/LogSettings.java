@@ -5,13 +5,13 @@ import java.util.Optional;
 import org.slf4j.event.Level;
 
 /**
- * What is logged, how, and where to.
+ * Logging settings.
  *
- * @param level the least severe level on the terminal; empty = nothing
- * @param disk a log file besides the terminal
+ * @param level the minimum level on the console; empty disables console logging
+ * @param disk an additional log file
  */
 public record LogSettings(Optional<Level> level, Format format, Optional<Disk> disk) {
-  /** How a line looks. */
+  /** The format of a log line. */
   public enum Format {
     TEXT,
     JSON

@@ -13,19 +13,21 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Layers laid over each other and checked: for every known key the value that holds. */
+/** The validated, effective value of every known key after all configuration layers are merged. */
 final class Merged {
   private final Map<String, @Nullable Object> values = new HashMap<>();
   private final List<Fault> faults = new ArrayList<>();
   private final List<String> unknown = new ArrayList<>();
   private final TreeSet<String> withoutEffect = new TreeSet<>();
 
-  /** Those that a file names, with or without keys below. */
+  /** The sections that a file mentions, even without any keys. */
   private final Set<String> sections = new HashSet<>();
 
   private Merged() {}
 
-  /** Lays later layers over earlier ones. Faults of a value count even where a later one wins. */
+  /**
+   * Merges the layers, later over earlier. An invalid value is an error even if it is overridden.
+   */
   static Merged of(List<Layer> layers) {
     var merged = new Merged();
     for (var key : KnownKeys.all()) {
@@ -68,7 +70,7 @@ final class Merged {
   private void read(Entry entry, Key key) {
     switch (entry.value()) {
       case Written.Scalar(var text) when text.isBlank() && !key.mayBeEmpty() -> {
-        // a variable that was passed on and never set; what was said before holds
+        // an empty environment variable leaves the earlier value in place
       }
       case Written.Scalar(var text) ->
           key.kind()
@@ -102,12 +104,12 @@ final class Merged {
     return List.copyOf(faults);
   }
 
-  /** One warning for each unknown key. */
+  /** Returns a warning for each unknown key. */
   List<String> unknown() {
     return List.copyOf(unknown);
   }
 
-  /** Keys that were set to something and have no effect in this version. */
+  /** Returns the keys that differ from their defaults but have no effect in this version. */
   List<String> withoutEffect() {
     return List.copyOf(withoutEffect);
   }
@@ -143,7 +145,7 @@ final class Merged {
         .orElse(null);
   }
 
-  /** Whether a file names the section, or any key below it has a value. */
+  /** Returns true if a file mentions the section, or any key in it has a value. */
   boolean hasSection(String path) {
     var below = path + '.';
     return sections.contains(path)

@@ -1,5 +1,5 @@
 package io.sampo.node.config;
 
-/** All settings of a node, checked. */
+/** All validated settings of a node. */
 public record NodeSettings(
     LogSettings log, StorageSettings storage, ServiceSettings service, ClusterSettings cluster) {}

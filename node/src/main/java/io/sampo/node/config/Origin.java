@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-/** Where a value was written. */
+/** Where a configuration value came from. */
 sealed interface Origin {
   /** A line of a file; lines count from 1. */
   record InFile(String file, int line) implements Origin {}
@@ -8,7 +8,7 @@ sealed interface Origin {
   /** An environment variable. */
   record InEnvironment(String variable) implements Origin {}
 
-  /** As people look for it. */
+  /** Describes the location for an error message. */
   default String describe() {
     return switch (this) {
       case InFile(var file, var line) -> file + ":" + line;

@@ -12,8 +12,8 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
 /**
- * TLS of remoting, from what {@link PekkoConfig} says. The library's own engines want RSA keys, and
- * a name that all peers have in common.
+ * Supplies TLS engines to Pekko remoting, configured by {@link PekkoConfig}. Pekko's own provider
+ * requires RSA keys and a subject name common to all peers.
  */
 public final class PeerEngines implements SSLEngineProvider {
   static final String PATH = "sampo.peer-tls";
@@ -43,7 +43,7 @@ public final class PeerEngines implements SSLEngineProvider {
     return tls.connecting(hostname, port);
   }
 
-  /** The handshake has seen all there is to see. */
+  /** Performs no further checks; the TLS handshake has verified the certificate. */
   @Override
   public Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
     return Option.empty();

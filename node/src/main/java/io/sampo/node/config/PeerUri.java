@@ -4,13 +4,13 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Where peers reach a peer, {@code http://host:port/}. Names of containers, which may hold
- * underscores, are hosts too.
+ * The address of a peer, {@code http://host:port/}. Unlike a standard URI, the host may contain
+ * underscores, as container names do.
  *
  * @param host in lower case; IPv6 in brackets
  */
 public record PeerUri(Scheme scheme, String host, int port) {
-  /** Where the data plane listens unless told otherwise. */
+  /** The default port of the data plane. */
   public static final int DEFAULT_PORT = 6335;
 
   private static final Pattern SHAPE =
@@ -18,14 +18,11 @@ public record PeerUri(Scheme scheme, String host, int port) {
           "(?<scheme>https?)://(?<host>[a-z0-9_.-]+|\\[[0-9a-f:.]+])(:(?<port>[0-9]{1,5}))?/?",
           Pattern.CASE_INSENSITIVE);
 
-  /** How peers talk. */
+  /** Whether peers use TLS. */
   public enum Scheme {
-    /** In plain text. */
     HTTP,
-    /** Over TLS. */
     HTTPS;
 
-    /** That of peers that talk over TLS, or that do not. */
     public static Scheme of(boolean tls) {
       return tls ? HTTPS : HTTP;
     }
@@ -38,9 +35,9 @@ public record PeerUri(Scheme scheme, String host, int port) {
   }
 
   /**
-   * Reads one.
+   * Parses a peer URI.
    *
-   * @throws IllegalArgumentException whose message says what is wrong, as the end of a sentence
+   * @throws IllegalArgumentException with a message that completes a sentence about the value
    */
   public static PeerUri parse(String text) {
     var parts = SHAPE.matcher(text.strip());
@@ -57,7 +54,7 @@ public record PeerUri(Scheme scheme, String host, int port) {
         port);
   }
 
-  /** Normalised, with a slash at its end: as peers list each other. */
+  /** Returns the normalized URI with a trailing slash, as the cluster API lists it. */
   @Override
   public String toString() {
     return scheme.name().toLowerCase(Locale.ROOT) + "://" + host + ":" + port + "/";

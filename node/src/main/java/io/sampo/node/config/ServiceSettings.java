@@ -7,21 +7,21 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Where clients are served.
+ * Settings of the client-facing servers.
  *
  * @param host the address to listen on
- * @param httpPort 0 = any free one
- * @param grpcPort 0 = any free one; empty = no gRPC
- * @param maxRequestBytes the longest request body that is taken
+ * @param httpPort 0 selects a free port
+ * @param grpcPort 0 selects a free port; empty disables gRPC
+ * @param maxRequestBytes maximum size of a request body
  * @param memoryBudgetPercent the share of the free heap that the memory budget gets
- * @param metricsPort where metrics are told besides, and nothing else; 0 = any free one
- * @param metricsPrefix of the names of metrics
- * @param cors whether pages of other origins may ask
- * @param fetchesSnapshots whether snapshots may be restored from servers that a request names
- * @param slowRead how long a read may take before an index that it lacks is an issue
- * @param keys one of which clients show; never told
- * @param tls empty = connections are not encrypted
- * @param audit of what clients ask for; empty = none is kept
+ * @param metricsPort an additional port that serves only metrics; 0 selects a free one
+ * @param metricsPrefix prefix of all metric names
+ * @param cors whether cross-origin requests are allowed
+ * @param fetchesSnapshots whether snapshots may be recovered from a URL
+ * @param slowRead duration above which a read with an unindexed filter is reported as an issue
+ * @param keys the API keys that clients must send; never logged
+ * @param tls empty disables TLS
+ * @param audit empty disables the audit log
  */
 public record ServiceSettings(
     String host,
@@ -40,20 +40,20 @@ public record ServiceSettings(
     boolean reportsUsage) {
 
   /**
-   * Files that tell who asked for what.
+   * Settings of the audit log.
    *
-   * @param hourly whether there is one for each hour, and not for each day
-   * @param mostFiles after which the oldest goes; 0 = all are kept
-   * @param trustsForwarded whether a proxy in front tells where clients are
+   * @param hourly whether files rotate hourly instead of daily
+   * @param mostFiles number of files to keep; 0 keeps all
+   * @param trustsForwarded whether client addresses are taken from {@code X-Forwarded-For}
    */
   public record Audit(Path folder, boolean hourly, int mostFiles, boolean trustsForwarded) {}
 
   /**
-   * PEM files that clients see.
+   * The PEM files for TLS with clients.
    *
-   * @param key to the certificate
-   * @param clients whose certificates clients of REST must show; empty = they show none
-   * @param reload after which renewed files are read; empty = never
+   * @param key the certificate's private key
+   * @param clients the CA for REST client certificates; empty if none are required
+   * @param reload interval after which the files are read again; empty for never
    */
   public record Tls(
       Path certificate, Path key, Optional<Path> clients, Optional<Duration> reload) {}

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The bucket of S3 that the section {@code storage.snapshots_config} names. As in Qdrant, the usual
- * {@code AWS_} variables supply what the section leaves out.
+ * Reads the S3 settings of {@code storage.snapshots_config}. As in Qdrant, the standard {@code
+ * AWS_} variables supply missing values.
  */
 record SnapshotBucket(Merged from, Map<String, String> environment) {
   private static final String SECTION = "storage.snapshots_config.";
@@ -20,7 +20,7 @@ record SnapshotBucket(Merged from, Map<String, String> environment) {
   private static final String DEFAULT_REGION = "us-east-1";
   private static final List<String> NEEDED = List.of("bucket", "access_key", "secret_key");
 
-  /** By key; the first variable that is set wins. */
+  /** The environment variables for each key; the first one that is set wins. */
   private static final Map<String, List<String>> VARIABLES =
       Map.of(
           "region", List.of("AWS_REGION", "AWS_DEFAULT_REGION"),
@@ -28,7 +28,7 @@ record SnapshotBucket(Merged from, Map<String, String> environment) {
           "access_key", List.of("AWS_ACCESS_KEY_ID"),
           "secret_key", List.of("AWS_SECRET_ACCESS_KEY"));
 
-  /** Why no snapshot could be kept there. */
+  /** Returns the errors in the S3 settings. */
   List<Fault> faults() {
     var faults = new ArrayList<Fault>();
     if (isWanted()) {
@@ -54,7 +54,7 @@ record SnapshotBucket(Merged from, Map<String, String> environment) {
     return faults;
   }
 
-  /** Empty where snapshots lie in a folder. */
+  /** Returns the bucket, or empty if snapshots are stored locally. */
   Optional<BucketSettings> settings() {
     return isWanted()
         ? Optional.of(

@@ -11,21 +11,21 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Where data lies and how it is kept.
+ * Storage settings of a node.
  *
- * @param snapshotsBucket where finished snapshots lie instead of in the folder
- * @param linksSnapshots whether snapshots are folders of hard links instead of archives
- * @param tempPath for files that live as long as a request; empty = beside the data
- * @param historyBytes what the log keeps behind the flushes, for replicas that were away; 0 = none
- * @param searchTimeout the longest a read may take if its caller says nothing
- * @param searchThreads 0 = by the number of processors
- * @param optimizerCpuBudget processors for background work; 0 = automatic, negative = leave that
- *     many
- * @param listener whether replicas here only follow the others
- * @param recoveryMode what is said instead of answers, while no shard is opened
- * @param updatesAtOnce changes of clients at one time; empty = no limit
- * @param quotas until others are set over REST
- * @param optimizersOverwrite what holds on this node, whatever collections say
+ * @param snapshotsBucket the S3 bucket for finished snapshots, if they are not stored locally
+ * @param linksSnapshots whether snapshots are directories of hard links instead of archives
+ * @param tempPath directory for temporary files; empty for one inside the storage
+ * @param historyBytes WAL retained after flushes for lagging replicas; 0 for none
+ * @param searchTimeout default timeout of a read
+ * @param searchThreads 0 means one per processor
+ * @param optimizerCpuBudget processors for background work; 0 is automatic, and a negative value
+ *     leaves that many free
+ * @param listener whether this is a listener node, whose replicas only follow others
+ * @param recoveryMode if present, no shard is opened and requests fail with this message
+ * @param updatesAtOnce limit on concurrent client updates; empty for none
+ * @param quotas the quotas that apply until others are set over REST
+ * @param optimizersOverwrite optimizer settings that override those of all collections on this node
  */
 public record StorageSettings(
     Path storagePath,
@@ -47,13 +47,13 @@ public record StorageSettings(
     OptimizersConfig optimizersOverwrite,
     CollectionDefaults defaults) {
 
-  /** When a logged write is forced to the disk. */
+  /** When the WAL is fsynced. */
   public enum Fsync {
-    /** Before it is acknowledged. */
+    /** Before a write is acknowledged. */
     ALWAYS,
-    /** A few times a second; a power cut may lose the last ones. */
+    /** A few times per second. A power failure may lose the last writes. */
     INTERVAL,
-    /** When the operating system likes; a power cut may lose many. */
+    /** Whenever the operating system flushes. A power failure may lose many writes. */
     NEVER
   }
 }

@@ -23,7 +23,7 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
-/** A YAML file as entries that know their line; names of keys count in whatever case. */
+/** Parses a YAML file into entries with line numbers. Keys are case-insensitive. */
 final class YamlFile {
   private final String name;
   private final List<Entry> entries = new ArrayList<>();
@@ -34,9 +34,9 @@ final class YamlFile {
   }
 
   /**
-   * Reads a file that exists.
+   * Reads an existing file.
    *
-   * @param name what messages call it
+   * @param name the file's name in error messages
    */
   static Layer read(Path file, String name) {
     var yaml = new YamlFile(name);
@@ -115,7 +115,7 @@ final class YamlFile {
   }
 
   /**
-   * The file itself, or with the ending {@code .yaml} or {@code .yml}, as the reference finds it.
+   * Finds the file as given, or with the extension {@code .yaml} or {@code .yml}, as Qdrant does.
    */
   static Optional<Path> find(Path file) {
     for (var ending : List.of("", ".yaml", ".yml")) {

@@ -1,7 +1,7 @@
 /**
- * Configuration: files and environment read, checked and turned into one {@link
- * io.sampo.node.config.NodeSettings}. The only package that reads configuration files, and must not
- * know what the settings are used for.
+ * Loads and validates configuration files and environment variables into one {@link
+ * io.sampo.node.config.NodeSettings}. No other package reads configuration files. Must not know
+ * what the settings are used for.
  */
 @NullMarked
 package io.sampo.node.config;

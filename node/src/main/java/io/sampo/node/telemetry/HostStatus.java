@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** What there is to know of the machine, read anew each time. Any thread. */
+/** Reads information about the host for telemetry, without caching. Thread-safe. */
 public final class HostStatus implements Supplier<HostTelemetry> {
   private static final long BYTES_PER_KIB = 1024;
 
-  /** What vector search can profit from, in the order in which it is told. */
+  /** The CPU features relevant to vector search, in the order in which they are reported. */
   private static final List<String> FLAGS =
       List.of("sse", "sse2", "avx", "avx2", "fma", "f16c", "avx512f", "avx512vl", "neon", "asimd");
 
@@ -27,9 +27,7 @@ public final class HostStatus implements Supplier<HostTelemetry> {
   private final Map<String, String> environment;
 
   /**
-   * Of this machine.
-   *
-   * @param storage a folder on the disk that is told of
+   * @param storage a directory on the disk whose size is reported
    */
   public HostStatus(Path storage) {
     this(Path.of("/"), storage, System.getenv());
@@ -79,7 +77,10 @@ public final class HostStatus implements Supplier<HostTelemetry> {
     }
   }
 
-  /** Intel calls them flags, ARM features. */
+  /**
+   * Returns the relevant CPU features, which {@code /proc/cpuinfo} lists under "flags" on x86 and
+   * "Features" on ARM.
+   */
   private String flags() {
     var known =
         files

@@ -9,18 +9,17 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/** What the JVM and Linux say of this process, read anew each time. Any thread. */
+/** Reads process statistics from the JVM and from {@code /proc}, without caching. Thread-safe. */
 public final class ProcessStatus implements Supplier<ProcessTelemetry> {
   private static final long BYTES_PER_KIB = 1024;
 
-  /** Where page faults stand in {@code stat}, counted from behind the command's name. */
+  /** Index of the minor fault count in {@code /proc/self/stat}, counted after the command name. */
   private static final int MINOR_FAULTS = 7;
 
   private static final int MAJOR_FAULTS = 9;
 
   private final SystemFiles files;
 
-  /** Of this process. */
   public ProcessStatus() {
     this(Path.of("/"));
   }
@@ -46,7 +45,9 @@ public final class ProcessStatus implements Supplier<ProcessTelemetry> {
         field(faults, MAJOR_FAULTS));
   }
 
-  /** The fields of {@code stat} behind the command's name, which may hold anything. */
+  /**
+   * Returns the fields of {@code /proc/self/stat} after the command name, which may contain spaces.
+   */
   private List<String> faults() {
     return files.lines("proc/self/stat").stream()
         .map(line -> line.substring(line.lastIndexOf(')') + 1).strip())

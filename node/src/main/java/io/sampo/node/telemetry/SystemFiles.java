@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Files in which Linux tells of itself. What cannot be read is empty: another system has none of
- * them, a container may hide some.
+ * Reads Linux system files such as those in {@code /proc}. An unreadable file counts as empty,
+ * because other systems and some containers lack them.
  *
  * @param root {@code /} outside tests
  */
 record SystemFiles(Path root) {
 
-  /** The lines of a file; none if it cannot be read. */
+  /** Returns the lines of a file, or none if it cannot be read. */
   List<String> lines(String path) {
     try {
       return Files.readAllLines(root.resolve(path));
@@ -25,7 +25,7 @@ record SystemFiles(Path root) {
     }
   }
 
-  /** What stands behind a word and its separator, in the first line that begins with the word. */
+  /** Returns the value in the first line of the form {@code word separator value}. */
   Optional<String> value(String path, String word, String separator) {
     return lines(path).stream()
         .filter(line -> line.startsWith(word))
@@ -35,7 +35,7 @@ record SystemFiles(Path root) {
         .findFirst();
   }
 
-  /** The number with which a text begins. */
+  /** Parses the number at the start of the text. */
   static OptionalLong number(String text) {
     var digits = text.strip().split("\\s+", 2)[0];
     try {
@@ -45,18 +45,18 @@ record SystemFiles(Path root) {
     }
   }
 
-  /** The same of a value in a file. */
+  /** Returns the number at the start of a value in a file. */
   OptionalLong number(String path, String word, String separator) {
     return value(path, word, separator).map(SystemFiles::number).orElse(OptionalLong.empty());
   }
 
-  /** How many lines a file has, if there is one. */
+  /** Returns the number of lines of a file, if it can be read. */
   OptionalLong lineCount(String path) {
     var lines = lines(path);
     return lines.isEmpty() ? OptionalLong.empty() : OptionalLong.of(lines.size());
   }
 
-  /** How many files a folder has. */
+  /** Returns the number of entries in a directory. */
   OptionalLong fileCount(String path) {
     try (var files = Files.list(root.resolve(path))) {
       return OptionalLong.of(files.count());

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
- * What part of memory and disk is in use, read anew each time. Mapped files do not count: the
- * kernel takes their memory back. Any thread.
+ * Measures memory and disk usage in percent, for quotas. Mapped files do not count, because the
+ * kernel can reclaim their pages. Thread-safe.
  */
 public final class UsageMeter implements Supplier<ResourceUsage> {
   private static final long BYTES_PER_KIB = 1024;
@@ -26,9 +26,7 @@ public final class UsageMeter implements Supplier<ResourceUsage> {
   private final Path storage;
 
   /**
-   * Of this process and machine.
-   *
-   * @param storage a folder on the disk that counts
+   * @param storage a directory on the disk to measure
    */
   public UsageMeter(Path storage) {
     this(Path.of("/"), storage);
@@ -51,7 +49,7 @@ public final class UsageMeter implements Supplier<ResourceUsage> {
         : ResourceUsage.percent(own.getAsLong() * BYTES_PER_KIB, memoryThere());
   }
 
-  /** Of the machine, or of the container if that may use less; 0 if nobody says. */
+  /** Returns the machine's memory or the container's limit, whichever is smaller; 0 if unknown. */
   private long memoryThere() {
     var machine =
         files.number("proc/meminfo", "MemTotal", ":").stream().map(kib -> kib * BYTES_PER_KIB);
@@ -59,13 +57,13 @@ public final class UsageMeter implements Supplier<ResourceUsage> {
   }
 
   /**
-   * The limits of this process's cgroup and of all groups above it, under cgroup v1 and v2. A
-   * container may see its group under the host's name while its files are at the top.
+   * Returns the memory limits of this process's cgroup and its ancestors, for cgroup v1 and v2. A
+   * container may see the host's name for its group while its files are at the root.
    */
   private LongStream cgroupLimits() {
     var limitFiles = new ArrayList<>(List.of(V2_ROOT + V2_LIMIT, V1_ROOT + V1_LIMIT));
     for (var line : files.lines("proc/self/cgroup")) {
-      var fields = line.split(":", 3); // number, controllers, group
+      var fields = line.split(":", 3); // hierarchy id, controllers, group path
       boolean isV2 = line.startsWith("0::");
       if (isV2 || (fields.length == 3 && ("," + fields[1] + ",").contains(",memory,"))) {
         var group = fields[2];

@@ -1,4 +1,4 @@
-/** What the operating system says of this process and of the machine. */
+/** Reads statistics about this process and its host from the operating system. */
 @NullMarked
 package io.sampo.node.telemetry;
 

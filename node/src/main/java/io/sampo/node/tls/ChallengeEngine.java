@@ -13,15 +13,16 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Demands the API key on the control port, before the connection's own engine sees a byte.
+ * Authenticates a control port connection with the API key before the wrapped engine sees any
+ * bytes.
  *
  * <p>The client sends {@link #HELLO}, the server a nonce, and the client its proof. A client that
- * begins with anything else is of an earlier build, and is served until the key is enforced. The
- * server proves nothing: it sends no messages, and its address comes from an authenticated
+ * starts with anything else is an earlier build, and is accepted until the key is enforced. The
+ * server is not authenticated: it sends no messages, and its address comes from an authenticated
  * heartbeat.
  */
 public final class ChallengeEngine extends TransportEngine {
-  /** Neither Pekko's framing nor a TLS record begins with it. */
+  /** The first byte of a challenge. Neither Pekko's framing nor a TLS record starts with it. */
   private static final byte HELLO = 'S';
 
   private enum Stage {

@@ -10,26 +10,26 @@ import java.util.function.LongSupplier;
 import javax.net.ssl.SSLEngine;
 
 /**
- * TLS engines for connections between peers. Both sides show a certificate, and each trusts what
- * the authority has issued, whatever name it bears, and nothing else. Any thread.
+ * Creates TLS engines for mutual TLS between peers. Each side trusts any certificate issued by the
+ * configured CA, without checking host names. Thread-safe.
  */
 public final class PeerTls implements LineSecurity {
   private final RenewedContext context;
 
   /**
-   * PEM files.
+   * The PEM files of a peer.
    *
-   * @param certificate of this peer, and of those between it and the authority
-   * @param key to it
-   * @param authority one or several certificates
+   * @param certificate its certificate chain
+   * @param key its private key
+   * @param authority one or more CA certificates
    */
   public record Files(Path certificate, Path key, Path authority) {}
 
   /**
-   * Reads the files.
+   * Loads the files.
    *
-   * @param reload after which connections that are made read them anew; empty = never. Files that
-   *     cannot be read then leave it as it was
+   * @param reload interval after which a new connection reloads them; empty for never. If reloading
+   *     fails, the old ones stay in use.
    */
   public PeerTls(Files files, Optional<Duration> reload, LongSupplier nanoTime)
       throws IOException, GeneralSecurityException {

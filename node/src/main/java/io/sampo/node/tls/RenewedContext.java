@@ -14,11 +14,11 @@ import javax.net.ssl.TrustManagerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What PEM files say at a time: read anew when it has become old. Any thread. */
+/** An {@code SSLContext} that is periodically reloaded from PEM files. Thread-safe. */
 final class RenewedContext {
   private static final Logger LOG = LoggerFactory.getLogger(RenewedContext.class);
 
-  /** Of key stores that never leave the memory. */
+  /** The password of the in-memory key stores. */
   private static final char[] PASSWORD = new char[0];
 
   private final Files files;
@@ -28,19 +28,19 @@ final class RenewedContext {
   private long readNanos;
 
   /**
-   * PEM files.
+   * The PEM files of a context.
    *
-   * @param certificate to show, and those between it and its authority
-   * @param key to it
-   * @param authority one or several certificates; empty = who connects shows none
+   * @param certificate the certificate chain to present
+   * @param key its private key
+   * @param authority one or more CA certificates; empty if clients present no certificate
    */
   record Files(Path certificate, Path key, Optional<Path> authority) {}
 
   /**
-   * Reads the files.
+   * Loads the files.
    *
-   * @param reload after which connections that are made read them anew; empty = never. Files that
-   *     cannot be read then leave it as it was
+   * @param reload interval after which a new connection reloads them; empty for never. If reloading
+   *     fails, the old ones stay in use.
    */
   RenewedContext(Files files, Optional<Duration> reload, LongSupplier nanoTime)
       throws IOException, GeneralSecurityException {
@@ -51,7 +51,7 @@ final class RenewedContext {
     this.readNanos = nanoTime.getAsLong();
   }
 
-  /** For one more connection. */
+  /** Returns the context for a new connection, reloading it if that is due. */
   synchronized SSLContext get() {
     long now = nanoTime.getAsLong();
     if (reload.isPresent() && now - readNanos >= reload.get().toNanos()) {
@@ -81,7 +81,8 @@ final class RenewedContext {
     var key = PemFiles.key(files.key());
     if (!PemFiles.belong(key, chain.getFirst().getPublicKey())) {
       throw new GeneralSecurityException(
-          files.key() + " is not the key of " + files.certificate()); // between two renewals
+          // can happen while the two files are being replaced
+          files.key() + " is not the key of " + files.certificate());
     }
     var store = empty();
     store.setKeyEntry("own", key, PASSWORD, chain.toArray(X509Certificate[]::new));

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
-/** TLS engines for connections of clients. Any thread. */
+/** Creates TLS engines for client connections. Thread-safe. */
 public final class ServiceTls implements Supplier<SSLEngine> {
   static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
@@ -17,12 +17,12 @@ public final class ServiceTls implements Supplier<SSLEngine> {
   private final boolean verifiesClients;
 
   /**
-   * Reads the PEM files.
+   * Loads the PEM files.
    *
-   * @param certificate to show, and those between it and its authority
-   * @param clients whose certificates clients must show; empty = they show none
-   * @param reload after which connections that are made read them anew; empty = never. Files that
-   *     cannot be read then leave it as it was
+   * @param certificate the certificate chain to present
+   * @param clients the CA for client certificates; empty if none are required
+   * @param reload interval after which a new connection reloads the files; empty for never. If
+   *     reloading fails, the old ones stay in use.
    */
   public ServiceTls(
       Path certificate,
@@ -36,7 +36,7 @@ public final class ServiceTls implements Supplier<SSLEngine> {
     verifiesClients = clients.isPresent();
   }
 
-  /** For one connection. */
+  /** Returns an engine for one connection. */
   @Override
   public SSLEngine get() {
     var engine = context.get().createSSLEngine();

@@ -1,6 +1,6 @@
 /**
- * TLS with peers and clients: PEM files, keys and engines. Knows the JDK's security classes, and
- * must not know settings, nor who talks to whom.
+ * TLS for peers and clients: PEM files, keys and engines. Must not know the settings or the
+ * cluster's topology.
  */
 @NullMarked
 package io.sampo.node.tls;
