@@ -37,8 +37,9 @@ import org.junit.jupiter.api.Test;
 
 /** Who is let in where, over all methods of the interface. */
 class GrpcAccessTest {
+  private static final String WATCH = "grpc.health.v1.Health/Watch";
   private static final Set<String> OPEN =
-      Set.of("qdrant.Qdrant/HealthCheck", "grpc.health.v1.Health/Check");
+      Set.of("qdrant.Qdrant/HealthCheck", "grpc.health.v1.Health/Check", WATCH);
 
   /** All else changes something. */
   private static final Pattern READS =
@@ -171,7 +172,8 @@ class GrpcAccessTest {
           intercepted,
           method,
           CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS),
-          new byte[0]);
+          // A valid Watch never ends, so it gets a malformed request.
+          new byte[name.equals(WATCH) ? 1 : 0]);
       return Status.OK;
     } catch (StatusRuntimeException e) {
       return e.getStatus();

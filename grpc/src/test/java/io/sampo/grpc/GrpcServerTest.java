@@ -192,6 +192,23 @@ class GrpcServerTest {
   }
 
   @Test
+  void watchSurvivesARequestThatEndsAfterItsMessage() throws Exception {
+    var statuses = new LinkedBlockingQueue<io.grpc.health.v1.HealthCheckResponse>();
+    var method =
+        io.grpc.health.v1.HealthGrpc.getWatchMethod().toBuilder()
+            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+            .build();
+    var call = channel.newCall(method, CallOptions.DEFAULT);
+    var requests = ClientCalls.asyncBidiStreamingCall(call, into(statuses));
+    requests.onNext(io.grpc.health.v1.HealthCheckRequest.getDefaultInstance());
+    saysItsTitle(); // a round trip, so that the message arrives before the end of the request
+    requests.onCompleted();
+
+    assertThat(statuses.poll(20, TimeUnit.SECONDS)).isNotNull();
+    call.cancel("done", null);
+  }
+
+  @Test
   void letsItsHealthBeWatched() {
     // The published class of this service has no Watch, so another's is used on the same name.
     Iterator<io.grpc.health.v1.HealthCheckResponse> statuses =
@@ -206,13 +223,16 @@ class GrpcServerTest {
   void streamsAcceptAFewKibAfterDecompression() {
     var request =
         io.grpc.health.v1.HealthCheckRequest.newBuilder().setService("x".repeat(100_000)).build();
-    var health = io.grpc.health.v1.HealthGrpc.newBlockingStub(channel);
+    // A reset in the middle of a request can cost the connection, so other tests must not share it.
+    var own = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+    var health = io.grpc.health.v1.HealthGrpc.newBlockingStub(own);
 
     assertThatThrownBy(() -> health.withCompression("gzip").watch(request).next())
         .hasMessageContainingAll("RESOURCE_EXHAUSTED", "4096 bytes");
     // A stream that is still sending is cancelled, which may overtake the status.
     assertThatThrownBy(() -> health.watch(request).next())
         .hasMessageMatching("(RESOURCE_EXHAUSTED|CANCELLED).*");
+    own.shutdownNow();
   }
 
   @Test

@@ -66,8 +66,13 @@ public final class HealthService {
 
   /** Sends the status at once, and again whenever it changes. */
   private Source<HealthCheckResponse, NotUsed> watch(Source<HealthCheckRequest, NotUsed> requests) {
+    // Waits for the end of the request. Cancelling it earlier makes Pekko reset the stream, and
+    // fail
+    // the whole connection if a status is already queued.
     return requests
+        .grouped(2)
         .take(1)
+        .map(List::getFirst)
         .flatMapConcat(
             request ->
                 isKnown(request) ? changes() : Source.single(status(ServingStatus.SERVICE_UNKNOWN)))

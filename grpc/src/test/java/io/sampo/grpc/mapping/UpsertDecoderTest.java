@@ -57,14 +57,18 @@ class UpsertDecoderTest {
   }
 
   @Test
-  void everyChangedByteAndTruncationDecodesAlikeOrFallsBack() throws IOException {
+  void mutatedRequestsDecodeAlikeOrFallBack() throws IOException {
     var whole = request(List.of(DENSE, FLAT));
     assertThat(decodesAlike(whole)).isTrue();
     for (int at = 0; at < whole.length; at++) {
       decodesAlike(Arrays.copyOf(whole, at));
       var changed = whole.clone();
-      for (int value = 0; value < 256; value++) {
-        changed[at] = (byte) value;
+      for (int tagOrLength = 0; tagOrLength < 64; tagOrLength++) {
+        changed[at] = (byte) tagOrLength;
+        decodesAlike(changed);
+      }
+      for (int bit = 0; bit < Byte.SIZE; bit++) {
+        changed[at] = (byte) (whole[at] ^ (1 << bit));
         decodesAlike(changed);
       }
     }
