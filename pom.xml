@@ -125,8 +125,8 @@
       <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>78.3</version></dependency>
       <!-- Checks access tokens; needs nothing but Jackson, which is here. -->
       <dependency><groupId>com.auth0</groupId><artifactId>java-jwt</artifactId><version>4.5.0</version></dependency>
-      <!-- PEM files and private keys. -->
-      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.84</version></dependency>
+      <!-- DER of private keys; the version that pekko-pki uses. -->
+      <dependency><groupId>com.hierynomus</groupId><artifactId>asn-one</artifactId><version>0.6.0</version></dependency>
       <!-- Tar headers of snapshots. Test libraries would bring older versions of the two that it needs. -->
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version></dependency>

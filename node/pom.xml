@@ -12,7 +12,8 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-pki_2.13</artifactId></dependency>
+    <dependency><groupId>com.hierynomus</groupId><artifactId>asn-one</artifactId></dependency>
   </dependencies>
 
   <build>

@@ -51,6 +51,17 @@ class PemFilesTest {
   }
 
   @Test
+  void aKeyAfterALargeBlockIsRead() throws Exception {
+    var generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(521);
+    var keys = generator.generateKeyPair();
+    var padded = TestCertificates.block("TEXT", new byte[16 << 10]);
+    var pem = TestCertificates.block("PRIVATE KEY", keys.getPrivate().getEncoded());
+
+    assertThat(PemFiles.belong(PemFiles.key(file(padded + pem)), keys.getPublic())).isTrue();
+  }
+
+  @Test
   void anEdwardsKeyIsReadToo() throws Exception {
     var keys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
     var read =
@@ -105,6 +116,8 @@ class PemFilesTest {
         }
       }
     }
+    var hugeLength = new byte[] {0x30, (byte) 0x84, 0x7f, -1, -1, -1};
+    assertNoKey(TestCertificates.block("EC PRIVATE KEY", hugeLength));
     var whole = issued("RSA").keys().getPrivate().getEncoded();
     assertNoKey(TestCertificates.block("PRIVATE KEY", Arrays.copyOf(whole, whole.length / 2)));
     assertThatThrownBy(
