@@ -123,7 +123,10 @@ final class ClusterAbsence {
   private long fallbacks() {
     return cluster.peers().stream()
         .flatMap(peer -> peer.process().output().lines())
-        .filter(line -> line.contains("SNAPSHOT") || line.contains("STREAM_RECORDS"))
+        .filter(
+            line ->
+                line.contains("Starting snapshot transfer")
+                    || line.contains("Starting stream_records transfer"))
         .count();
   }
 }

@@ -43,7 +43,10 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
   /** Whether a replica had to be copied, because it lacked more than the logs of others have. */
   boolean wasCopied() {
     return cluster.peers().stream()
-        .anyMatch(peer -> peer.logs("method=SNAPSHOT") || peer.logs("method=STREAM_RECORDS"));
+        .anyMatch(
+            peer ->
+                peer.logs("Starting snapshot transfer")
+                    || peer.logs("Starting stream_records transfer"));
   }
 
   /** Asks a peer to create it, once. */

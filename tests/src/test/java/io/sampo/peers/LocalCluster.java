@@ -29,13 +29,15 @@ public final class LocalCluster implements AutoCloseable {
   private static final int LAST_LINES = 60;
   private static final Pattern HOSTED =
       Pattern.compile(
-          "^(\\S+Z) +INFO io\\.sampo\\.cluster\\.coordinator\\S*: .*coordinates from here.*$",
+          "^(\\S+Z) +INFO io\\.sampo\\.cluster\\.coordinator\\S*: .*"
+              + "(?:coordinates from here|Coordinator started).*$",
           Pattern.MULTILINE);
 
   /** What changes a peer's part in the control cluster; only the first of them may have it in. */
   private static final Pattern CONTROL =
       Pattern.compile(
-          "control cluster: \\w+ -> (\\w+), formation (\\d+)|control plane begins anew|Main: Sampo ");
+          "[Cc]ontrol cluster(?: membership)?: \\w+ -> (\\w+), (?:formation|generation) (\\d+)"
+              + "|control plane begins anew|Restarting the control plane|Main: Sampo ");
 
   private final Path folder;
   private final Optional<CutNetwork> network;

@@ -165,7 +165,9 @@ public final class Balancer {
     var traits = new Agreed.Traits(dependencies.settings().zone(), dependencies.listener());
     if (now.known().contains(dependencies.self())
         && !now.agreed().traits(dependencies.self()).equals(traits)) {
-      propose(Agreed.set(dependencies.self(), traits), "tells its zone");
+      propose(
+          Agreed.set(dependencies.self(), traits),
+          "publish the zone and role of peer " + dependencies.self());
     }
   }
 
@@ -184,13 +186,13 @@ public final class Balancer {
     }
     var orders = orders(now);
     if (!orders.isEmpty()) {
-      return all(orders.stream().map(order -> propose(order, "takes note")).toList());
+      return all(orders.stream().map(order -> propose(order, "update replica targets")).toList());
     }
     var plan = Planner.plan(now.layout(spreads), spreads, MOST_LOOKED_AT);
     idle = plan.isEmpty() ? now : null;
     return all(
         new Pace(now.transfers(), dependencies.settings().transfers())
-            .next(plan).stream().map(step -> propose(command(step), step.why())).toList());
+            .next(plan).stream().map(step -> propose(command(step), describe(step, now))).toList());
   }
 
   private Auto auto(Survey now) {
@@ -253,22 +255,41 @@ public final class Balancer {
     };
   }
 
+  private static String describe(Step step, Survey now) {
+    var action =
+        switch (step) {
+          case Step.Replicate(var shard, var from, var to, _) ->
+              "replicate %s from peer %s to peer %s".formatted(describe(shard, now), from, to);
+          case Step.Move(var shard, var from, var to, _) ->
+              "move %s from peer %s to peer %s".formatted(describe(shard, now), from, to);
+          case Step.Drop(var shard, var peer, _) ->
+              "drop %s from peer %s".formatted(describe(shard, now), peer);
+          case Step.Remove(var peer, _) -> "remove peer " + peer;
+        };
+    return action + " (" + step.why() + ")";
+  }
+
+  private static String describe(ReplicaId shard, Survey now) {
+    var collection = now.catalog().collection(shard.collection()).orElseThrow();
+    return "shard %s of collection %s".formatted(shard.shard(), collection.name());
+  }
+
   private CatalogCommand transfer(ReplicaId shard, PeerId from, PeerId to, boolean sync) {
     return new CatalogCommand.StartTransfer(
         shard.collection(), shard.shard(), from, to, sync, TransferMethod.SNAPSHOT);
   }
 
   /** Submits a command and never fails, because the next round plans a failed step again. */
-  private CompletionStage<Void> propose(CatalogCommand command, String why) {
+  private CompletionStage<Void> propose(CatalogCommand command, String action) {
     return dependencies
         .propose()
         .apply(command)
         .handle(
             (_, failure) -> {
               if (failure == null) {
-                LOG.info("{}: {}", why, command);
+                LOG.info("Balancer: {}", action);
               } else {
-                LOG.debug("not done, {}: {}", failure.getMessage(), command);
+                LOG.debug("Balancer could not {}: {}", action, failure.getMessage());
               }
               return null;
             });

@@ -76,7 +76,7 @@ public final class CatalogMachine {
       return decision;
     }
     assert false : illegal.get();
-    LOG.error("{} is refused: {}", command, illegal.get());
+    LOG.error("Rejected a {} command: {}", command.getClass().getSimpleName(), illegal.get());
     return CatalogDecision.refuse(new Refusal.Internal(illegal.get()));
   }
 

@@ -28,7 +28,7 @@ final class DedicatedThread implements RaftThread {
     try {
       executor.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException _) {
-      LOG.trace("the thread has ended: a task is dropped");
+      LOG.trace("Dropping a task because the Raft thread has stopped");
     }
   }
 
@@ -37,7 +37,7 @@ final class DedicatedThread implements RaftThread {
     try {
       task.run();
     } catch (RuntimeException | Error e) {
-      LOG.error("a task of the group's thread failed", e);
+      LOG.error("A task on the Raft thread failed", e);
       throw e;
     }
   }

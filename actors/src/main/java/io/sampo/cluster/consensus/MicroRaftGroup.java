@@ -141,7 +141,7 @@ public final class MicroRaftGroup implements RaftGroup {
         disk.close();
       }
     } catch (RuntimeException e) {
-      LOG.warn("the store of the group cannot be closed", e);
+      LOG.warn("Cannot close the Raft store", e);
     }
   }
 
@@ -203,7 +203,7 @@ public final class MicroRaftGroup implements RaftGroup {
     var reason =
         "%s; restarting consensus thread (attempt %d, next attempt in %d sec)"
             .formatted(cause.getMessage(), attempts, pauseSeconds);
-    LOG.error("{} {}", published.view().self(), reason, cause);
+    LOG.error("Raft failed on peer {}: {}", published.view().self(), reason, cause);
     show(idle(new RaftView.Condition.Failed(reason)));
     thread.schedule(this::begin, TimeUnit.SECONDS.toNanos(pauseSeconds));
   }
@@ -431,7 +431,7 @@ public final class MicroRaftGroup implements RaftGroup {
     switch (codec.decode(message)) {
       case RaftCodec.Incoming.Foreign _ -> counters.foreign.increment();
       case RaftCodec.Incoming.Damaged(var why) -> {
-        LOG.debug("a damaged message is dropped: {}", why);
+        LOG.debug("Dropping a malformed Raft message: {}", why);
         counters.undecodable.increment();
       }
       case RaftCodec.Incoming.Message(var decoded) -> enqueue(decoded);

@@ -44,14 +44,18 @@ final class PublishedView {
     view = next;
     if (isNews(before, next)) {
       LOG.info(
-          "{} {} in term {}, leader {}, voters {} of {}, {}",
+          "Raft on peer {}: {} in term {}, leader {}, voters {} of members {}, {}",
           next.self(),
           next.role(),
           next.term(),
           next.leader().map(MemberId::toString).orElse("unknown"),
           next.voters(),
           next.members(),
-          next.condition());
+          switch (next.condition()) {
+            case RaftView.Condition.Working _ -> "running";
+            case RaftView.Condition.Stopped _ -> "stopped";
+            case RaftView.Condition.Failed _ -> "failed";
+          });
       countElection(before, next);
       countLeader(next);
       listeners.forEach(listener -> tell(listener, next));
@@ -86,7 +90,7 @@ final class PublishedView {
     try {
       listener.accept(view);
     } catch (RuntimeException e) {
-      LOG.error("a listener of the group failed", e);
+      LOG.error("A Raft status listener failed", e);
     }
   }
 }

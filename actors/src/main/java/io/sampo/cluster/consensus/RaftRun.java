@@ -249,7 +249,7 @@ final class RaftRun implements ScaledExecutor.Turns {
     try {
       disk.close();
     } catch (RuntimeException e) {
-      LOG.warn("the store of the group cannot be closed", e);
+      LOG.warn("Cannot close the Raft store", e);
     }
   }
 

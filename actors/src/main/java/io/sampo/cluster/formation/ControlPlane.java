@@ -163,7 +163,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       try {
         step();
       } catch (RuntimeException e) {
-        LOG.warn("the control plane stumbled, and goes on", e);
+        LOG.warn("A control plane step failed and will be retried", e);
       }
       try {
         Thread.sleep(PERIOD);
@@ -192,8 +192,8 @@ public final class ControlPlane<T> implements AutoCloseable {
       last.cluster.leave(self.address());
       LOG.info(
           await(left, LONGEST_LEAVE).isPresent()
-              ? "has left the control cluster"
-              : "leaves the control cluster to notice that it ends");
+              ? "Left the control cluster"
+              : "Timed out leaving the control cluster; the other peers will detect the shutdown");
     }
   }
 
@@ -206,7 +206,8 @@ public final class ControlPlane<T> implements AutoCloseable {
     long nanos = dependencies.nanoTime().getAsLong();
     var stage = now.look();
     if (stage != now.stage) {
-      LOG.info("control cluster: {} -> {}, formation {}", now.stage, stage, now.formation);
+      LOG.info(
+          "Control cluster membership: {} -> {}, generation {}", now.stage, stage, now.formation);
       now.stage = stage;
       now.stageNanos = nanos;
     }
@@ -244,7 +245,7 @@ public final class ControlPlane<T> implements AutoCloseable {
     incarnation.stageNanos = dependencies.nanoTime().getAsLong();
     QuarantineListener.start(system, () -> incarnation.quarantined = true);
     current = incarnation;
-    LOG.info("control plane at {}", incarnation.cluster.selfUniqueAddress());
+    LOG.info("Started the control plane at {}", incarnation.cluster.selfAddress());
   }
 
   private void act(
@@ -252,13 +253,13 @@ public final class ControlPlane<T> implements AutoCloseable {
     switch (action) {
       case Action.Wait(var why) -> {
         if (!why.equals(waitingFor)) {
-          LOG.debug("control cluster: {}", why);
+          LOG.debug("Control cluster: {}", why);
           waitingFor = why;
         }
       }
       case Action.Form(var number) -> {
         if (await(dependencies.log().form(number, LONGEST_ROUND)).orElse(false)) {
-          LOG.info("formation {} begins here", number);
+          LOG.info("Forming control cluster generation {}", number);
           join(now, number, null, now.cluster.selfAddress());
         }
       }
@@ -266,19 +267,21 @@ public final class ControlPlane<T> implements AutoCloseable {
         var heartbeat = heartbeats.get(at);
         if (heartbeat != null && heartbeat.control().isPresent()) {
           var address = AddressFromURIString.parse(heartbeat.control().get().address());
-          LOG.info("joins formation {} at {}", number, address);
+          LOG.info("Joining control cluster generation {} at {}", number, address);
           join(now, number, at, address);
         }
       }
       case Action.HandOver(var to) -> {
         if (nanos - handedOverNanos >= HAND_OVER_PAUSE.toNanos()) {
           handedOverNanos = nanos;
-          LOG.info("{} is in the control cluster, this peer is not: it is to lead", to);
+          LOG.info(
+              "Transferring Raft leadership to peer {}, which is already in the control cluster",
+              to);
           await(dependencies.group().transferLeadership(to));
         }
       }
       case Action.Recycle(var why) -> {
-        LOG.info("control plane begins anew: {}", why);
+        LOG.info("Restarting the control plane: {}", why);
         current = null;
         end(now);
         begin();
@@ -345,7 +348,7 @@ public final class ControlPlane<T> implements AutoCloseable {
    * a quarantined member is removed at once.
    */
   private void drop(Incarnation<T> now, Member member, String why) {
-    LOG.info("drops {} from the control cluster: {}", member.uniqueAddress(), why);
+    LOG.info("Removing {} from the control cluster: {}", member.address(), why);
     now.cluster.down(member.address());
     var classic = (ExtendedActorSystem) now.hosted.system().classicSystem();
     ((RemoteActorRefProvider) classic.provider())
@@ -380,7 +383,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       return Optional.ofNullable(
           stage.toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS));
     } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("not this time: {}", e.toString());
+      LOG.debug("A control plane operation failed: {}", e.toString());
       return Optional.empty();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -46,10 +46,10 @@ final class DowningRule {
       return Optional.of("removed from the cluster");
     }
     if (candidate.lost()) {
-      return Optional.of("silent");
+      return Optional.of("no heartbeat");
     }
     return candidate.announced().isPresent() && candidate.announced().get() != candidate.uid()
-        ? Optional.of("followed by another incarnation")
+        ? Optional.of("its control plane has restarted")
         : Optional.empty();
   }
 }

@@ -106,7 +106,7 @@ final class FormationMachine {
 
   static Action decide(Seen seen) {
     return switch (seen.stage()) {
-      case GONE -> new Action.Recycle("dropped from formation " + seen.joined());
+      case GONE -> new Action.Recycle("removed from generation " + seen.joined());
       case UP -> seen.isOutdated() ? outdated(seen) : new Action.Wait("a member");
       case JOINING -> whileJoining(seen);
       case OUTSIDE -> whileOutside(seen);
@@ -114,7 +114,7 @@ final class FormationMachine {
   }
 
   private static Action outdated(Seen seen) {
-    return new Action.Recycle("formation " + seen.formation() + " follows " + seen.joined());
+    return new Action.Recycle("generation " + seen.formation() + " supersedes " + seen.joined());
   }
 
   private static Action whileJoining(Seen seen) {
@@ -122,10 +122,10 @@ final class FormationMachine {
       return outdated(seen);
     }
     if (seen.joinedAt().isPresent() && !seen.heartbeats().containsKey(seen.joinedAt().get())) {
-      return new Action.Recycle(seen.joinedAt().get() + ", which is to let it in, is silent");
+      return new Action.Recycle("seed peer " + seen.joinedAt().get() + " is unreachable");
     }
     return seen.inStage().compareTo(LONGEST_JOIN) > 0
-        ? new Action.Recycle("formation " + seen.joined() + " did not let it in")
+        ? new Action.Recycle("timed out joining generation " + seen.joined())
         : new Action.Wait("joining");
   }
 
@@ -147,6 +147,6 @@ final class FormationMachine {
     var leader = raft.leader().get();
     return seen.isIn(leader)
         ? new Action.Join(seen.formation(), leader)
-        : new Action.Wait("the leader is not in formation " + seen.formation());
+        : new Action.Wait("the leader is not in generation " + seen.formation());
   }
 }

@@ -90,7 +90,7 @@ public final class HeartbeatSender implements AutoCloseable {
       try {
         beat.run();
       } catch (RuntimeException e) {
-        LOG.error("no heartbeat was sent; goes on", e);
+        LOG.error("Failed to send heartbeats; retrying", e);
       }
       try {
         if (news.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {

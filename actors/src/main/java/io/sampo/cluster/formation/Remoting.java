@@ -32,7 +32,9 @@ final class Remoting {
         .execute(
             () -> {
               if (!ended.toCompletableFuture().isDone()) {
-                LOG.info("{} does not end by itself: its streams are cut off", system.name());
+                LOG.info(
+                    "Actor system {} did not terminate in time; killing its streams",
+                    system.name());
                 system
                     .classicSystem()
                     .actorSelection("/system/Materializers*")

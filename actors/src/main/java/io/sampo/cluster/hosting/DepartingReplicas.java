@@ -148,7 +148,10 @@ public final class DepartingReplicas {
     }
     var here = replicas.find(id).filter(ReplicaHandle::isOpen);
     if (attempt == MOST_ATTEMPTS) {
-      LOG.warn("nobody could be asked whether it has all that the replica of {} had", id);
+      LOG.warn(
+          "Removing the local replica of shard {} of collection {}, although no other peer confirmed that it has all of its writes",
+          id.shard(),
+          entry(id).map(CollectionEntry::name).orElse("(deleted)"));
       end(id, over);
       return;
     }

@@ -65,7 +65,7 @@ public final class RaftStateCopy {
         CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor)
             .execute(this::write);
       } catch (RejectedExecutionException _) {
-        LOG.debug("the node is stopping, the copy stays as it is");
+        LOG.debug("Not updating raft_state.json because the node is stopping");
       }
     }
   }
@@ -75,7 +75,7 @@ public final class RaftStateCopy {
     try {
       disk.replaceLoosely(file, JSON.writeValueAsBytes(content()));
     } catch (StorageException e) {
-      LOG.warn("no readable copy in {}: {}", file, e.failure().describe());
+      LOG.warn("Cannot write {}: {}", file, e.failure().describe());
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("the state of consensus has no JSON form", e);
     }

@@ -84,7 +84,7 @@ public final class ReadableCopies {
               write(latest.get());
             });
       } catch (RejectedExecutionException _) {
-        LOG.debug("the node is stopping, the readable copies stay as they are");
+        LOG.debug("Not updating the info files because the node is stopping");
       }
     }
   }
@@ -144,7 +144,7 @@ public final class ReadableCopies {
       disk.replaceLoosely(file, content.get());
       written.put(file, value);
     } catch (StorageException e) {
-      LOG.warn("no readable copy in {}: {}", file, e.failure().describe());
+      LOG.warn("Cannot write {}: {}", file, e.failure().describe());
     }
   }
 

@@ -77,7 +77,10 @@ public final class ReplicaReporter {
               if (failure == null) {
                 again(entry.uuid());
               } else {
-                LOG.debug("{} is not reported yet: {}", entry.name(), failure.toString());
+                LOG.debug(
+                    "Cannot report replica states of collection {} yet: {}",
+                    entry.name(),
+                    failure.toString());
                 CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor)
                     .execute(this::look);
               }

@@ -80,7 +80,10 @@ public final class SchemaKeeper {
               var path = JsonPath.of(field);
               if (!made.contains(path)) {
                 LOG.info(
-                    "makes the index of {} in {} that was made elsewhere", field, entry.name());
+                    "Creating the missing payload index {} on shard {} of collection {}",
+                    field,
+                    shard,
+                    entry.name());
                 repair(id, new UpdateOperation.CreateFieldIndex(path, schema));
               }
             });
@@ -88,7 +91,11 @@ public final class SchemaKeeper {
     var wanted = catalog.state().collection(entry.uuid()).orElse(entry).indexes().keySet();
     for (var field : made) {
       if (wanted.stream().map(JsonPath::of).noneMatch(field::equals)) {
-        LOG.info("Dropping the deleted index of {} in {}", field, entry.name());
+        LOG.info(
+            "Dropping the deleted payload index {} from shard {} of collection {}",
+            field.text(),
+            shard,
+            entry.name());
         repair(id, new UpdateOperation.DeleteFieldIndex(field));
       }
     }
@@ -98,7 +105,7 @@ public final class SchemaKeeper {
     try {
       updates.repair(id, operation);
     } catch (RejectedExecutionException _) {
-      LOG.debug("the node is stopping");
+      LOG.debug("Skipping a payload index repair because the node is stopping");
     }
   }
 }

@@ -41,7 +41,7 @@ record ShardOwnership(Disk disk, ShardFolders folders) {
       disk.createFolder(folder);
       disk.create(folder.resolve(own)).close();
     } catch (StorageException e) {
-      LOG.debug("{} stays without an owner; a full disk must not keep it from opening", folder, e);
+      LOG.debug("Cannot write the owner marker in {}; opening the shard without it", folder, e);
     }
   }
 

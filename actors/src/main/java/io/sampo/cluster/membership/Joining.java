@@ -109,7 +109,7 @@ public final class Joining {
           if (reason != null) {
             last = address + ": " + reason;
           }
-          LOG.debug("not let in yet by {}: {}", address, e.toString());
+          LOG.debug("Join request to {} failed: {}", address, e.toString());
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
           throw new RefusedJoin("interrupted");

@@ -3,6 +3,7 @@ package io.sampo.cluster.membership;
 import io.sampo.cluster.balance.Balancer;
 import io.sampo.cluster.catalog.CatalogCommand;
 import io.sampo.cluster.consensus.MemberId;
+import io.sampo.cluster.consensus.MembershipChange;
 import io.sampo.cluster.consensus.RaftGroup;
 import io.sampo.cluster.coordinator.MetadataGateway;
 import io.sampo.cluster.journal.LogClient;
@@ -91,7 +92,7 @@ public final class Membership implements AutoCloseable {
         try {
           busy = step();
         } catch (RuntimeException e) {
-          LOG.warn("members stay as they are for now", e);
+          LOG.warn("Failed to reconcile Raft membership; retrying", e);
         }
         Thread.sleep(busy ? BUSY_PERIOD : PERIOD);
       } catch (InterruptedException e) {
@@ -110,12 +111,20 @@ public final class Membership implements AutoCloseable {
     if (change.isPresent()) {
       try {
         await(dependencies.group().change(change.get()), LONGEST_STEP);
-        LOG.info("members of the log: {}", change.get());
+        LOG.info("Raft membership change committed: {}", describe(change.get()));
       } catch (ExecutionException | TimeoutException e) {
-        LOG.debug("not yet: {}: {}", change.get(), e.toString());
+        LOG.debug("Cannot {} yet: {}", describe(change.get()), e.toString());
       }
     }
     return change.isPresent() || !view.voters().containsAll(view.members());
+  }
+
+  private static String describe(MembershipChange change) {
+    return switch (change) {
+      case MembershipChange.AddLearner(var member) -> "add peer " + member + " as a learner";
+      case MembershipChange.Promote(var member) -> "promote peer " + member + " to voter";
+      case MembershipChange.Remove(var member) -> "remove peer " + member;
+    };
   }
 
   /** Handles a join request on the leader, or forwards it there. */
@@ -172,7 +181,7 @@ public final class Membership implements AutoCloseable {
       if (holds) {
         await(dependencies.replace().apply(before), LONGEST_STEP);
       }
-      LOG.info("{} comes in place of {}, whose address it has", peer, before);
+      LOG.info("Peer {} replaces peer {}, which had the same address", peer, before);
       await(
           dependencies
               .gateway()
@@ -197,7 +206,7 @@ public final class Membership implements AutoCloseable {
                         member.value(), request.uri(), request.version(), request.token())),
                 LONGEST_STEP),
         LONGEST_STEP);
-    LOG.info("{} is at {} as member {}", peer, request.uri(), member);
+    LOG.info("Registered peer {} at {} as Raft member {}", peer, request.uri(), member);
     return new JoinReply(
         null,
         member.value(),

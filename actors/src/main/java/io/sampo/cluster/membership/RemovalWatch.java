@@ -80,7 +80,7 @@ public final class RemovalWatch {
     if (metadata.state().peers().wasRemoved(view.self())) {
       missingSinceNanos = missingSinceNanos == 0 ? now : missingSinceNanos;
       if (!view.members().contains(view.self()) || now - missingSinceNanos > FAREWELL.toNanos()) {
-        removed("the log says so");
+        removed("its Raft log");
       }
     } else if (view.leader().isPresent()) {
       leaderSeenNanos = now;
@@ -98,7 +98,7 @@ public final class RemovalWatch {
             .thenAccept(
                 report -> {
                   if (report.showsRemovalOf(self)) {
-                    removed(peer.memberId() + " says so");
+                    removed("peer " + peer.memberId());
                   }
                 })
             .exceptionally(_ -> null);
@@ -109,7 +109,7 @@ public final class RemovalWatch {
   private void removed(String why) {
     if (removed.compareAndSet(false, true)) {
       LOG.warn(
-          "this peer was removed from its cluster: {}. A start with --bootstrap has it join again",
+          "This peer was removed from its cluster, according to {}. Restart it with --bootstrap to rejoin",
           why);
       onRemoval.run();
     }

@@ -115,7 +115,8 @@ final class MetadataBoot {
       var state = new MetadataState(store, metadata);
       var peers = metadata.state().peers();
       if (peers.known().size() > 1) {
-        LOG.warn("started without its cluster: goes on alone with the metadata it has");
+        LOG.warn(
+            "This peer belonged to a cluster but was started standalone; continuing with its local metadata");
         beginAnew(store, state, peers);
       }
     }
@@ -191,7 +192,7 @@ final class MetadataBoot {
   private void stored() {
     try (var store = LevelStore.open(folder)) {
       var state = new MetadataState(store, metadata);
-      LOG.info("metadata up to entry {} of the log", state.applied());
+      LOG.info("Loaded metadata up to Raft log index {}", state.applied());
     } catch (UncheckedIOException e) {
       throw new StorageException(new StorageFailure.Corrupt(folder, 0, e.toString()), e);
     }
@@ -214,7 +215,7 @@ final class MetadataBoot {
     removal.clear();
     try (var store = LevelStore.open(folder)) {
       if (RaftBoot.held(store).isPresent()) {
-        LOG.warn("goes on as the only peer, with the metadata it has");
+        LOG.warn("Reinitializing as a single-peer cluster with the local metadata");
         var state = new MetadataState(store, metadata);
         beginAnew(store, state, metadata.state().peers());
       }
@@ -231,9 +232,9 @@ final class MetadataBoot {
     var held = held();
     var removed = held.filter(before -> wasRemoved(before.self(), bootstrap, joining));
     if (removed.isPresent()) {
-      LOG.warn("this peer was removed from its cluster, and joins again as a new member");
+      LOG.warn("This peer was removed from its cluster; rejoining as a new member");
     } else if (held.isPresent() && setup.reinit()) {
-      LOG.warn("drops what consensus holds here, and joins again");
+      LOG.warn("Discarding the local Raft state and rejoining the cluster");
     } else if (held.isPresent()) {
       return Optional.empty();
     }
@@ -265,7 +266,7 @@ final class MetadataBoot {
 
   private Joining.Admitted join(ClusterSetup setup, PeerAddress bootstrap, Joining joining) {
     LOG.info(
-        "asks the bootstrap peer {} to be let in, for {} s at most",
+        "Joining the cluster through bootstrap peer {}, with a timeout of {} s",
         bootstrap,
         setup.bootstrapTimeout().toSeconds());
     try {

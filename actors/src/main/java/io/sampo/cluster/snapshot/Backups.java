@@ -247,7 +247,7 @@ final class Backups implements BackupsApi {
     var name = freeName();
     dependencies.store().write(name, record.toBytes());
     var made = describe(dependencies.store().find(name).orElseThrow(), record);
-    LOG.info("made the backup {} of {} bytes, {} of them new", made.name(), size, added);
+    LOG.info("Created backup {} of {} bytes, {} of them new", made.name(), size, added);
     return made;
   }
 
@@ -351,7 +351,9 @@ final class Backups implements BackupsApi {
       if (other.name().endsWith(SUFFIX)) {
         var needed = readIfValid(other).flatMap(record -> record.keysOf(peer));
         if (needed.isEmpty()) {
-          LOG.warn("no files are deleted while the backup {} is unreadable", shortName(other));
+          LOG.warn(
+              "Not deleting unreferenced backup files because backup {} is unreadable",
+              shortName(other));
           return;
         }
         unneeded.removeAll(needed.get());

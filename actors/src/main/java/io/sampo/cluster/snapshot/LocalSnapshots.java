@@ -279,7 +279,7 @@ public final class LocalSnapshots implements SnapshotsApi {
     var file = temporary();
     try {
       var entry = make(scope, state, file);
-      LOG.info("made the snapshot {} of {} bytes", entry.name(), entry.sizeBytes());
+      LOG.info("Created snapshot {} of {} bytes", entry.name(), entry.sizeBytes());
       return entry;
     } finally {
       DISK.delete(file);

@@ -48,7 +48,10 @@ public record LostShards(
     if (!isLost(entry, shard)) {
       return;
     }
-    LOG.warn("no peer has shard {} of {} whole: it begins anew here", shard, entry.name());
+    LOG.warn(
+        "Shard {} of collection {} has no usable replica; recreating it on this peer",
+        shard,
+        entry.name());
     var id = entry.replica(shard);
     agree(new CatalogCommand.ReviveShard(entry.uuid(), shard, self));
     await(

@@ -177,7 +177,7 @@ record SnapshotRestorer(
           restoration.fill(entry, target, engine.view());
         }
       }
-      LOG.info("restored shard {} of {}", target, entry.name());
+      LOG.info("Restored shard {} of collection {}", target, entry.name());
     }
   }
 
@@ -200,7 +200,7 @@ record SnapshotRestorer(
           targets,
           opened.stream().map(ShardEngine::view).toList(),
           opened.size() == targets.size());
-      LOG.info("restored shard key {} of {}", key.key().shown(), entry.name());
+      LOG.info("Restored shard key {} of collection {}", key.key().shown(), entry.name());
     } finally {
       opened.forEach(ShardEngine::close);
     }

@@ -73,7 +73,7 @@ public final class Quotas {
               try {
                 return Optional.of(JSON.readValue(text, QuotaConfig.class));
               } catch (JsonProcessingException e) {
-                LOG.warn("the quotas that were kept cannot be read: {}", e.getOriginalMessage());
+                LOG.warn("Cannot parse the stored quota configuration: {}", e.getOriginalMessage());
                 return Optional.empty();
               }
             })

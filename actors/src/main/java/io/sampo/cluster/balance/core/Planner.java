@@ -63,7 +63,7 @@ public final class Planner {
     }
     for (var site : List.copyOf(draft.sites())) {
       if (site.leaves() && draft.count(site.peer()) == 0) {
-        take(new Remove(site.peer(), "it was to be emptied, and is"));
+        take(new Remove(site.peer(), "the peer is fully drained"));
       }
     }
   }
@@ -116,10 +116,10 @@ public final class Planner {
       boolean leaves = draft.site(replica.getKey()).leaves();
       if (leaves && (enough || allThereCanBe)) {
         return drop(
-            shard, replica.getKey(), "peer %s is to be emptied".formatted(replica.getKey()));
+            shard, replica.getKey(), "peer %s is being drained".formatted(replica.getKey()));
       }
       if (replica.getValue() == Held.LOST && enough) {
-        return drop(shard, replica.getKey(), "another replica has taken its place");
+        return drop(shard, replica.getKey(), "the lost replica has been replaced");
       }
     }
     return shard.placed.exact() && staying.size() > wanted && enough
@@ -137,15 +137,15 @@ public final class Planner {
     if (leaving.isPresent()) {
       var from = leaving.get();
       return Optional.of(
-          new Move(shard.id(), from, to, "peer %s is to be emptied".formatted(from)));
+          new Move(shard.id(), from, to, "peer %s is being drained".formatted(from)));
     }
     var lost =
         shard.replicas.entrySet().stream()
             .filter(replica -> replica.getValue() == Held.LOST)
-            .map(replica -> "; that on peer %s is lost".formatted(replica.getKey()))
+            .map(replica -> "; the replica on peer %s is lost".formatted(replica.getKey()))
             .findFirst();
     var why =
-        "it is to have %d replicas and has %d%s"
+        "the shard needs %d replicas and has %d%s"
             .formatted(shard.placed.wanted(), staying, lost.orElse(""));
     return draft.source(shard).map(from -> new Replicate(shard.id(), from, to, why));
   }
@@ -174,7 +174,7 @@ public final class Planner {
                 drop(
                     shard,
                     replica.getKey(),
-                    "it is to have %d replicas and has %d".formatted(wanted, staying.size())));
+                    "the shard needs %d replicas and has %d".formatted(wanted, staying.size())));
   }
 
   private static boolean keepsComplete(

@@ -209,14 +209,14 @@ public final class LocalCollections implements CollectionsApi {
     return dependencies
         .gateway()
         .execute(command, timeout)
-        .thenCompose(created -> usable(uuid, allowed).thenApply(_ -> created));
+        .thenCompose(created -> usable(collection, uuid, allowed).thenApply(_ -> created));
   }
 
   /**
    * Waits until all replicas of a new collection are Active and all live peers know it. A timeout
    * is not an error, because the collection exists anyway.
    */
-  private CompletionStage<Void> usable(UUID uuid, Duration limit) {
+  private CompletionStage<Void> usable(String collection, UUID uuid, Duration limit) {
     var group = NewShards.Group.all(uuid);
     return shards
         .made(group, limit)
@@ -227,7 +227,10 @@ public final class LocalCollections implements CollectionsApi {
         .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(
             failure -> {
-              LOG.info("the new collection is not usable everywhere yet: {}", failure.toString());
+              LOG.info(
+                  "Collection {} was created but is not ready on all peers yet: {}",
+                  collection,
+                  failure.toString());
               return null;
             });
   }

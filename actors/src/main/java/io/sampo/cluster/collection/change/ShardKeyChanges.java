@@ -69,7 +69,7 @@ record ShardKeyChanges(
         .thenCompose(
             created ->
                 (waits ? made(group, left.get()) : CompletableFuture.<Void>completedStage(null))
-                    .thenCompose(_ -> finished(entry.uuid(), wanted, group, left))
+                    .thenCompose(_ -> finished(entry, wanted, group, left))
                     .thenApply(_ -> created));
   }
 
@@ -92,10 +92,13 @@ record ShardKeyChanges(
    * logged, because these steps finish in the background.
    */
   private CompletionStage<Void> finished(
-      UUID collection, NewShardKey wanted, NewShards.Group group, Supplier<Duration> left) {
+      CollectionEntry collection,
+      NewShardKey wanted,
+      NewShards.Group group,
+      Supplier<Duration> left) {
     return shards
         .opened(group)
-        .thenCompose(_ -> index(collection, wanted.key(), left.get()))
+        .thenCompose(_ -> index(collection.uuid(), wanted.key(), left.get()))
         .thenCompose(_ -> shards.known(left.get()))
         .toCompletableFuture()
         .copy()
@@ -103,8 +106,9 @@ record ShardKeyChanges(
         .exceptionally(
             failure -> {
               LOG.info(
-                  "shard key {} is not usable everywhere yet: {}",
+                  "Shard key {} of collection {} was created but is not ready on all peers yet: {}",
                   wanted.key().shown(),
+                  collection.name(),
                   failure.toString());
               return null;
             });
