@@ -63,8 +63,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Metadata of a peer of a cluster: the log over the network, heartbeats, membership, and a control
- * plane in which the coordinator lives on one of the peers.
+ * The metadata plane in distributed mode: networked Raft, heartbeats, membership, and the control
+ * cluster that hosts the coordinator.
  */
 final class ClusterPlane implements MetadataPlane {
   private static final Duration LONGEST_PROPOSAL = Duration.ofSeconds(5);
@@ -93,9 +93,9 @@ final class ClusterPlane implements MetadataPlane {
   private volatile boolean removed;
 
   /**
-   * Starts all of it around a log that runs already.
+   * Starts all components around a running Raft group.
    *
-   * @param joins runs what blocks for seconds
+   * @param joins the executor for join requests, which block for seconds
    */
   ClusterPlane(
       ClusterSetup setup,
@@ -176,7 +176,7 @@ final class ClusterPlane implements MetadataPlane {
             this::others,
             settings.clock(),
             settings.nanoTime());
-    // Whoever creates a collection waits until all peers say that they know it.
+    // Creating a collection waits until every peer's heartbeat confirms it.
     metadata.catalog().listenToCollections(_ -> heartbeatSender.soon());
     this.membership =
         Membership.start(
@@ -194,7 +194,7 @@ final class ClusterPlane implements MetadataPlane {
     this.removed = removal.isSet();
   }
 
-  /** Tells the log about this peer, again and again until it has it. */
+  /** Registers this peer in the log, retrying until it is committed. */
   void announce(Peers.Peer peer) {
     log.submit(new LogOperation.Announce(peer), LONGEST_PROPOSAL)
         .whenComplete(
@@ -309,7 +309,7 @@ final class ClusterPlane implements MetadataPlane {
                 transport::failures)));
   }
 
-  /** Consensus goes on without this peer; its own data can still be read. */
+  /** Stops taking part in the cluster after this peer was removed. */
   private void leave() {
     removed = true;
     removal.set();
@@ -390,7 +390,7 @@ final class ClusterPlane implements MetadataPlane {
     return liveness;
   }
 
-  /** What is stored here is served at once; the rest comes by the log. */
+  /** Completes immediately: stored metadata is served at once, and Raft supplies the rest. */
   @Override
   public CompletionStage<Void> recovered() {
     return CompletableFuture.completedFuture(null);
@@ -408,7 +408,7 @@ final class ClusterPlane implements MetadataPlane {
     return heir.map(member -> group.transferLeadership(member.getKey()))
         .orElseGet(() -> CompletableFuture.completedStage(null))
         .handleAsync(
-            (_, _) -> { // a leader that stays one is replaced after its silence
+            (_, _) -> { // if the transfer failed, an election replaces this leader
               control.leave();
               return null;
             });
@@ -423,7 +423,7 @@ final class ClusterPlane implements MetadataPlane {
         .thenRun(network::close);
   }
 
-  /** The coordinator, through the proxy of the control plane of the moment. */
+  /** Sends a request to the coordinator through the current control plane's singleton proxy. */
   private CompletionStage<Coordinator.Answer> coordinate(
       CoordinatorRequest request, Duration limit) {
     return control

@@ -25,9 +25,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The other peers, by their heartbeats. Any thread.
+ * The view of the other peers in distributed mode, based on their heartbeats. Thread-safe.
  *
- * @param removed whether the others have removed this peer
+ * @param removed true once this peer has been removed from the cluster
  */
 record HeardPeers(
     PeerId self,
@@ -124,7 +124,7 @@ record HeardPeers(
         && !(liveness.hasHeardAllSinceWaking(now, clock.millis()) && isUpToDate());
   }
 
-  /** What all others say of themselves that were heard lately. */
+  /** Returns the latest heartbeats of all other live peers. */
   private Stream<Heartbeat> heartbeats() {
     long now = nanoTime.getAsLong();
     return metadata.state().peers().known().values().stream()

@@ -25,7 +25,10 @@ import io.sampo.transfer.points.PointFeed;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
-/** What this peer does for the others: it answers for its replicas, and gives and takes points. */
+/**
+ * Starts the services that other peers call: replica reads and writes, file and point transfers,
+ * and anti-entropy.
+ */
 record PeerServices(
     PeerNetwork network,
     Catalog catalog,
@@ -36,16 +39,16 @@ record PeerServices(
     LongSupplier nanoTime,
     MemoryBudget memory) {
   /**
-   * Where the work is done.
+   * The executors for peer requests.
    *
-   * @param reads runs what reads points for clients
-   * @param management begins what other peers order, and tells them figures
-   * @param gathers runs what waits for other peers or for the disk
-   * @param moves reads and takes points that change their shards
+   * @param reads runs reads of points
+   * @param management starts peer commands and collects statistics
+   * @param gathers runs tasks that block on other peers or the disk
+   * @param moves reads and writes the points that resharding moves
    */
   record Threads(Executor reads, Executor management, Executor gathers, Executor moves) {}
 
-  /** Begins with it. */
+  /** Registers all request handlers and starts anti-entropy. */
   void start(
       ReplicaRegistry replicas,
       Replication replication,
