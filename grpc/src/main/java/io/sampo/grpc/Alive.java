@@ -8,17 +8,16 @@ import jdk.net.ExtendedSocketOptions;
 import org.apache.pekko.io.Inet;
 
 /**
- * Has the operating system ask clients that say nothing whether they are still there. A client that
- * was cut off tells nobody, and its connections would stay for ever.
+ * Enables TCP keepalive on accepted connections. Without it, the idle connections of a client that
+ * lost its network would stay open forever.
  */
 final class Alive extends Inet.AbstractSocketOption {
-  /** Seconds of silence before the first question; that of Linux is two hours. */
+  /** Idle time before the first probe. The Linux default is two hours. */
   private static final int SILENCE = 60;
 
-  /** Seconds between questions. */
   private static final int PAUSE = 10;
 
-  /** Questions without an answer that end the connection. */
+  /** The number of unanswered probes after which the connection is closed. */
   private static final int QUESTIONS = 6;
 
   @Override

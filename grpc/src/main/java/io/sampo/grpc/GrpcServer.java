@@ -40,9 +40,12 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.japi.function.Function;
 
-/** The gRPC interface on its port: HTTP/2, known to the client beforehand or agreed on by TLS. */
+/**
+ * The gRPC server. It speaks HTTP/2, either in cleartext with prior knowledge or over TLS with
+ * ALPN.
+ */
 public final class GrpcServer {
-  /** In the order in which reflection lists them. */
+  /** The services, in the order in which reflection lists them. */
   static final List<ServiceDescriptor> SERVICES =
       List.of(
           CollectionsGrpc.getServiceDescriptor(),
@@ -52,22 +55,21 @@ public final class GrpcServer {
           StorageReadGrpc.getServiceDescriptor(),
           HealthGrpc.getServiceDescriptor());
 
-  /**
-   * Official clients open three each and keep them, idle or not; far below what a process may open.
-   */
+  /** The connection limit. Each official client holds three connections open, even when idle. */
   private static final int MAX_CONNECTIONS = 16_384;
 
-  /** Long tokens fit. The library ends the connection, with all its calls, for a longer one. */
+  /** Leaves room for long JWTs. Pekko closes the whole connection if a header value is longer. */
   private static final int MAX_HEADER_VALUE_BYTES = 64 << 10;
 
   private GrpcServer() {}
 
   /**
-   * Binds the port and serves from then on. The caller unbinds.
+   * Binds the port and starts serving. The caller must unbind it.
    *
-   * @param nanoClock {@code System::nanoTime} outside tests; for the time that answers report
-   * @param responses is told of each answer
-   * @param ready whether the node is ready now, for the health service
+   * @param nanoClock the clock for the {@code time} field of responses; {@code System::nanoTime}
+   *     outside tests
+   * @param responses records the status and latency of each response
+   * @param ready reports the node's readiness to the health service
    */
   public static CompletionStage<ServerBinding> start(
       ActorSystem<?> system,
@@ -106,7 +108,7 @@ public final class GrpcServer {
         .bind(handler);
   }
 
-  /** All that there are, of each service. */
+  /** Returns a handler for every method of every service. */
   static List<Method> methods(
       GrpcSettings settings,
       CollectionsApi collections,
@@ -131,9 +133,9 @@ public final class GrpcServer {
   }
 
   /**
-   * Connections are kept while the client lives and calls end by their own limits. A call whose
-   * message fits one frame is handed over whole, which spares a stream per call; more than one byte
-   * may not be waited for, as a streaming client may send less.
+   * Enables HTTP/2 and disables Pekko's idle and request timeouts, since calls have their own. A
+   * request that fits one frame is delivered as a strict entity, which saves a stream per call.
+   * Pekko may wait for only one byte of it, because a streaming client may not send more.
    */
   private static ServerSettings http2(ServerSettings settings) {
     return settings

@@ -4,16 +4,16 @@ import io.sampo.cluster.access.Entrance;
 import io.sampo.storage.memory.MemoryBudget;
 
 /**
- * Where the gRPC interface listens and what it says of itself.
+ * The settings of the gRPC server.
  *
- * @param port 0 = any free one
- * @param title told by HealthCheck
- * @param version of the interface, which official clients compare with their own
- * @param commit 40 hexadecimal digits, told by HealthCheck
- * @param maxMessageBytes largest request, before and after decompression
- * @param maxCalls answered at a time; more are refused
+ * @param port the port, or 0 for any free port
+ * @param title the server name that HealthCheck returns
+ * @param version the Qdrant API version, which official clients compare with their own
+ * @param commit the 40-digit commit hash that HealthCheck returns
+ * @param maxMessageBytes the request size limit, before and after decompression
+ * @param maxCalls the limit on concurrent unary calls; further calls are rejected
  * @param memory the budget that calls reserve from
- * @param entrance what clients pass before they are heard
+ * @param entrance the TLS, authentication and audit settings
  */
 public record GrpcSettings(
     String host,
@@ -26,10 +26,10 @@ public record GrpcSettings(
     MemoryBudget memory,
     Entrance entrance) {
 
-  /** As many as 64 connections may have open, far above what the pools behind can work on. */
+  /** Allows 256 concurrent calls on each of 64 connections. */
   public static final int DEFAULT_MAX_CALLS = 16_384;
 
-  /** Twice what a client sends that puts 32 MB of vectors into one request. */
+  /** Leaves ample room for an upsert with 32 MB of vectors. */
   public static final int DEFAULT_MAX_MESSAGE_BYTES = 64 << 20;
 
   public GrpcSettings {
@@ -37,14 +37,14 @@ public record GrpcSettings(
       throw new IllegalArgumentException("not a port: " + port);
     }
     if (maxCalls < 1) {
-      throw new IllegalArgumentException("one call must fit");
+      throw new IllegalArgumentException("maxCalls must be positive");
     }
     if (maxMessageBytes < 1) {
-      throw new IllegalArgumentException("not a size of messages: " + maxMessageBytes);
+      throw new IllegalArgumentException("maxMessageBytes must be positive: " + maxMessageBytes);
     }
   }
 
-  /** With the usual bound for calls in flight. */
+  /** Returns settings with the default limit on concurrent calls. */
   public static GrpcSettings of(
       String host,
       int port,

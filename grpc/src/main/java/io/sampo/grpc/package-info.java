@@ -1,6 +1,4 @@
-/**
- * Starts the gRPC interface and ties paths to services. Must not know how a request is carried out.
- */
+/** Starts the gRPC server and registers its services. Must not know how requests are executed. */
 @NullMarked
 package io.sampo.grpc;
 

@@ -35,19 +35,19 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Who is let in where, over all methods of the interface. */
+/** Checks the authentication and authorization of every gRPC method. */
 class GrpcAccessTest {
   private static final String WATCH = "grpc.health.v1.Health/Watch";
   private static final Set<String> OPEN =
       Set.of("qdrant.Qdrant/HealthCheck", "grpc.health.v1.Health/Check", WATCH);
 
-  /** All else changes something. */
+  /** Matches the read-only methods. */
   private static final Pattern READS =
       Pattern.compile(
           "qdrant\\.StorageRead/.*|qdrant\\.(Points|Collections|Snapshots)/(Get|Scroll|Count|Facet"
               + "|(Search|Query|Recommend|Discover|List).*|CollectionExists|CollectionClusterInfo)");
 
-  /** Messages of any type, as they travel. */
+  /** A marshaller that sends raw bytes as any request type. */
   private static final MethodDescriptor.Marshaller<byte[]> BYTES =
       new MethodDescriptor.Marshaller<>() {
         @Override

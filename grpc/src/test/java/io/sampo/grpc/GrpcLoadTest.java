@@ -38,7 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** More calls than the server bears. */
+/** Checks the limits on concurrent calls and on memory. */
 class GrpcLoadTest {
   private static final int MAX_CALLS = 3;
   private static final int MAX_MESSAGE_BYTES = 1 << 20;
@@ -48,7 +48,7 @@ class GrpcLoadTest {
 
   private final MemoryBudget memory = new MemoryBudget(7 << 20, Duration.ZERO);
 
-  /** Updates that wait for their answer. */
+  /** The pending results of updates, which the test completes. */
   private final LinkedBlockingQueue<CompletableFuture<UpdateResult>> waiting =
       new LinkedBlockingQueue<>();
 
@@ -103,7 +103,7 @@ class GrpcLoadTest {
             }));
   }
 
-  /** A client that takes its calls back does not get room for more by that. */
+  /** A client cannot exceed the call limit by cancelling its calls. */
   @Test
   void callsThatWereTakenBackCountUntilTheirWorkIsDone() throws Exception {
     var answers = new ArrayList<CompletableFuture<UpdateResult>>();

@@ -81,7 +81,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The interface as a client of another make sees it; what is behind it is made up. */
+/** Tests the server through Qdrant's official client, with fakes behind the services. */
 class GrpcServerTest {
   private static final int MAX_MESSAGE_BYTES = 40 << 20;
   private static final RecordedPoints POINTS = new RecordedPoints();
@@ -210,7 +210,7 @@ class GrpcServerTest {
 
   @Test
   void letsItsHealthBeWatched() {
-    // The published class of this service has no Watch, so another's is used on the same name.
+    // The Qdrant client's health stub has no Watch, so this uses the one of grpc-services.
     Iterator<io.grpc.health.v1.HealthCheckResponse> statuses =
         io.grpc.health.v1.HealthGrpc.newBlockingStub(channel)
             .withDeadlineAfter(Duration.ofSeconds(20))
@@ -229,7 +229,7 @@ class GrpcServerTest {
 
     assertThatThrownBy(() -> health.withCompression("gzip").watch(request).next())
         .hasMessageContainingAll("RESOURCE_EXHAUSTED", "4096 bytes");
-    // A stream that is still sending is cancelled, which may overtake the status.
+    // The server resets a stream that is still sending, and the reset may arrive before the status.
     assertThatThrownBy(() -> health.watch(request).next())
         .hasMessageMatching("(RESOURCE_EXHAUSTED|CANCELLED).*");
     own.shutdownNow();
@@ -454,7 +454,7 @@ class GrpcServerTest {
     assertThat(requireNonNull((ReadOptions) POINTS.options).affinity()).isEqualTo("session 5");
   }
 
-  /** Official clients keep three each, idle or not. */
+  /** Each official client holds three connections open, even when idle. */
   @Test
   void idleConnectionsDoNotFillThePort() throws Exception {
     var idle = new ArrayList<Socket>();
@@ -477,7 +477,7 @@ class GrpcServerTest {
     }
   }
 
-  /** As long tokens are; one that is too long may not end the calls beside it. */
+  /** JWTs can be long, and Pekko closes the whole connection if a header exceeds its limit. */
   @ParameterizedTest
   @ValueSource(ints = {10_000, 60_000})
   void takesLongMetadata(int length) {

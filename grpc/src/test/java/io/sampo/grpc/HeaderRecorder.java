@@ -10,7 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 
-/** Writes down how answers are encoded. */
+/** Records the {@code grpc-encoding} header of each response. */
 record HeaderRecorder(List<String> encodings) implements ClientInterceptor {
   @Override
   public <Q, A> ClientCall<Q, A> interceptCall(

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A server without collections that remembers what it should have created. */
+/** A fake without collections that records the last create request. */
 final class NoCollections implements CollectionsApi {
   volatile @Nullable NewCollection created;
 

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers what it was asked last and answers what it was told to answer. */
+/** A fake that records the last request and returns the configured records or error. */
 final class RecordedPoints implements PointsApi {
   volatile @Nullable Object request;
   volatile @Nullable Object options;

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** One snapshot for every question, and what was asked. */
+/** A fake that records its requests and always returns the same snapshot. */
 final class RecordedSnapshots implements SnapshotsApi {
   private static final SnapshotEntry ONE =
       new SnapshotEntry("one.snapshot", LocalDateTime.of(1970, 1, 2, 0, 0, 1), 7, "ab");

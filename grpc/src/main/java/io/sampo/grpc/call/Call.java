@@ -8,14 +8,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request as it came in.
+ * A decoded unary request with its context.
  *
- * @param rights of the client
- * @param timeout how long the client will wait ({@code grpc-timeout}), {@code null} = for ever
- * @param agent what the client calls itself, {@code null} = nothing
- * @param affinity of the replicas that a read asks, {@code null} = none given
- * @param usage is told what it takes; {@code null} = nobody asks
- * @param memory the reservation of this call, which already holds its message
+ * @param rights the client's permissions
+ * @param timeout the {@code grpc-timeout} header, or {@code null}
+ * @param agent the {@code user-agent} header, or {@code null}
+ * @param affinity the key that routes related reads to the same replicas, or {@code null}
+ * @param usage collects hardware usage, or {@code null} if usage reporting is off
+ * @param memory the reservation of this call, which already covers its message
  */
 public record Call<Q>(
     Q message,
@@ -28,7 +28,7 @@ public record Call<Q>(
     @Nullable UsageAccount usage,
     Reservation memory) {
 
-  /** Seconds since the call came in. */
+  /** Returns the seconds since the call arrived. */
   public double seconds() {
     return (clock.getAsLong() - startedNanos) / 1e9;
   }
@@ -38,7 +38,7 @@ public record Call<Q>(
         message, rights, timeout, agent, affinity, startedNanos, clock, account, memory);
   }
 
-  /** The same call, with a part of its message. */
+  /** Returns this call with its message replaced by {@code part}. */
   public <P> Call<P> about(P part) {
     return new Call<>(part, rights, timeout, agent, affinity, startedNanos, clock, usage, memory);
   }

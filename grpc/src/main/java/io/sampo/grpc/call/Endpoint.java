@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Answers the requests to one path. Never throws and never fails: failures are answers. */
+/** The HTTP handler of one gRPC method. It reports errors as responses and never throws. */
 sealed interface Endpoint permits UnaryEndpoint, StreamEndpoint {
   CompletionStage<HttpResponse> answer(HttpRequest request, Rights rights);
 }

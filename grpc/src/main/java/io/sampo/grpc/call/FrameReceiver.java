@@ -10,23 +10,26 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the one frame of a unary call. It reserves memory for the whole frame as soon as the
- * head announces its length, so concurrent uploads queue instead of each taking a part.
+ * Collects the single frame of a unary request. It reserves memory for the whole frame as soon as
+ * the header gives its length, so concurrent uploads queue instead of each holding a part of what
+ * they need.
  *
- * <p>After an error it drops the rest of the request: a response before the end of the request
- * would be overtaken by the cancellation of the stream. One thread at a time.
+ * <p>After an error it discards the rest of the request. An earlier response would reset the
+ * stream, and the client might see only the reset. Not thread-safe.
  */
 final class FrameReceiver {
-  /** Pekko's HTTP/2 window of a stream: what a client can send while its call waits for memory. */
+  /**
+   * Pekko's HTTP/2 stream window: the bytes that a client can send while its call waits for memory.
+   */
   private static final int WINDOW_BYTES = 512 << 10;
 
-  /** For the frame and what is parsed of it, if that is mostly vectors. */
+  /** Heap per frame byte. It covers the frame and the parsed request if that is mostly vectors. */
   private static final int RESERVED_PER_BYTE = 4;
 
   private final int maxBytes;
   private final Reservation memory;
 
-  /** Received before the frame was allocated. */
+  /** The bytes received before the frame was allocated. */
   private ByteString pending = ByteString.emptyByteString();
 
   private byte @Nullable [] frame;
@@ -38,7 +41,7 @@ final class FrameReceiver {
     this.memory = memory;
   }
 
-  /** Takes the next part of the request. The stage never fails. */
+  /** Appends the next chunk of the request. The returned stage never fails. */
   CompletionStage<FrameReceiver> accept(ByteString part) {
     receivedBytes += part.length();
     if (error == null && frame == null) {
@@ -72,7 +75,7 @@ final class FrameReceiver {
             });
   }
 
-  /** Fails the call once its request has been read. */
+  /** Releases the memory, and makes the call fail once the whole request has been read. */
   FrameReceiver reject(Throwable why) {
     error = why;
     pending = ByteString.emptyByteString();
@@ -80,7 +83,7 @@ final class FrameReceiver {
     return this;
   }
 
-  /** The frame with its head, after the last part. */
+  /** Returns the complete frame, including its header. Call it after the last chunk. */
   byte[] frame() {
     if (error != null) {
       throw new CompletionException(error);

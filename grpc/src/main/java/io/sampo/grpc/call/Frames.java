@@ -24,35 +24,34 @@ import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The frame of a message: one byte that says whether it is compressed, four bytes of length,
- * big-endian, the message. Unary calls have one frame each way and are handled here rather than by
- * the stream stages of Pekko gRPC, which copy more, compress every answer and set no bound to what
- * a compressed message becomes.
+ * Reads and writes gRPC message frames: a one-byte compression flag, a four-byte big-endian length
+ * and the message. It replaces Pekko gRPC's stream stages, which copy more, compress every response
+ * and do not limit the decompressed size.
  */
 final class Frames {
   private static final VarHandle INT_AT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
-  /** Flag and length. */
+  /** The size of the compression flag and the length. */
   static final int HEAD_BYTES = 5;
 
   /**
-   * Answers shorter than this are never compressed: the client would save less than a network
-   * packet or two, and deflating costs more than all else about such an answer.
+   * Smaller responses are sent uncompressed, because gzip would dominate their CPU cost and save
+   * only a packet or two.
    */
   static final int COMPRESS_FROM_BYTES = 4096;
 
-  /** Deflate cannot compress better. */
+  /** The highest compression ratio that deflate can reach. */
   private static final long MAX_GZIP_RATIO = 1032;
 
   private Frames() {}
 
-  /** The length of the message, as the first {@link #HEAD_BYTES} of a frame announce it. */
+  /** Returns the message length from a frame's header. */
   static long announcedBytes(ByteString frame) {
     return Integer.toUnsignedLong((int) INT_AT.get(frame.take(HEAD_BYTES).toArray(), 1));
   }
 
-  /** The message in a complete frame. Decompression is charged to {@code memory}. */
+  /** Returns the message of a complete frame. Decompression is charged to {@code memory}. */
   static ByteBuffer open(byte[] frame, boolean gzip, int maxBytes, MemoryMeter memory)
       throws IOException {
     if (frame[0] == 0) {
@@ -66,7 +65,9 @@ final class Frames {
     return ByteBuffer.wrap(inflate(frame, maxBytes, memory));
   }
 
-  /** The last four bytes of gzip state the size, so most messages are read into one array. */
+  /**
+   * Decompresses a frame. The gzip trailer states the size, so one allocation is usually enough.
+   */
   private static byte[] inflate(byte[] frame, int maxBytes, MemoryMeter memory) throws IOException {
     var compressed = new ByteArrayInputStream(frame, HEAD_BYTES, frame.length - HEAD_BYTES);
     try (var in = new GZIPInputStream(compressed, 8192)) {
@@ -91,7 +92,7 @@ final class Frames {
     }
   }
 
-  /** A new reader of a message that {@link #open} returned. */
+  /** Returns a new reader for a message that {@link #open} returned. */
   static CodedInputStream reader(ByteBuffer message) {
     return CodedInputStream.newInstance(
         message.array(), message.arrayOffset() + message.position(), message.remaining());
@@ -103,7 +104,7 @@ final class Frames {
             "the message is larger than the limit of " + maxBytes + " bytes"));
   }
 
-  /** A frame with that message, compressed where the client takes that and it is worth it. */
+  /** Encodes a frame, compressed if the client accepts gzip and the message is large enough. */
   static ByteString of(MessageLite message, boolean gzip) {
     int size = message.getSerializedSize();
     try {
@@ -135,7 +136,7 @@ final class Frames {
     return frame;
   }
 
-  /** Gzip at the level that costs least: vectors hardly shrink at any. */
+  /** Gzip at the fastest level, because vectors barely compress at any level. */
   private static final class FastGzip extends GZIPOutputStream {
     FastGzip(OutputStream out) throws IOException {
       super(out, 8192);

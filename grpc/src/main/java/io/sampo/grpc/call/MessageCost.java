@@ -7,27 +7,27 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Estimates the heap that an encoded message takes until its call ends: the parsed message, the
- * request model made of it, and its copy in the WAL. Two bytes on the wire can become several
- * objects, so the estimate walks the fields. It skips strings and vectors without reading them.
+ * Estimates the heap that an encoded request uses until its call ends: the parsed message, the
+ * request model and the WAL record. Two encoded bytes can become several objects, so the estimate
+ * walks the fields. It skips the content of strings and vectors.
  */
 final class MessageCost {
   private static final int MESSAGE = 128;
   private static final int STRING = 64;
   private static final int STRING_BYTE = 4;
 
-  /** Per number in a list of 32-bit values: as parsed, normalised and logged. */
+  /** Heap per 32-bit list element, which is copied for parsing, normalization and the WAL. */
   private static final int NARROW_NUMBER = 12;
 
-  /** Per number in a list of 64-bit values, which is boxed and put into a set. */
+  /** Heap per 64-bit list element, which is boxed and put into a set. */
   private static final int WIDE_NUMBER = 80;
 
   private static final int UNKNOWN_FIELD = 256;
 
-  /** The parser keeps a copy of each unknown field. */
+  /** Heap per byte of an unknown field, which the parser retains. */
   private static final int UNKNOWN_BYTE = 2;
 
-  /** Per byte of a text that is split into tokens, if every short word is distinct. */
+  /** Heap per byte of a tokenized text, in the worst case of short, distinct words. */
   private static final int TOKENIZED_BYTE = 16;
 
   private static final Set<String> TOKENIZED_FIELDS =
@@ -38,20 +38,22 @@ final class MessageCost {
           "qdrant.Match.text_any",
           "qdrant.Match.phrase");
 
-  /** The parser rejects a message that is nested deeper. */
+  /** The recursion limit of the protobuf parser. */
   private static final int MAX_DEPTH = 100;
 
   private final CodedInputStream in;
   private long bytes;
 
-  /** Texts are tokenized one after the other, so only the longest counts. */
+  /** The longest tokenized text. Texts are tokenized one at a time, so only this one counts. */
   private long longestTextBytes;
 
   private MessageCost(CodedInputStream in) {
     this.in = in;
   }
 
-  /** The estimate in bytes; for a malformed message, that of the part which the parser reads. */
+  /**
+   * Returns the estimate in bytes. For a malformed message, it covers the part before the error.
+   */
   static long of(MessageLayout layout, CodedInputStream in) {
     var cost = new MessageCost(in);
     try {

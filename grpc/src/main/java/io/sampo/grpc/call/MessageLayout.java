@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class MessageLayout {
   private static final int WIRE_TYPE_BITS = 3;
 
-  /** One entry per request type. */
+  /** A cache with one entry per request type. */
   private static final Map<Descriptor, MessageLayout> LAYOUTS = new ConcurrentHashMap<>();
 
   /**
-   * What {@link MessageCost} needs of a field.
+   * The properties of a field that {@link MessageCost} uses.
    *
-   * @param message {@code null} unless the field is a message
+   * @param message the layout of the field's type, or {@code null} unless that is a message
    */
   record Field(
       FieldDescriptor.JavaType type,
@@ -34,7 +34,7 @@ final class MessageLayout {
   private MessageLayout(Descriptor type, Map<Descriptor, MessageLayout> built) {
     int last = type.getFields().stream().mapToInt(FieldDescriptor::getNumber).max().orElse(0);
     byTag = new Field[tag(last + 1, 0)];
-    built.put(type, this); // before the fields, because types such as Filter contain themselves
+    built.put(type, this); // registered first, because types such as Filter are recursive
     for (var descriptor : type.getFields()) {
       var javaType = descriptor.getJavaType();
       var message =

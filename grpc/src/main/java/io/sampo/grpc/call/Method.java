@@ -19,19 +19,19 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** A method of a service: its full name, {@code package.Service/Method}, and what answers it. */
+/** A gRPC method: its full name ({@code package.Service/Method}) and its handler. */
 public sealed interface Method {
   String name();
 
-  /** What a client must be allowed. */
+  /** Returns the access level that a caller needs. */
   Access access();
 
   /**
-   * One message, one answer.
+   * A method with one request and one response.
    *
-   * @param prototype an empty request, which describes the fields; {@code null} if the request is
+   * @param prototype the default instance of the request type, or {@code null} if the request is
    *     not decoded
-   * @param collection the name in a message of the collection that it is about, if there is one
+   * @param collection extracts the collection name from a request, if it has one
    */
   record Unary<Q, A extends MessageLite>(
       String name,
@@ -43,7 +43,7 @@ public sealed interface Method {
       Function<Call<Q>, CompletionStage<A>> answer)
       implements Method {}
 
-  /** Any number of messages each way. */
+  /** A method with a stream of requests and a stream of responses. */
   record Streaming<Q, A extends MessageLite>(
       String name,
       Access access,
@@ -51,7 +51,7 @@ public sealed interface Method {
       Function<Source<Q, NotUsed>, Source<A, NotUsed>> answer)
       implements Method {}
 
-  /** Reads a message, up to the end of the input. */
+  /** Decodes a request from the whole input. */
   @FunctionalInterface
   interface Decoder<Q> {
     Q decode(CodedInputStream in) throws IOException;
@@ -68,7 +68,7 @@ public sealed interface Method {
     @Nullable Q tryDecode(ByteBuffer message, LongPredicate reserve);
   }
 
-  /** The method of that descriptor, answered by that function. */
+  /** Binds a handler to a generated method descriptor. */
   static <Q extends MessageLite, A extends MessageLite> Method unary(
       Access access,
       MethodDescriptor<Q, A> descriptor,
@@ -88,7 +88,10 @@ public sealed interface Method {
         answer);
   }
 
-  /** Asks the message: what describes all messages is made when the first one comes. */
+  /**
+   * Returns the {@code collection_name} field, if the message has one. The field is looked up per
+   * request so that descriptors are not initialized at startup.
+   */
   private static Optional<String> collection(MessageLite message) {
     if (!(message instanceof Message known)) {
       return Optional.empty();

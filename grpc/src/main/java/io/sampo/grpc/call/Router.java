@@ -16,7 +16,7 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** Finds the method of a path, for clients that may call it. */
+/** Authenticates a request and dispatches it to the gRPC method of its path. */
 public final class Router implements Function<HttpRequest, CompletionStage<HttpResponse>> {
   private final Map<String, Served> methods = new HashMap<>();
   private final Entrance entrance;
@@ -30,7 +30,7 @@ public final class Router implements Function<HttpRequest, CompletionStage<HttpR
     for (var method : methods) {
       var served = new Served(method.access(), endpoint(method));
       if (this.methods.put("/" + method.name(), served) != null) {
-        throw new IllegalArgumentException("twice: " + method.name());
+        throw new IllegalArgumentException("duplicate gRPC method: " + method.name());
       }
     }
   }

@@ -21,9 +21,11 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.scaladsl.Framing.FramingException;
 import org.apache.pekko.util.ByteString;
 
-/** One streaming method behind HTTP/2. */
+/** The HTTP/2 handler of a streaming method. */
 final class StreamEndpoint<Q, A extends MessageLite> implements Endpoint {
-  /** The streaming methods are health and reflection, whose requests hold one name. */
+  /**
+   * A small limit is enough: only health and reflection stream, and their requests hold one name.
+   */
   private static final int MAX_MESSAGE_BYTES = Access.MAX_OPEN_REQUEST_BYTES;
 
   private final Method.Streaming<Q, A> method;
@@ -49,7 +51,7 @@ final class StreamEndpoint<Q, A extends MessageLite> implements Endpoint {
         .orElseGet(Wire::notGrpc);
   }
 
-  /** Not read by Pekko gRPC, which sets no bound to a message before or after decompression. */
+  /** Decodes the request stream. Pekko gRPC's reader is not used because it has no size limit. */
   private Source<Q, NotUsed> messages(HttpRequest request, GrpcProtocolReader reader) {
     boolean gzip = reader.messageEncoding().name().equals("gzip");
     return request
@@ -77,7 +79,7 @@ final class StreamEndpoint<Q, A extends MessageLite> implements Endpoint {
 
     @Override
     public A deserialize(ByteString bytes) {
-      throw new UnsupportedOperationException("answers are written only");
+      throw new UnsupportedOperationException("responses are never deserialized");
     }
   }
 }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
-/** The {@code grpc-timeout} header: up to eight digits and a unit. */
+/** Parses the {@code grpc-timeout} header: up to eight digits and a unit. */
 final class Timeouts {
   static final String HEADER = "grpc-timeout";
   private static final int MAX_DIGITS = 8;
@@ -16,7 +16,7 @@ final class Timeouts {
     return header.isPresent() ? parse(header.get().value()) : null;
   }
 
-  /** The time, or {@code null} where the text is not one: a broken header limits nothing. */
+  /** Returns the timeout, or {@code null} for a malformed header, which is ignored. */
   static @Nullable Duration parse(String text) {
     int digits = text.length() - 1;
     if (digits < 1 || digits > MAX_DIGITS) {

@@ -34,7 +34,10 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
 
-/** One unary method behind HTTP/2: bytes in, message, answer, bytes out. */
+/**
+ * The HTTP/2 handler of a unary method. It decodes the request, checks access, calls the method's
+ * handler and encodes the response.
+ */
 final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
   private static final String GZIP = "gzip";
   private static final HttpHeader GZIPPED = RawHeader.create("grpc-encoding", GZIP);
@@ -42,11 +45,14 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
       Trailer.create().addHeader(RawHeader.create(Wire.STATUS, "0"));
 
   /**
-   * So many times the largest message are read to tell the client that its message is too large.
+   * An oversized request is drained up to this multiple of the size limit, so that the client
+   * receives the error instead of a stream reset.
    */
   private static final int READ_TIMES = 4;
 
-  /** A client that stops in the middle of its message loses the memory that is reserved for it. */
+  /**
+   * Fails a call whose client stalls in the middle of the request, which frees its reserved memory.
+   */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
   private final Method.Unary<Q, A> method;
@@ -74,7 +80,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     long startedNanos = wire.clock().getAsLong();
     var memory = wire.memory().open(MemoryBudget.Use.REQUEST);
     var receiver = new FrameReceiver(maxMessageBytes, memory);
-    // A call that its client has cancelled counts until its work is done.
+    // A cancelled call holds its permit until its work is done.
     boolean admitted = wire.calls().tryAcquire();
     if (!admitted) {
       receiver.reject(
@@ -94,7 +100,10 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
         .whenComplete((_, _) -> wire.calls().release(admitted ? 1 : 0));
   }
 
-  /** A stage that is done continues on this thread, since another one would cost a wake-up. */
+  /**
+   * Runs {@code next} on this thread if the stage is complete, which saves a thread handoff, and
+   * otherwise on the dispatcher.
+   */
   private <T, R> CompletionStage<R> then(
       CompletionStage<T> stage, Function<T, CompletionStage<R>> next) {
     return stage.toCompletableFuture().isDone()
@@ -102,7 +111,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
         : stage.thenComposeAsync(next, wire.executor());
   }
 
-  /** Never fails. */
+  /** Runs the call and encodes its result or error. The returned stage never fails. */
   private CompletionStage<HttpResponse> answer(HttpRequest request, Call<Q> call, boolean gzip) {
     var collection = method.collection().apply(call.message()).orElse(null);
     return CompletableFuture.completedFuture(call)
@@ -226,7 +235,9 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     return gzip ? response.addHeader(GZIPPED) : response;
   }
 
-  /** The same response, which closes the reservation of its call when it has been sent. */
+  /**
+   * Closes the call's reservation: at once for a small response, otherwise after it has been sent.
+   */
   private static HttpResponse releasing(HttpResponse response, Reservation memory) {
     var frame = ((HttpEntity.Strict) response.entity()).getData();
     if (frame.length() <= ResponseMemory.MAX_UNTRACKED_BYTES) {

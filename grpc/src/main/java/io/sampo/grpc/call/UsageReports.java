@@ -7,11 +7,11 @@ import io.sampo.storage.model.UsageAccount;
 import io.sampo.storage.shard.UsageSums;
 import java.util.Map;
 
-/** Has answers tell what their request took. */
+/** Adds the hardware usage of a request to its response. */
 public final class UsageReports {
   private UsageReports() {}
 
-  /** The same method, which fills the field {@code usage} of its answers, if they have one. */
+  /** Wraps a method so that it fills the {@code usage} field of responses that have one. */
   public static Method of(Method method) {
     return method instanceof Method.Unary<?, ?> unary ? reporting(unary) : method;
   }

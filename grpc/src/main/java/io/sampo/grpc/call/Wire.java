@@ -28,12 +28,12 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all endpoints share.
+ * The settings and resources that all endpoints share.
  *
- * @param maxMessageBytes largest message, before and after decompression
- * @param clock nanoseconds on a scale of its own, for durations
- * @param responses is told of each answer
- * @param audit is told who asked
+ * @param maxMessageBytes the request size limit, before and after decompression
+ * @param clock a monotonic clock in nanoseconds
+ * @param responses records the status and latency of each response
+ * @param audit the audit log
  * @param calls one permit for each unary call that may be in flight
  * @param memory the budget that calls reserve from
  */
@@ -49,7 +49,7 @@ public record Wire(
   static final String STATUS = "grpc-status";
   static final ContentType GRPC = ContentTypes.create(MediaTypes.applicationBinary("grpc", false));
 
-  /** Takes note of a call that was answered, if anybody wants to know. */
+  /** Writes a finished call to the audit log, if that is enabled. */
   void audit(HttpRequest request, int status, @Nullable String collection) {
     if (audit.isKept()) {
       audit.record(
@@ -66,16 +66,16 @@ public record Wire(
   }
 
   /**
-   * Where messages are read and mapped: the dispatcher of the streams. Not said, a stage that comes
-   * from Scala would take the JVM's common pool.
+   * Returns the executor for decoding and mapping: the default dispatcher. Without an explicit
+   * executor, a stage that wraps a Scala future would run on the JVM's common pool.
    */
   Executor executor() {
     return system.classicSystem().dispatcher();
   }
 
   /**
-   * An answer that is only an end. Made here, as Pekko gRPC takes a description for an encoded one
-   * and spoils those with a percent sign.
+   * Builds a trailers-only error response. Pekko gRPC's helper is not used because it treats the
+   * description as already percent-encoded, which corrupts any that contains a percent sign.
    */
   static HttpResponse failed(Throwable failure) {
     var ending = Statuses.of(failure);
@@ -90,7 +90,7 @@ public record Wire(
         .withEntity(HttpEntities.create(GRPC, ByteString.emptyByteString()));
   }
 
-  /** The gRPC code of a response that {@link #failed} has made. */
+  /** Returns the gRPC status code of a response that {@link #failed} built. */
   static int status(HttpResponse failed) {
     return Integer.parseInt(failed.getHeader(STATUS).orElseThrow().value());
   }

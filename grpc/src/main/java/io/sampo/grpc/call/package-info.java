@@ -1,6 +1,6 @@
 /**
- * A call on the wire: framing, compression, limits, deadlines. Must not know which services there
- * are.
+ * The gRPC transport: routing, framing, compression, limits and deadlines. Must not depend on
+ * specific services.
  */
 @NullMarked
 package io.sampo.grpc.call;

@@ -1,8 +1,8 @@
 package io.sampo.grpc.error;
 
 /**
- * A message that breaks a rule or cannot be understood, found before anything was asked; answered
- * with INVALID_ARGUMENT and the bare text. Has no stack trace.
+ * An invalid request, detected before it is executed. The client gets INVALID_ARGUMENT with the
+ * message as it is. The exception has no stack trace.
  */
 public final class BadCall extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -11,7 +11,7 @@ public final class BadCall extends RuntimeException {
     super(text, null, false, false);
   }
 
-  /** The text for the client. */
+  /** Returns the message for the client. */
   public String text() {
     return String.valueOf(getMessage());
   }

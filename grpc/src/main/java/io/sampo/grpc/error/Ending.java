@@ -5,14 +5,14 @@ import io.sampo.cluster.access.ClientText;
 import java.util.Map;
 
 /**
- * How a call ends that failed.
+ * The status and trailing metadata of a failed call.
  *
- * @param metadata sent along, names in lower case
+ * @param metadata the trailers, with lower-case names
  */
 public record Ending(Status status, Map<String, String> metadata) {
   /**
-   * Percent-encoding can triple a message, and clients reset the call or the whole connection if
-   * its metadata exceeds 8 KiB.
+   * The limit on a status message. Percent-encoding can triple its size, and clients reset the call
+   * or the whole connection if the metadata exceeds 8 KiB.
    */
   private static final int MAX_MESSAGE_BYTES = 2 * 1024;
 

@@ -12,13 +12,13 @@ import org.apache.pekko.stream.StreamIdleTimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** From failures to the status with which a call ends. */
+/** Maps exceptions to gRPC statuses. */
 public final class Statuses {
   private static final Logger LOG = LoggerFactory.getLogger(Statuses.class);
 
   private Statuses() {}
 
-  /** The end of a call that failed. What is nobody's refusal is a fault of ours and logged. */
+  /** Returns the status for a failure. An unexpected exception is logged and becomes INTERNAL. */
   public static Ending of(Throwable failure) {
     return switch (failure) {
       case CompletionException e when e.getCause() != null -> of(e.getCause());
@@ -37,13 +37,13 @@ public final class Statuses {
           new Ending(
               Status.DEADLINE_EXCEEDED.withDescription("the rest of the message did not arrive"));
       default -> {
-        LOG.error("a call failed", failure);
+        LOG.error("A gRPC call failed with an unexpected error", failure);
         yield new Ending(status(new Refusal.Internal(String.valueOf(failure.getMessage()))));
       }
     };
   }
 
-  /** One code for every refusal. */
+  /** Returns the gRPC status for a rejected request. */
   public static Status status(Refusal refusal) {
     var code =
         switch (refusal) {

@@ -1,6 +1,6 @@
 /**
- * What a failed call answers: one switch from refusals to status codes. Must not know messages of
- * single services.
+ * Maps errors to gRPC status codes and trailers. Must not depend on the messages of specific
+ * services.
  */
 @NullMarked
 package io.sampo.grpc.error;

@@ -8,7 +8,7 @@ import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.model.UpdateResult;
 import java.util.List;
 
-/** Points and results as they are answered. */
+/** Maps points and update results to response messages. */
 public final class Answers {
   private Answers() {}
 

@@ -4,7 +4,7 @@ import io.sampo.cluster.membership.CollectionCluster;
 import io.sampo.proto.Collections;
 import io.sampo.shard.model.ReplicaState;
 
-/** What is answered about the replicas of a collection. */
+/** Maps a collection's replicas, transfers and resharding to the cluster info response. */
 public final class ClusterInfos {
   private ClusterInfos() {}
 

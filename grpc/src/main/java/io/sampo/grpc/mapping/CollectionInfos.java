@@ -9,7 +9,7 @@ import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 
-/** What is answered about collections. */
+/** Maps collection info and aliases to response messages. */
 public final class CollectionInfos {
   private static final long MICROS_PER_SECOND = 1_000_000;
   private static final int NANOS_PER_MICRO = 1000;
@@ -100,7 +100,7 @@ public final class CollectionInfos {
       case AUTO -> result.setShardingMethod(Collections.ShardingMethod.Auto);
       case CUSTOM -> result.setShardingMethod(Collections.ShardingMethod.Custom);
       case null -> {
-        // not given, not echoed
+        // An unset option stays unset in the response.
       }
     }
     if (!params.sparseVectors().isEmpty()) {

@@ -6,7 +6,7 @@ import io.sampo.proto.Collections;
 import io.sampo.proto.Points;
 import io.sampo.storage.schema.Memory;
 
-/** The declared rules of requests about collections, as {@link Rules}. */
+/** Validates collection and index requests before they are mapped. See {@link Rules}. */
 public final class CollectionRules {
 
   private CollectionRules() {}

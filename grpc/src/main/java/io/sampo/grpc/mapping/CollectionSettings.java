@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Requests that create, change and rename collections; rules are checked already. */
+/** Maps validated requests that create or update collections and aliases. */
 public final class CollectionSettings {
   private CollectionSettings() {}
 
@@ -97,7 +97,7 @@ public final class CollectionSettings {
     return metadata.isEmpty() ? null : Values.toJava(metadata);
   }
 
-  /** A count beyond what an {@code int} holds is no sensible setting; it is cut off there. */
+  /** Maps an optional uint32, capped at {@code Integer.MAX_VALUE}. */
   private static @Nullable Integer count(boolean given, int unsigned) {
     return given ? Options.count(Integer.toUnsignedLong(unsigned)) : null;
   }

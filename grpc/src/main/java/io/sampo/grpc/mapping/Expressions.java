@@ -7,7 +7,7 @@ import io.sampo.storage.model.Expression.Function;
 import io.sampo.storage.model.Expression.Kind;
 import java.util.List;
 
-/** Formulas. */
+/** Maps the expressions of formula queries. */
 final class Expressions {
   private Expressions() {}
 

@@ -21,7 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Payload indexes: what is asked, and the echo of it. */
+/** Maps payload index parameters between protobuf and the model. */
 public final class FieldSchemas {
   private static final String SNOWBALL = "snowball";
   private static final String NO_STEMMER = "none";
@@ -246,7 +246,7 @@ public final class FieldSchemas {
     };
   }
 
-  /** Echo of the parameters that were given. */
+  /** Maps an index's parameters to their message. Unset parameters stay unset. */
   static Collections.PayloadIndexParams params(FieldSchema schema) {
     var params = schema.params();
     var result = Collections.PayloadIndexParams.newBuilder();

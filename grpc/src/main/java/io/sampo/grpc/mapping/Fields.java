@@ -3,40 +3,40 @@ package io.sampo.grpc.mapping;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Optional members between records, where absence is {@code null}, and messages. */
+/** Converts between optional protobuf fields and nullable model values. */
 final class Fields {
   private Fields() {}
 
-  /** Sets a field of a message, unless there is nothing to set. */
+  /** Calls the setter unless the value is {@code null}. */
   static <T> void set(@Nullable T value, Consumer<? super T> setter) {
     if (value != null) {
       setter.accept(value);
     }
   }
 
-  /** As {@link #set}, for 32-bit fields of values that are longer in the model. */
+  /** Like {@link #set}, but caps the value to fit a uint32 field. */
   static void setInt(@Nullable Long value, Consumer<Integer> setter) {
     if (value != null) {
       setter.accept((int) Math.min(value, 0xFFFF_FFFFL));
     }
   }
 
-  /** An unsigned 32-bit field. */
+  /** Reads an optional uint32 field. */
   static @Nullable Long unsigned(boolean given, int value) {
     return given ? Integer.toUnsignedLong(value) : null;
   }
 
-  /** An unsigned 64-bit field, see {@link #saturated}. */
+  /** Reads an optional uint64 field; see {@link #saturated}. */
   static @Nullable Long number(boolean given, long value) {
     return given ? saturated(value) : null;
   }
 
-  /** An unsigned value, or the largest long if it is above that, as over REST. */
+  /** Caps a uint64 at {@code Long.MAX_VALUE}, as the REST API does. */
   static long saturated(long unsigned) {
     return unsigned < 0 ? Long.MAX_VALUE : unsigned;
   }
 
-  /** A boolean field. */
+  /** Reads an optional boolean field. */
   static @Nullable Boolean bool(boolean given, boolean value) {
     return given ? value : null;
   }

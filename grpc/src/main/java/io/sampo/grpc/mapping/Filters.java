@@ -15,7 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Filters. Declared rules have been checked by {@link Rules}. */
+/** Maps filters that {@link Rules} has validated. */
 final class Filters {
   private static final long MICROS_PER_SECOND = 1_000_000;
   private static final int NANOS_PER_MICRO = 1_000;
@@ -40,7 +40,10 @@ final class Filters {
         conditions == null ? List.of() : conditions, minShould.getMinCount());
   }
 
-  /** The wire does not tell an empty list from none, and a condition without variant is ignored. */
+  /**
+   * Maps conditions and skips those without a variant. Returns {@code null} if none remain, because
+   * protobuf does not distinguish an empty list from an absent one.
+   */
   private static @Nullable List<Condition> conditions(List<Common.Condition> conditions) {
     var result = new ArrayList<Condition>(conditions.size());
     for (var condition : conditions) {

@@ -6,8 +6,8 @@ import io.sampo.proto.Common;
 import io.sampo.proto.Points;
 
 /**
- * The declared rules of requests that gather over points, and of those by examples of the older
- * interface; like {@link Rules}.
+ * Validates group, facet and distance matrix requests, and the legacy recommend and discover
+ * requests. See {@link Rules}.
  */
 public final class GatherRules {
   private GatherRules() {}

@@ -15,12 +15,12 @@ import io.sampo.storage.model.QueryRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Groups, counts of values and distance matrices: what is asked, and what is answered. */
+/** Maps the requests and results of grouped queries, facets and distance matrices. */
 public final class Gathered {
 
   private Gathered() {}
 
-  /** A query whose hits are grouped. */
+  /** Maps a {@code QueryGroups} request. */
   public static GroupRequest groups(Points.QueryPointGroups m) {
     var query =
         Points.QueryPoints.newBuilder()
@@ -54,7 +54,7 @@ public final class Gathered {
         lookup(m.hasWithLookup(), m.getWithLookup()));
   }
 
-  /** A search of the older interface whose hits are grouped. */
+  /** Maps a legacy {@code SearchGroups} request. */
   public static GroupRequest groups(Points.SearchPointGroups m) {
     var search =
         Points.SearchPoints.newBuilder()
@@ -85,7 +85,7 @@ public final class Gathered {
         lookup(m.hasWithLookup(), m.getWithLookup()));
   }
 
-  /** A recommendation of the older interface whose hits are grouped. */
+  /** Maps a legacy {@code RecommendGroups} request. */
   public static GroupRequest groups(Points.RecommendPointGroups m) {
     var recommend =
         Points.RecommendPoints.newBuilder()
@@ -167,7 +167,6 @@ public final class Gathered {
     };
   }
 
-  /** Counts of values. */
   public static FacetRequest facet(Points.FacetCounts m) {
     return new FacetRequest(
         Paths.path(m.getKey()),
@@ -186,7 +185,6 @@ public final class Gathered {
     return Points.FacetHit.newBuilder().setValue(value).setCount(hit.count()).build();
   }
 
-  /** Distances among some points. */
   public static MatrixRequest matrix(Points.SearchMatrixPoints m) {
     return new MatrixRequest(
         m.hasSample() ? Options.count(m.getSample()) : RequestLimits.DEFAULT_MATRIX_SAMPLE,

@@ -6,7 +6,7 @@ import io.sampo.storage.model.PointId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Ids of points. */
+/** Maps point ids between protobuf and the model. */
 final class Ids {
   private Ids() {}
 

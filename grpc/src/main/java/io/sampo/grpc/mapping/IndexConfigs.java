@@ -12,7 +12,7 @@ import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import io.sampo.storage.schema.WalConfig;
 import org.jspecify.annotations.Nullable;
 
-/** Settings of graph, optimizer and log. */
+/** Maps HNSW, optimizer and WAL settings between protobuf and the model. */
 final class IndexConfigs {
   private IndexConfigs() {}
 
@@ -70,7 +70,9 @@ final class IndexConfigs {
         : null;
   }
 
-  /** What is not set is answered as automatic. */
+  /**
+   * Maps optimizer settings to their message. An unset thread limit is reported as {@code Auto}.
+   */
   static Collections.OptimizersConfigDiff optimizers(OptimizersConfig optimizers) {
     var result = Collections.OptimizersConfigDiff.newBuilder();
     set(optimizers.deletedThreshold(), result::setDeletedThreshold);

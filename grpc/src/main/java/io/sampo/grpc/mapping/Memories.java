@@ -6,7 +6,7 @@ import io.sampo.storage.schema.Memory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Maps the {@code memory} setting, which says how a component is held in RAM. */
+/** Maps the {@code memory} setting of a component: cold, cached or pinned in RAM. */
 final class Memories {
   private Memories() {}
 

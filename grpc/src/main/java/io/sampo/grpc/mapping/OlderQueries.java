@@ -14,11 +14,10 @@ import io.sampo.storage.model.VectorInput;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Recommendations and discovery of the older interface, which are queries like others. */
+/** Maps the legacy {@code Recommend} and {@code Discover} requests to universal queries. */
 public final class OlderQueries {
   private OlderQueries() {}
 
-  /** Points like some and unlike others. */
   public static QueryRequest recommend(Points.RecommendPoints m) {
     var positive = examples(m.getPositiveList(), m.getPositiveVectorsList());
     var negative = examples(m.getNegativeList(), m.getNegativeVectorsList());
@@ -48,7 +47,7 @@ public final class OlderQueries {
     return List.copyOf(inputs);
   }
 
-  /** Points near a target, on the right side of pairs. */
+  /** Maps a discovery request. Without a target it becomes a context query. */
   public static QueryRequest discover(Points.DiscoverPoints m) {
     var pairs =
         m.getContextList().stream()

@@ -14,16 +14,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a request is to be carried out: the fields that all of a kind have under the same names.
- * Limits on time are seconds on the wire.
+ * Maps the options that all read or write requests share: timeout, consistency, ordering and wait.
+ * It finds the fields by name. Timeouts are in seconds.
  */
 public final class Options {
-  /** 68 years: as good as no timeout, and within the range of a deadline in nanoseconds. */
+  /** The longest timeout, 68 years. The cap keeps a deadline in nanoseconds from overflowing. */
   private static final long MAX_SECONDS = Integer.MAX_VALUE;
 
   private Options() {}
 
-  /** How a read is to be carried out; what the client still waits shortens a longer limit. */
+  /**
+   * Returns the read options. The timeout is the shorter of the request's own and the gRPC
+   * deadline.
+   */
   public static ReadOptions read(Call<? extends Message> call) {
     var request = call.message();
     var limit = timeout(request);
@@ -64,7 +67,7 @@ public final class Options {
     };
   }
 
-  /** How a write is to be acknowledged. */
+  /** Returns the write options. */
   public static WriteOptions write(Call<? extends Message> call) {
     var request = call.message();
     var ordering = (Points.WriteOrdering) request.getField(field(request, "ordering"));
@@ -90,7 +93,7 @@ public final class Options {
     return Objects.requireNonNull(request.getDescriptorForType().findFieldByName(name), name);
   }
 
-  /** A limit in unsigned seconds, {@code null} where none is given. */
+  /** Maps an optional timeout in unsigned seconds; returns {@code null} if it is absent. */
   public static @Nullable Duration seconds(boolean given, long seconds) {
     if (!given) {
       return null;
@@ -99,7 +102,7 @@ public final class Options {
         Long.compareUnsigned(seconds, MAX_SECONDS) > 0 ? MAX_SECONDS : seconds);
   }
 
-  /** An unsigned 64-bit count as an {@code int}; what does not fit means "all there is". */
+  /** Caps a uint64 count at {@code Integer.MAX_VALUE}. */
   static int count(long unsigned) {
     return Long.compareUnsigned(unsigned, Integer.MAX_VALUE) > 0
         ? Integer.MAX_VALUE

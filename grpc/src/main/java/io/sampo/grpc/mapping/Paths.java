@@ -4,7 +4,7 @@ import io.sampo.grpc.error.BadCall;
 import io.sampo.storage.model.JsonPath;
 import java.util.List;
 
-/** Payload paths. */
+/** Parses the JSON paths of payload keys. */
 public final class Paths {
   private Paths() {}
 

@@ -8,7 +8,7 @@ import io.sampo.proto.Collections;
 import io.sampo.storage.schema.CollectionDiff.QuantizationDiff;
 import io.sampo.storage.schema.QuantizationConfig;
 
-/** Settings of compressed vectors. */
+/** Maps quantization settings between protobuf and the model. */
 final class Quantizations {
   private Quantizations() {}
 
@@ -132,7 +132,7 @@ final class Quantizations {
           case BITS4 -> turbo.setBits(Collections.TurboQuantBitSize.Bits4);
           case BITS8 -> turbo.setBits(Collections.TurboQuantBitSize.Bits8);
           case null -> {
-            // not given, not echoed
+            // An unset option stays unset in the response.
           }
         }
         set(alwaysRam, turbo::setAlwaysRam);
@@ -152,7 +152,7 @@ final class Quantizations {
       case ONE_AND_HALF_BITS ->
           result.setEncoding(Collections.BinaryQuantizationEncoding.OneAndHalfBits);
       case null -> {
-        // not given, not echoed
+        // An unset option stays unset in the response.
       }
     }
     switch (binary.queryEncoding()) {
@@ -163,7 +163,7 @@ final class Quantizations {
       case SCALAR8BITS ->
           query(result, Collections.BinaryQuantizationQueryEncoding.Setting.Scalar8Bits);
       case null -> {
-        // not given, not echoed
+        // An unset option stays unset in the response.
       }
     }
   }

@@ -18,12 +18,11 @@ import io.sampo.storage.model.VectorInput;
 import io.sampo.storage.payload.Datetimes;
 import java.util.List;
 
-/** Queries. Declared rules have been checked by {@link Rules}. */
+/** Maps query and search requests that {@link Rules} has validated. */
 public final class Queries {
 
   private Queries() {}
 
-  /** A universal query. */
   public static QueryRequest query(Points.QueryPoints query) {
     return new QueryRequest(
         prefetches(query.getPrefetchList()),
@@ -40,7 +39,7 @@ public final class Queries {
         query.hasShardKeySelector() ? ShardKeys.selector(query.getShardKeySelector()) : null);
   }
 
-  /** A search of the older interface, which is a query by a given vector. */
+  /** Maps a legacy {@code Search} request to a nearest-neighbor query. */
   public static QueryRequest search(Points.SearchPoints search) {
     return new QueryRequest(
         List.of(),

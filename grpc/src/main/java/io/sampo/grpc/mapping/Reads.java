@@ -4,7 +4,7 @@ import io.sampo.proto.Points;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ReadRequest;
 
-/** Reads other than queries. */
+/** Maps get, scroll and count requests. */
 public final class Reads {
   private Reads() {}
 

@@ -14,17 +14,19 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Reserves the heap that the protobuf objects of a response take, before they are built. A payload
- * of small values is up to a hundred times larger as messages than as it is stored.
+ * Reserves heap for the protobuf objects of a response before they are built. A payload of small
+ * values takes up to a hundred times more heap as messages than in its stored encoding.
  */
 public final class ResponseCost {
-  /** Smaller results need no reservation: their messages live only while one thread builds them. */
+  /**
+   * Results up to this size are not reserved for, because their messages are small and short-lived.
+   */
   private static final long MAX_UNRESERVED_BYTES = 32 << 10;
 
-  /** A point, group, facet hit or pair, with the messages of its ids. */
+  /** Heap per point, group, facet hit or matrix pair, including its id messages. */
   private static final long ITEM_BYTES = 400;
 
-  /** A row, a column and a score in lists that grow. */
+  /** Heap per matrix cell: a row, a column and a score in growable lists. */
   private static final long OFFSET_BYTES = 32;
 
   private static final long SCALAR_BYTES = 64;
@@ -32,7 +34,7 @@ public final class ResponseCost {
   private static final long LIST_BYTES = 200;
   private static final long STRUCT_BYTES = 320;
 
-  /** Vectors up to this size in all are sent in both of their {@linkplain VectorForm forms}. */
+  /** Up to this total size, dense vectors are sent in both {@linkplain VectorForm fields}. */
   private static final long MAX_DOUBLED_BYTES = 4 << 20;
 
   private ResponseCost() {}
@@ -55,7 +57,7 @@ public final class ResponseCost {
     }
   }
 
-  /** For the groups and their lookups, without their hits. */
+  /** Reserves heap for groups and their lookup points, but not for their hits. */
   public static void reserveGroups(Reservation memory, List<PointGroup> groups) {
     memory.grow(groups.size() * ITEM_BYTES);
     reserveRecords(
@@ -104,7 +106,7 @@ public final class ResponseCost {
     return bytes;
   }
 
-  /** Lists of floats grow by half, so they take up to one and a half times their content. */
+  /** Estimates the heap of vector messages. Protobuf's float lists over-allocate by up to half. */
   private static long vectorBytes(Map<String, VectorValue> vectors) {
     long lists = 0;
     for (var vector : vectors.values()) {

@@ -8,28 +8,28 @@ import io.sampo.proto.Points;
 import java.util.List;
 
 /**
- * The declared rules of requests about points, checked on a whole message before anything of it is
- * mapped. Paths are those of the wire.
+ * Validates point requests before they are mapped, and reports all violations together. Error paths
+ * use the protobuf field names.
  */
 public final class Rules {
 
   private Rules() {}
 
-  /** Ends the call where a rule is broken. */
+  /** Fails the call if there are violations. */
   public static void enforce(Violations violations) {
     if (!violations.isEmpty()) {
       throw new BadCall("Validation error in body: " + violations);
     }
   }
 
-  /** A single broken rule, found while mapping. */
+  /** Returns the error for a single violation that was found during mapping. */
   static BadCall broken(String path, String text) {
     var violations = new Violations();
     violations.add(path, text);
     return new BadCall("Validation error in body: " + violations);
   }
 
-  /** A request that has no rule but that of its collection's name. */
+  /** Validates only the collection name. */
   public static void named(String collection) {
     enforce(of(collection));
   }
@@ -40,7 +40,7 @@ public final class Rules {
     return violations;
   }
 
-  /** A write with a filter or none. */
+  /** Validates the collection name and an optional filter. */
   public static void filtered(String collection, String path, boolean given, Common.Filter filter) {
     var v = of(collection);
     if (given) {
@@ -49,7 +49,7 @@ public final class Rules {
     enforce(v);
   }
 
-  /** A write whose points may be selected by a filter. */
+  /** Validates the collection name and the filter of a points selector. */
   public static void selected(String collection, String path, Points.PointsSelector selector) {
     filtered(
         collection,
@@ -111,7 +111,7 @@ public final class Rules {
         selector(v, path + ".points_selector", operation.getDeleteVectors().getPointsSelector());
       }
       case DELETE_DEPRECATED, CLEAR_PAYLOAD_DEPRECATED, OPERATION_NOT_SET -> {
-        // without rules of their own
+        // Nothing to validate.
       }
     }
   }
@@ -247,7 +247,7 @@ public final class Rules {
           FORMULA,
           TEXT,
           VARIANT_NOT_SET -> {
-        // without rules of their own
+        // Nothing to validate.
       }
     }
   }
@@ -266,7 +266,7 @@ public final class Rules {
     }
   }
 
-  /** Reads may not ask for no time at all. */
+  /** Rejects a read timeout of zero. */
   static void readTimeout(Violations v, String path, boolean given, long seconds) {
     if (given) {
       v.atLeast(path, seconds, 1);
@@ -298,7 +298,7 @@ public final class Rules {
       case NESTED -> filter(v, path + ".filter", condition.getNested().getFilter());
       case SLICE -> slice(v, path, condition.getSlice());
       case IS_EMPTY, HAS_ID, IS_NULL, HAS_VECTOR, CONDITIONONEOF_NOT_SET -> {
-        // without rules of their own
+        // Nothing to validate.
       }
     }
   }

@@ -6,7 +6,7 @@ import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.VectorSelector;
 
-/** Which points, and which parts of them. */
+/** Maps the selectors for points, payload fields and vectors. */
 final class Selectors {
   private Selectors() {}
 

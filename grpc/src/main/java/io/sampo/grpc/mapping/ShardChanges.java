@@ -10,7 +10,7 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.TransferMethod;
 import org.jspecify.annotations.Nullable;
 
-/** What is to be done with the replicas of shards. */
+/** Maps cluster operations on shards: move, replicate, abort, restart and drop. */
 public final class ShardChanges {
   private ShardChanges() {}
 

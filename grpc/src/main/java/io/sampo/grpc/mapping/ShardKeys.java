@@ -10,7 +10,7 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
 import org.jspecify.annotations.Nullable;
 
-/** Shard keys. */
+/** Maps shard keys and shard key selectors between protobuf and the model. */
 public final class ShardKeys {
 
   private ShardKeys() {}
@@ -37,7 +37,7 @@ public final class ShardKeys {
     };
   }
 
-  /** A shard key that is to be made. */
+  /** Maps a request to create a shard key. */
   public static NewShardKey wanted(Collections.CreateShardKey create) {
     return new NewShardKey(
         key(create.getShardKey()),

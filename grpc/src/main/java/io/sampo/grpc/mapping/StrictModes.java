@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Limits on what requests may ask. */
+/** Maps strict mode settings between protobuf and the model. */
 final class StrictModes {
   private StrictModes() {}
 

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of points, single ones and those of a batch. */
+/** Maps point update requests, single and batched. */
 public final class Updates {
   private Updates() {}
 
@@ -107,7 +107,7 @@ public final class Updates {
         shardKey(set.hasShardKeySelector(), set.getShardKeySelector()));
   }
 
-  /** Its {@code key} is ignored. */
+  /** Maps an overwrite request. Its {@code key} field is ignored. */
   public static UpdateRequest.OverwritePayload overwritePayload(Points.SetPayloadPoints set) {
     return new UpdateRequest.OverwritePayload(
         Values.payload(set.getPayloadMap()),
@@ -128,12 +128,12 @@ public final class Updates {
         shardKey(clear.hasShardKeySelector(), clear.getShardKeySelector()));
   }
 
-  /** The operations of a batch; the first that cannot be understood fails all. */
+  /** Maps a batch. One invalid operation fails the whole batch. */
   public static List<UpdateRequest> batch(Points.UpdateBatchPoints batch) {
     return batch.getOperationsList().stream().map(Updates::operation).toList();
   }
 
-  @SuppressWarnings("deprecation") // two operations of older clients, served on purpose
+  @SuppressWarnings("deprecation") // older clients still send the two deprecated operations
   private static UpdateRequest operation(Points.PointsUpdateOperation operation) {
     return switch (operation.getOperationCase()) {
       case UPSERT -> {

@@ -40,7 +40,10 @@ public final class UpsertDecoder {
   private static final int UNNAMED = Points.Vectors.VECTOR_FIELD_NUMBER << 3 | DELIMITED;
   private static final int DENSE = Points.Vector.DENSE_FIELD_NUMBER << 3 | DELIMITED;
 
-  /** The same tag in a {@code DenseVector} and in the flat {@code Vector} of older clients. */
+  /**
+   * The tag of {@code data}, both in {@code DenseVector} and in the flat {@code Vector} of older
+   * clients.
+   */
   private static final int DATA = Points.DenseVector.DATA_FIELD_NUMBER << 3 | DELIMITED;
 
   private static final int MAP_KEY = 1 << 3 | DELIMITED;
@@ -61,7 +64,7 @@ public final class UpsertDecoder {
   private static final long COST_PER_POINT = 512;
   private static final int POINTS_PER_RESERVATION = 32;
 
-  /** The worst case of the generated parser, which reads the fields other than the points. */
+  /** Worst-case heap per byte of the other request fields, which the generated parser reads. */
   private static final long COST_PER_OTHER_BYTE = 256;
 
   private static final int MAX_OTHER_BYTES = 1024;

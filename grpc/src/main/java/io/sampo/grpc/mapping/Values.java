@@ -16,13 +16,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON values: between protobuf's {@code Value} and a payload's CBOR without objects in between,
- * and to the Java values of {@code storage.payload.Payloads} where there are few.
+ * Converts JSON values between protobuf's {@code Value} and either the CBOR of stored payloads or
+ * plain Java objects. Payloads are transcoded directly; Java objects are for small values such as
+ * metadata.
  */
 public final class Values {
   private Values() {}
 
-  /** A payload as it is stored. */
+  /** Encodes payload fields as CBOR. */
   static Payload payload(Map<String, Value> fields) {
     if (fields.isEmpty()) {
       return Payload.EMPTY;
@@ -66,7 +67,7 @@ public final class Values {
     return value;
   }
 
-  /** Hands each member of a payload to {@code put}. */
+  /** Passes each top-level field of a payload to {@code put}. */
   static void members(Payload payload, BiConsumer<String, Value> put) {
     if (payload.isEmpty()) {
       return;
@@ -85,8 +86,8 @@ public final class Values {
   }
 
   /**
-   * A value that an earlier build stored is deeper than the limit. No protobuf library can parse
-   * such a message, so the value is sent as JSON text instead of failing the whole response.
+   * Signals a stored value that exceeds the nesting limit, which older data may contain. Protobuf
+   * clients could not parse it, so it is sent as JSON text instead of failing the response.
    */
   private static final class TooDeepException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -125,7 +126,7 @@ public final class Values {
     return value.build();
   }
 
-  /** Java values of an object's members. */
+  /** Converts the fields of a JSON object to plain Java values. */
   static Map<String, @Nullable Object> toJava(Map<String, Value> fields) {
     var result = LinkedHashMap.<String, @Nullable Object>newLinkedHashMap(fields.size());
     fields.forEach((name, value) -> result.put(name, toJava(value)));
@@ -150,7 +151,7 @@ public final class Values {
     };
   }
 
-  /** The message of a Java value. */
+  /** Converts a plain Java value to its message. */
   static Value fromJava(@Nullable Object value) {
     var result = Value.newBuilder();
     switch (value) {

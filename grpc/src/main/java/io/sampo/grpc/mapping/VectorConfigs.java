@@ -18,7 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which vectors a collection has. */
+/** Maps dense and sparse vector configurations between protobuf and the model. */
 public final class VectorConfigs {
 
   private VectorConfigs() {}
@@ -143,7 +143,7 @@ public final class VectorConfigs {
         Memories.memory(diff.hasMemory(), diff.getMemoryValue()));
   }
 
-  /** A vector to be added to a collection. */
+  /** Maps a request to add a named vector to a collection. */
   public static NewVector newVector(Points.CreateVectorNameRequest create) {
     return switch (create.getVectorConfigCase()) {
       case DENSE_CONFIG -> {
@@ -164,7 +164,6 @@ public final class VectorConfigs {
     };
   }
 
-  /** Echo of the dense vectors. */
   static Collections.VectorsConfig vectors(VectorsConfig config) {
     var result = Collections.VectorsConfig.newBuilder();
     if (config.single()) {
@@ -199,7 +198,6 @@ public final class VectorConfigs {
     return result.build();
   }
 
-  /** Echo of the sparse vectors. */
   static Collections.SparseVectorConfig sparse(Map<String, SparseVectorParams> byName) {
     var result = Collections.SparseVectorConfig.newBuilder();
     byName.forEach((name, params) -> result.putMap(name, sparse(params)));
@@ -213,7 +211,7 @@ public final class VectorConfigs {
       case NONE -> result.setModifier(Collections.Modifier.None);
       case IDF -> result.setModifier(Collections.Modifier.Idf);
       case null -> {
-        // not given, not echoed
+        // An unset option stays unset in the response.
       }
     }
     return result.build();

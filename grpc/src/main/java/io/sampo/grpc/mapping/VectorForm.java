@@ -13,20 +13,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In which fields of an answer dense vectors stand: {@code dense}, or the flat {@code data} that it
- * replaced, and that programs still read. Both hold the same numbers.
+ * The response fields that carry a dense vector: {@code dense}, the deprecated flat {@code data}
+ * that older clients read, or both.
  */
 public enum VectorForm {
   BOTH,
   DENSE,
   FLAT;
 
-  /** Clients refuse larger messages unless they are told otherwise. */
+  /** The default receive limit of gRPC clients. */
   private static final int USUAL_LIMIT_BYTES = 4 << 20;
 
   private static final int FLOAT_BYTES = 4;
 
-  /** Up to 1.16 official clients came with servers that filled the flat field. */
+  /**
+   * Matches the user agents of official clients up to 1.16, whose servers filled the flat field.
+   */
   private static final Pattern FLAT_READERS =
       Pattern.compile("(^|\\s)[a-z]+-client/1\\.(\\d|1[0-6])\\..*");
 
@@ -38,20 +40,20 @@ public enum VectorForm {
     return this != DENSE;
   }
 
-  /** An answer with records, as {@link #fit} says. */
+  /** Reserves memory for a response with records, and builds it through {@link #fit}. */
   public static <A extends MessageLite> A ofRecords(
       Call<?> call, List<PointRecord> records, Function<VectorForm, A> answer) {
     ResponseCost.reserveRecords(call.memory(), records);
     return fit(call, records.stream().map(PointRecord::vectors), answer);
   }
 
-  /** An answer with hits, as {@link #fit} says. */
+  /** Reserves memory for a response with hits, and builds it through {@link #fit}. */
   public static <A extends MessageLite> A ofHits(
       Call<?> call, List<ScoredPoint> hits, Function<VectorForm, A> answer) {
     return ofBatch(call, List.of(hits), answer);
   }
 
-  /** An answer with the hits of several requests, as {@link #fit} says. */
+  /** Reserves memory for a batch response, and builds it through {@link #fit}. */
   public static <A extends MessageLite> A ofBatch(
       Call<?> call, List<List<ScoredPoint>> batch, Function<VectorForm, A> answer) {
     ResponseCost.reserveHits(call.memory(), batch);
@@ -59,10 +61,10 @@ public enum VectorForm {
   }
 
   /**
-   * An answer with vectors in both fields, or, where that would be more than clients usually take,
-   * in the one that this client reads.
+   * Builds a response with dense vectors in both fields. If that would exceed the default receive
+   * limit, it fills only the field that this client reads.
    *
-   * @param vectors of its points; {@code null} = not asked for
+   * @param vectors the vectors of each point; {@code null} if they were not requested
    */
   private static <A extends MessageLite> A fit(
       Call<?> call,

@@ -13,14 +13,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Vectors in all their forms: the {@code dense}, {@code sparse} and {@code multi_dense} of today
- * and the flat {@code data} with {@code indices} or {@code vectors_count} of older clients.
+ * Maps vectors between protobuf and the model. It accepts {@code dense}, {@code sparse} and {@code
+ * multi_dense}, and the flat {@code data} of older clients with {@code indices} or {@code
+ * vectors_count}.
  */
 public final class Vectors {
 
   private Vectors() {}
 
-  /** The vectors of a point by name, the unnamed one as {@code ""}. */
+  /** Returns a point's vectors by name. The unnamed vector has the name {@code ""}. */
   static Map<String, VectorValue> byName(Points.Vectors vectors) {
     return switch (vectors.getVectorsOptionsCase()) {
       case VECTOR -> Map.of("", value(vectors.getVector()));
@@ -48,7 +49,7 @@ public final class Vectors {
     };
   }
 
-  @SuppressWarnings("deprecation") // the form of older clients, served on purpose
+  @SuppressWarnings("deprecation") // older clients still send flat vectors
   private static VectorValue flat(Points.Vector vector) {
     float[] data = new float[vector.getDataCount()];
     for (int i = 0; i < data.length; i++) {
@@ -98,7 +99,7 @@ public final class Vectors {
     return values;
   }
 
-  /** A query of the legacy search: dense, or sparse where indices are given. */
+  /** Returns the query vector of a legacy search: sparse if it has indices, otherwise dense. */
   static VectorValue searched(Points.SearchPoints search) {
     float[] values = new float[search.getVectorCount()];
     for (int i = 0; i < values.length; i++) {
@@ -163,18 +164,20 @@ public final class Vectors {
     return Rules.broken("vector." + member, text);
   }
 
-  /** Texts are embedded by the local BM25; other models have no service. */
+  /** Embeds a document. Only the built-in BM25 model is available. */
   private static VectorValue inferred(Points.Document document, Use use) {
     return Models.infer(
         document.getModel(), document.getText(), Values.toJava(document.getOptionsMap()), use);
   }
 
-  /** Of something that is no text. */
+  /** Handles an image or object input, for which no model is available. */
   private static VectorValue inferred(String model, Use use) {
     return Models.infer(model, null, Map.of(), use);
   }
 
-  /** Vectors of an answer: one unnamed vector stands alone, everything else in a map. */
+  /**
+   * Maps a point's vectors to their message: a single unnamed vector directly, otherwise as a map.
+   */
   static Points.VectorsOutput output(Map<String, VectorValue> vectors, VectorForm form) {
     var result = Points.VectorsOutput.newBuilder();
     var unnamed = vectors.get("");
@@ -186,7 +189,7 @@ public final class Vectors {
     return result.build();
   }
 
-  @SuppressWarnings("deprecation") // clients exist that read nothing but the flat form
+  @SuppressWarnings("deprecation") // some clients read only the flat field
   private static Points.VectorOutput output(VectorValue value, VectorForm form) {
     var result = Points.VectorOutput.newBuilder();
     return switch (value) {

@@ -1,5 +1,6 @@
 /**
- * Messages of the wire to the request model and answers back. Must not know who executes requests.
+ * Validates protobuf requests, maps them to the request model, and maps results back. Must not
+ * execute requests.
  */
 @NullMarked
 package io.sampo.grpc.mapping;

@@ -1,6 +1,6 @@
 /**
- * Tells clients which services there are and what their messages look like. Must not know what the
- * services do.
+ * The gRPC server reflection service. Must not depend on the implementations of the services that
+ * it describes.
  */
 @NullMarked
 package io.sampo.grpc.reflection;

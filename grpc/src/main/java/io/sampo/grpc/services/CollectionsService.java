@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** {@code qdrant.Collections}. */
+/** The {@code qdrant.Collections} service. */
 public final class CollectionsService {
   private final CollectionsApi collections;
   private final ClusterApi cluster;
@@ -141,7 +141,7 @@ public final class CollectionsService {
             timeout(request.hasTimeout(), request.getTimeout())));
   }
 
-  /** Zero is no limit here. */
+  /** Maps the timeout of a collection operation. Zero counts as unset. */
   private static @Nullable Duration timeout(boolean given, long seconds) {
     return Options.seconds(given && seconds != 0, seconds);
   }
@@ -176,7 +176,7 @@ public final class CollectionsService {
         .build();
   }
 
-  /** With automatic sharding there are none. */
+  /** Lists the shard keys. A collection with automatic sharding has none. */
   private CompletionStage<Collections.ListShardKeysResponse> listShardKeys(
       Call<Collections.ListShardKeysRequest> call) {
     String name = call.message().getCollectionName();
@@ -275,7 +275,7 @@ public final class CollectionsService {
                 .build());
   }
 
-  /** What follows is done by clusters only. */
+  /** Rejects the request if the node runs in standalone mode. */
   private void inCluster() {
     if (cluster.status().isEmpty()) {
       throw new RefusedException(new Refusal.Standalone());

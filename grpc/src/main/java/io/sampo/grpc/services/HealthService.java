@@ -18,8 +18,8 @@ import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * {@code grpc.health.v1.Health}: every service is SERVING exactly when the node is ready, as {@code
- * /readyz} reports it. The empty name means the whole server.
+ * The {@code grpc.health.v1.Health} service. Every service is SERVING exactly when {@code /readyz}
+ * reports the node as ready. The empty service name means the whole server.
  */
 public final class HealthService {
   private static final Duration WATCH_INTERVAL = Duration.ofMillis(500);
@@ -33,8 +33,10 @@ public final class HealthService {
   }
 
   /**
-   * @param services names that are known
-   * @param ready whether the node is ready now
+   * Returns the Check and Watch methods.
+   *
+   * @param services the known service names
+   * @param ready reports whether the node is ready
    */
   public static List<Method> methods(
       Set<String> services, Supplier<CompletionStage<Boolean>> ready) {

@@ -27,7 +27,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Methods of {@code qdrant.Points} that change points, or read them as they are. */
+/**
+ * The methods of {@code qdrant.Points} that write, get, scroll and count points, and manage payload
+ * indexes and named vectors.
+ */
 public final class PointsService {
   private final CollectionsApi collections;
   private final PointsApi points;
@@ -203,7 +206,10 @@ public final class PointsService {
     return changed(call, points.update(collection, operation, Options.write(call)));
   }
 
-  /** Single changes carry an account of their use, which is empty unless reporting is on. */
+  /**
+   * Builds the response to a single update. Its {@code usage} is empty unless usage reporting is
+   * on.
+   */
   private static CompletionStage<PointsOperationResponse> changed(
       Call<?> call, CompletionStage<UpdateResult> change) {
     return change.thenApply(

@@ -7,13 +7,15 @@ import io.sampo.proto.QdrantOuterClass.HealthCheckReply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code qdrant.Qdrant}: who answers here. */
+/** The {@code qdrant.Qdrant} service, which reports the server's name and version. */
 public final class QdrantService {
   private QdrantService() {}
 
   /**
-   * @param version of the interface, which clients check
-   * @param commit 40 hexadecimal digits
+   * Returns the HealthCheck method.
+   *
+   * @param version the Qdrant API version, which clients check
+   * @param commit the 40-digit commit hash
    */
   public static List<Method> methods(String title, String version, String commit) {
     var reply =

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Methods of {@code qdrant.Points} that search, and those that gather over points. */
+/** The methods of {@code qdrant.Points} that search, group, facet and compute distance matrices. */
 public final class QueryService {
   private final PointsApi points;
 
@@ -52,7 +52,7 @@ public final class QueryService {
         Method.unary(Access.READ, PointsGrpc.getSearchMatrixOffsetsMethod(), service::offsets));
   }
 
-  // ---- Hits of one query.
+  // Single queries.
 
   private CompletionStage<Points.QueryResponse> query(Call<Points.QueryPoints> call) {
     var m = call.message();
@@ -115,7 +115,7 @@ public final class QueryService {
             hits -> VectorForm.ofHits(call, hits, form -> answer.apply(Answers.hits(hits, form))));
   }
 
-  // ---- Hits of several queries.
+  // Batch queries.
 
   private CompletionStage<Points.QueryBatchResponse> queryBatch(
       Call<Points.QueryBatchPoints> call) {
@@ -189,7 +189,7 @@ public final class QueryService {
                 VectorForm.ofBatch(call, batch, form -> answer.apply(Answers.batch(batch, form))));
   }
 
-  // ---- Hits in groups.
+  // Grouped queries.
 
   private CompletionStage<Points.QueryGroupsResponse> queryGroups(
       Call<Points.QueryPointGroups> call) {
@@ -253,7 +253,7 @@ public final class QueryService {
             });
   }
 
-  // ---- What is counted or compared over many points.
+  // Facets and distance matrices.
 
   private CompletionStage<Points.FacetResponse> facet(Call<Points.FacetCounts> call) {
     var m = call.message();

@@ -23,7 +23,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** {@code qdrant.Snapshots}. */
+/** The {@code qdrant.Snapshots} service. */
 public final class SnapshotsService {
   private final SnapshotsApi snapshots;
 
@@ -102,7 +102,7 @@ public final class SnapshotsService {
         .thenApply(_ -> DeleteSnapshotResponse.newBuilder().setTime(call.seconds()).build());
   }
 
-  /** The time of the server's clock on the wall, as over REST. */
+  /** Maps a snapshot's description. Its wall-clock creation time is sent as UTC, to match REST. */
   private static SnapshotDescription description(SnapshotEntry snapshot) {
     var description =
         SnapshotDescription.newBuilder()

@@ -15,16 +15,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Methods of the interface that this version refuses by name. */
+/** Returns UNIMPLEMENTED for the declared methods that have no handler. */
 public final class Unserved {
-  /** Those that will change nothing, by the word that their names begin with. */
+  /** Matches the names of read-only methods, which need no manage access. */
   private static final Pattern READS =
       Pattern.compile(
           "qdrant\\.StorageRead/.*|.*/(List|Search|Recommend|Discover|Query|Facet)[A-Za-z]*");
 
   private Unserved() {}
 
-  /** One refusal for every method of the services that is not among those served. */
+  /** Returns a failing handler for every method of the services that is not in {@code served}. */
   public static List<Method> methods(List<ServiceDescriptor> services, List<Method> served) {
     Set<String> names = served.stream().map(Method::name).collect(Collectors.toSet());
     var result = new ArrayList<Method>();

@@ -1,4 +1,7 @@
-/** What each method of each service does: map, ask, map back. Must not know HTTP. */
+/**
+ * The gRPC service handlers. Each validates and maps a request, calls the cluster API and maps the
+ * result. Must not depend on HTTP.
+ */
 @NullMarked
 package io.sampo.grpc.services;
 

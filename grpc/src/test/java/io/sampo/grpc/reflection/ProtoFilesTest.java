@@ -170,7 +170,7 @@ class ProtoFilesTest {
 
   private static int checkMessage(
       FileDescriptor file, String name, String line, List<String> missing) {
-    // One name stands for two: the operation of a batch is nested and has its own line below.
+    // A top-level message and a nested batch operation can have the same simple name.
     var candidates =
         messages(file.getMessageTypes()).filter(type -> type.getName().equals(name)).toList();
     int count = 0;
