@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * A peer is killed under two readers and a writer, is away for a while, and comes back. It is
- * neither the leader nor the coordinator's host.
+ * Measures an outage: one peer is killed under two readers and a writer, stays down for a while and
+ * restarts. That peer is neither the leader nor the coordinator's host.
  */
 final class ClusterAbsence {
   private static final int POINTS = 20_000;
@@ -17,7 +17,9 @@ final class ClusterAbsence {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final double LONGEST_START = 5;
 
-  /** Each look asks all peers, and takes processor time from the one that starts. */
+  /**
+   * Poll interval. Each poll queries all peers and takes CPU time from the one that is starting.
+   */
   private static final Duration POLL = Duration.ofMillis(100);
 
   private static final Map<Duration, Double> LIMITS =
@@ -27,7 +29,7 @@ final class ClusterAbsence {
   private final DataSet data;
   private final SpreadCollection collection;
 
-  /** With a collection that holds a part of the data. */
+  /** Creates the benchmark with a collection that holds part of the data set. */
   ClusterAbsence(LocalCluster cluster, DataSet data) {
     this.cluster = cluster;
     this.data = data;
@@ -35,7 +37,7 @@ final class ClusterAbsence {
     collection.store(data, Math.min(POINTS, data.size()));
   }
 
-  /** The same load, with nobody killed: the first requests of clients and peers are slower. */
+  /** Runs the same load without killing a peer, to warm up clients and peers. */
   void warmUp() {
     ClusterLoad.Result load;
     try (var clients = ClusterLoad.start(collection, data, cluster.peers().subList(0, 2))) {
@@ -86,10 +88,10 @@ final class ClusterAbsence {
   }
 
   /**
-   * How a peer came back.
+   * Restart times of a peer.
    *
-   * @param ready seconds from its start to {@code /readyz}
-   * @param active seconds from {@code /healthz} until its replicas were complete
+   * @param ready seconds from process start to {@code /readyz}
+   * @param active seconds from {@code /healthz} until its replicas were Active
    */
   private record Back(double ready, double active) {}
 
@@ -119,7 +121,7 @@ final class ClusterAbsence {
     return (System.nanoTime() - nanos) / 1e9;
   }
 
-  /** How often a replica was copied anew, by the logs. */
+  /** Counts, from the logs, how often a replica fell back to a full copy. */
   private long fallbacks() {
     return cluster.peers().stream()
         .flatMap(peer -> peer.process().output().lines())

@@ -21,23 +21,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
- * Clients of all peers that change and read the same few points until they are told to stop, and
- * record what they asked for and what they heard.
+ * Clients on all peers that write and read the same few points until stopped, recording each
+ * request and its outcome.
  */
 final class HistoryClients implements AutoCloseable {
-  /** Points with ids from 1 on. */
+  /** Number of points; ids start at 1. */
   static final int POINTS = 300;
 
-  /** Half of all that is done concerns these. */
+  /** Number of hot points, which receive half of all operations. */
   private static final int HOTTEST = 25;
 
   private static final int MOST_AT_ONCE = 4;
   private static final int PER_PEER = 2;
 
-  /** What the server is given for a change. */
+  /** Server-side timeout of a write. */
   private static final int SERVER_SECONDS = 5;
 
-  /** It must answer by itself, unless it stands still. */
+  /** Client timeout. The server must respond sooner unless it is paused. */
   private static final Duration LIMIT = Duration.ofSeconds(8);
 
   private static final Duration PAUSE = Duration.ofMillis(4);
@@ -60,9 +60,9 @@ final class HistoryClients implements AutoCloseable {
   }
 
   /**
-   * Starts them.
+   * Starts the clients.
    *
-   * @param ordering of all changes, or {@code mixed}
+   * @param ordering the write ordering of all writes, or {@code mixed}
    */
   static HistoryClients start(
       List<Peer> peers, String collection, String ordering, History history, long seed) {
@@ -79,12 +79,12 @@ final class HistoryClients implements AutoCloseable {
     return failedReads.get();
   }
 
-  /** What servers said to changes that they did not do, and how often. */
+  /** Returns the errors of failed writes, with their counts. */
   Map<String, AtomicLong> refusals() {
     return refusals;
   }
 
-  /** One of them. */
+  /** A single client, bound to one peer. */
   private final class Client {
     private final String where;
     private final URI server;
@@ -221,8 +221,8 @@ final class HistoryClients implements AutoCloseable {
   }
 
   /**
-   * Only what was not even sent certainly never happens: a write that was refused by one replica
-   * may have been taken by another.
+   * Classifies a write's outcome. Only an unsent write is certain not to happen: a write that one
+   * replica rejected may have been accepted by another.
    */
   private Heard heard(Answer answer) {
     return switch (answer) {
@@ -247,7 +247,7 @@ final class HistoryClients implements AutoCloseable {
     refusals.computeIfAbsent(form, _ -> new AtomicLong()).incrementAndGet();
   }
 
-  /** The answers that were heard most often to what was not done, a line each. */
+  /** Returns the most frequent write errors, one per line. */
   String commonRefusals() {
     var counted = new HashMap<String, Long>();
     refusals.forEach((form, count) -> counted.put(form, count.get()));
@@ -258,7 +258,7 @@ final class HistoryClients implements AutoCloseable {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Lets them finish what they do, and waits for that. */
+  /** Stops the clients and waits for their current requests. */
   @Override
   public void close() {
     stopped = true;

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What clients heard under faults fits together. {@code -Dseed=N} draws the same again. */
+/**
+ * Tests that client histories under faults are consistent. {@code -Dseed=N} reproduces the random
+ * choices.
+ */
 @Timeout(600)
 class HistoryFaultTest {
   private static final Duration LENGTH = Duration.ofSeconds(15);

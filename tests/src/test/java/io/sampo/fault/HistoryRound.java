@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
- * Clients change the points of one collection while faults befall its peers; afterwards all must
- * come back, hold the same, and fit what the clients heard.
+ * One round of a consistency test: clients write to a collection while faults are injected.
+ * Afterwards all replicas must recover, converge and be consistent with the recorded history.
  */
 final class HistoryRound {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
@@ -27,10 +27,10 @@ final class HistoryRound {
   private static final Duration EQUAL_LIMIT = Duration.ofSeconds(15);
   private static final Duration READ_LIMIT = Duration.ofSeconds(10);
 
-  /** Writes during the recovery from the last fault. */
+  /** Time that writes continue during recovery from the last fault. */
   private static final Duration CALM = Duration.ofSeconds(2);
 
-  /** Of contradictions whose points' histories are told. */
+  /** Maximum number of violations whose point histories are printed. */
   private static final int TOLD = 5;
 
   private final LocalCluster cluster;
@@ -42,7 +42,7 @@ final class HistoryRound {
   private final History history = new History();
   private final List<Contradiction> wrong = new ArrayList<>();
 
-  /** What happens while clients are at work. */
+  /** The action that runs while the clients are active. */
   interface Step {
     void run() throws InterruptedException;
   }
@@ -58,7 +58,7 @@ final class HistoryRound {
     this.operator = new Operator(collection, settings.seed());
   }
 
-  /** Runs it on a cluster that is well. */
+  /** Runs a round on a healthy cluster. */
   static RoundReport run(LocalCluster cluster, RoundSettings settings) throws InterruptedException {
     var nemesis = new Nemesis(cluster, settings.faults(), settings.seed());
     return new HistoryRound(cluster, settings, nemesis)
@@ -66,9 +66,9 @@ final class HistoryRound {
   }
 
   /**
-   * Runs it while an {@link Operator} moves replicas and changes the number of shards.
+   * Runs a round while an {@link Operator} moves replicas and reshards.
    *
-   * @param leaving is emptied meanwhile, and is no peer of the cluster afterwards
+   * @param leaving a peer that is drained and removed during the round
    */
   static RoundReport operated(LocalCluster cluster, RoundSettings settings, Optional<Peer> leaving)
       throws InterruptedException {
@@ -88,7 +88,7 @@ final class HistoryRound {
     operator.awaitDrain();
   }
 
-  /** Runs it with trouble of one's own, in which peers that run always hear each other. */
+  /** Runs a round with a custom disturbance, which must not partition the running peers. */
   static RoundReport run(LocalCluster cluster, RoundSettings settings, Step trouble)
       throws InterruptedException {
     return new HistoryRound(cluster, settings, new Nemesis(cluster, Set.of(), 0))
@@ -127,8 +127,8 @@ final class HistoryRound {
   }
 
   /**
-   * What a peer that is cut off reads may be old; and where one copy is enough for a write, it may
-   * change points that were deleted elsewhere.
+   * Returns whether a partition permits the violation: an isolated peer may serve stale reads and,
+   * if one replica's acknowledgement is enough, may update points that were deleted elsewhere.
    */
   private boolean isExcused(Contradiction one) {
     return switch (one.kind()) {
@@ -170,7 +170,10 @@ final class HistoryRound {
         () -> collection.digests().toString());
   }
 
-  /** A move that was given up may leave one replica more. */
+  /**
+   * Returns whether the peer sees all replicas as Active. An aborted move may leave one extra
+   * replica.
+   */
   private boolean seesAllActive(Peer peer) {
     return collection
         .states(peer)
@@ -220,7 +223,10 @@ final class HistoryRound {
     checkCount(points);
   }
 
-  /** Reads by id and scrolls would not show a point that two shards hold. */
+  /**
+   * Checks the point count, because reads by id and scrolls would hide a point that is duplicated
+   * in two shards.
+   */
   private void checkCount(List<Long> points) {
     int found = cluster.await("points", READ_LIMIT, () -> read(cluster.peer(0), points)).size();
     var counted = collection.count(cluster.peer(0));

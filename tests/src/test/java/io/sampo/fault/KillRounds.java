@@ -21,9 +21,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /**
- * {@code ./dev kill [--rounds N] [--seed S]}: a server is killed at a random moment while clients
- * upsert, delete and change payloads, and started again; every acknowledged change must be there,
- * nothing deleted may be back. Each round prints its seed.
+ * {@code ./dev kill [--rounds N] [--seed S]}: kills a server at a random moment while clients
+ * upsert, delete and update payloads, then restarts it. Every acknowledged write must survive and
+ * no deleted point may reappear. Each round prints its seed.
  */
 public final class KillRounds {
   private static final int WRITERS = 3;
@@ -50,7 +50,7 @@ public final class KillRounds {
     System.exit(wrong.isEmpty() ? 0 : 1);
   }
 
-  /** Faults found, none if all is well. */
+  /** Runs the rounds and returns the violations found. */
   static List<String> run(Path folder, int rounds, long seed, Consumer<String> progress)
       throws IOException, InterruptedException, ExecutionException {
     var wrong = new ArrayList<String>();

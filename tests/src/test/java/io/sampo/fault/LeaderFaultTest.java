@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The leader or the coordinator's host is gone, for a while or for good. */
+/** Tests the temporary or permanent loss of the leader or of the coordinator's host. */
 @Timeout(240)
 class LeaderFaultTest {
   private static final Duration READY_LIMIT = Duration.ofSeconds(30);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The only peer with a replica of a shard is gone. */
+/** Tests the loss of the peer that holds a shard's only replica. */
 @Timeout(120)
 class LostShardClusterTest {
   @RegisterExtension final Clusters clusters = new Clusters();

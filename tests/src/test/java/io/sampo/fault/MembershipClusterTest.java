@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Peers that come, move, go, and are not let in. */
+/** Tests peers that join, change address, leave or are denied admission. */
 @Timeout(180)
 class MembershipClusterTest {
   private static final Duration READY_LIMIT = Duration.ofSeconds(30);
@@ -224,7 +224,7 @@ class MembershipClusterTest {
     assertThat(peer.logs("Can't initialize consensus")).isTrue();
   }
 
-  /** A collection with a shard on every peer. */
+  /** Creates a collection with a shard on every peer. */
   private static void spread(LocalCluster cluster, String name) {
     var answer =
         cluster

@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * {@code ./dev mixed [--seed S]}: peers of the released build and of this one in one cluster. While
- * clients of all of them write and read, one of each build is killed and started again, and the old
- * ones are replaced by new ones in turn. Nothing that was acknowledged may be lost, all replicas
- * must end equal, and all peers must answer reads of every kind alike. Both builds must apply a
- * change that is packed in the log.
+ * {@code ./dev mixed [--seed S]}: runs peers of the released build and of this build in one
+ * cluster. Under reads and writes on all peers, it kills and restarts one peer of each build, then
+ * upgrades the old peers one by one. No acknowledged write may be lost, all replicas must converge,
+ * and all peers must return the same results for every type of read. Both builds must apply a
+ * compressed log entry.
  */
 public final class MixedBuilds {
   private static final int PEERS = 3;
@@ -94,7 +94,7 @@ public final class MixedBuilds {
                     peer -> peer.collections().filter(names -> names.contains(LARGE)).isPresent()));
   }
 
-  /** Its definition is so long that its entry in the log is packed. */
+  /** Creates a collection whose definition is large enough for its log entry to be compressed. */
   private Answer createLarge() {
     return cluster
         .peer(0)
@@ -132,7 +132,10 @@ public final class MixedBuilds {
     start(peer);
   }
 
-  /** Who is replaced while another is not complete could be the last that has something. */
+  /**
+   * Starts a peer and waits until all replicas are Active. Otherwise the next peer to be replaced
+   * could hold the only up-to-date replica.
+   */
   private void start(Peer peer) {
     peer.start(START_LIMIT);
     cluster.awaitAgreement(START_LIMIT);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Shards that operators move and copy while clients read and write. */
+/** Tests moving and replicating shards under client reads and writes. */
 @Timeout(180)
 class MovedShardClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

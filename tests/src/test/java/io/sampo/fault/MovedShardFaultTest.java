@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A shard moves under reads and writes, and a peer is killed in the middle. */
+/** Tests killing a peer in the middle of a shard move, under reads and writes. */
 @Tag("long")
 @Timeout(240)
 class MovedShardFaultTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** So many that the move takes longer than it takes to kill somebody. */
+  /** Enough points for the move to outlast killing a peer. */
   private static final int POINTS = 40_000;
 
   private static final int BATCH = 2_000;
@@ -72,13 +72,13 @@ class MovedShardFaultTest {
       move.awaitEnd();
       move.hasLostNothing(load);
     }
-    // Where the machine is too slow for three attempts the move is given up, as a whole.
+    // On a machine that is too slow for three attempts, the move is aborted as a whole.
     assertThat(move.collection().holders()).hasSize(1).isSubsetOf(List.of(move.from(), move.to()));
   }
 
   /** A move of the only shard of a collection with many points. */
   private record Move(ReplicatedCollection collection, Peer from, Peer to) {
-    /** From a peer that has a replica to the one that has none. */
+    /** Prepares a move from a peer that has a replica to the peer that has none. */
     static Move ofOneOf(LocalCluster cluster, int copies) {
       var collection = filled(cluster, copies);
       var holders = collection.holders();
@@ -86,7 +86,7 @@ class MovedShardFaultTest {
       return new Move(collection, holders.getFirst(), free.getFirst());
     }
 
-    /** Between the two peers that are not that one. */
+    /** Prepares a move between the two peers other than {@code idle}. */
     static Move awayFrom(LocalCluster cluster, Peer idle) {
       var collection = filled(cluster, 1);
       var others = cluster.peers().stream().filter(peer -> peer != idle).toList();
@@ -127,7 +127,7 @@ class MovedShardFaultTest {
           .toList();
     }
 
-    /** Asks for it, and waits until all points are on their way. */
+    /** Requests the move and waits until the transfer is under way. */
     void begin() {
       assertThat(ShardCommands.transfer(collection, from, "move_shard", from, to))
           .matches(Answer::isOk);
@@ -155,7 +155,7 @@ class MovedShardFaultTest {
                       .allMatch(peer -> transfers(peer).isEmpty()));
     }
 
-    /** Neither before the end of the move nor after it. */
+    /** Asserts that no write from before or after the end of the move was lost. */
     void hasLostNothing(ReplicaLoad load) {
       collection
           .cluster()

@@ -16,15 +16,15 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Brings one fault after the other upon a cluster, and now and then a second during the first. */
+/** Injects random faults into a cluster one after another, occasionally two at once. */
 final class Nemesis {
-  /** All that leave every peer its address, its files and space for more. */
+  /** The faults that leave every peer its address, its files and free disk space. */
   static final Set<ClusterFault> FAULTS =
       EnumSet.complementOf(
           EnumSet.of(
               ClusterFault.ADDRESS_CHANGED, ClusterFault.PEER_REPLACED, ClusterFault.DISK_FULL));
 
-  /** Those that need nobody who leads. */
+  /** Faults that need no leader, and so can overlap with another fault. */
   private static final List<ClusterFault> SECOND =
       List.of(
           ClusterFault.PEER_KILLED,
@@ -34,7 +34,7 @@ final class Nemesis {
           ClusterFault.PEER_DEAF,
           ClusterFault.LINK_CUT);
 
-  /** Parted peers go on, each with what it knows. */
+  /** Faults that partition the network while the peers keep running. */
   private static final Set<ClusterFault> PARTING =
       EnumSet.of(
           ClusterFault.PEER_ISOLATED,
@@ -44,20 +44,22 @@ final class Nemesis {
           ClusterFault.ALL_CUT,
           ClusterFault.PEER_LATE);
 
-  /** Peers that have small disks have them for this: it is drawn so many times more often. */
+  /**
+   * Extra weight of the disk-full fault if peers have small disks, which exist for that purpose.
+   */
   private static final int MORE_FULL_DISKS = 3;
 
   private static final int SHORTEST_MILLIS = 500;
   private static final int LONGEST_MILLIS = 10_000;
   private static final int LONGEST_REST_MILLIS = 3_000;
 
-  /** A JVM has to start in it, beside others. */
+  /** Restart timeout; allows for several JVMs starting at once. */
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(60);
 
-  /** Until peers that were parted know what happened. */
+  /** Time after a partition heals until peers have learned what they missed. */
   private static final Duration TOLD = Duration.ofSeconds(3);
 
-  /** A stretch of time, in nanoseconds. */
+  /** A time interval, in nanoseconds. */
   record Span(long begin, long end) {
     boolean touches(long from, long to) {
       return from <= end && begin <= to;
@@ -81,16 +83,16 @@ final class Nemesis {
     this.random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
   }
 
-  /** Goes on for so long and ends what it has begun. */
+  /** Injects faults for the given duration, then heals them. */
   void rage(Duration length) throws InterruptedException {
     long until = System.nanoTime() + length.toNanos();
     awaitStarted();
     while (System.nanoTime() < until) {
       long begin = System.nanoTime();
       boolean parts = strike();
-      // Who is not up again cannot tell what it alone was told.
+      // A peer that is still down cannot share the writes that only it received.
       awaitStarted();
-      // What comes before all were told keeps them from being told.
+      // A fault that starts before all peers have caught up extends the partition window.
       if (parts || (!parted.isEmpty() && parted.getLast().end() > begin)) {
         parted.add(new Span(begin, System.nanoTime() + TOLD.toNanos()));
       }
@@ -105,7 +107,7 @@ final class Nemesis {
         () -> cluster.running().stream().allMatch(peer -> peer.view().isPresent()));
   }
 
-  /** One fault, or two at once; whether they parted peers. */
+  /** Injects one fault, or two at once, and returns whether they partitioned the cluster. */
   private boolean strike() throws InterruptedException {
     Deque<Runnable> ends = new ArrayDeque<>();
     var first = faults.get(random.nextInt(faults.size()));
@@ -132,7 +134,10 @@ final class Nemesis {
     }
   }
 
-  /** Peers that are left cannot tell that from a cut. */
+  /**
+   * Returns whether the running peers are a minority, which they cannot distinguish from a
+   * partition.
+   */
   private boolean lacksMajority() {
     int running = cluster.running().size();
     return running > 0 && running <= cluster.peers().size() / 2;
@@ -150,8 +155,8 @@ final class Nemesis {
   }
 
   /**
-   * Whether, at some moment of that time, peers could not hear each other, or may not have known
-   * yet what they missed.
+   * Returns whether, at any time in the interval, peers were partitioned or may not yet have caught
+   * up.
    */
   boolean hasParted(long from, long to) {
     return parted.stream().anyMatch(span -> span.touches(from, to));
@@ -161,7 +166,7 @@ final class Nemesis {
     return begun;
   }
 
-  /** What began and ended when, in milliseconds. */
+  /** Returns the timeline of fault starts and ends, in milliseconds. */
   String log() {
     return String.join("\n", log);
   }

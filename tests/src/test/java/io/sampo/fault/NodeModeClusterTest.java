@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Peers that do not take part in everything: a listener, one in recovery mode, one with damaged
- * data. Always the second peer of three, with a replica of the only shard as all have.
+ * Tests a listener peer, a peer in recovery mode and a peer with corrupt data. The subject is
+ * always the second of three peers, which all hold a replica of the only shard.
  */
 @Timeout(300)
 class NodeModeClusterTest {
@@ -59,8 +59,7 @@ class NodeModeClusterTest {
     awaitState(cluster, collection, id, "Dead");
     long copied = transfers(cluster);
 
-    cluster
-        .awaitHealth(); // the coordinator looks after Dead replicas at each change of the metadata
+    cluster.awaitHealth(); // the coordinator checks Dead replicas on every metadata change
     awaitState(cluster, collection, id, "Dead");
     assertThat(transfers(cluster)).as("copies for a peer that cannot open them").isEqualTo(copied);
     second.unset("storage.recovery_mode");
@@ -110,7 +109,7 @@ class NodeModeClusterTest {
     }
   }
 
-  /** How many have begun, by the logs of all peers. */
+  /** Counts the started transfers in the logs of all peers. */
   private static long transfers(LocalCluster cluster) {
     return cluster.peers().stream()
         .flatMap(peer -> peer.process().output().lines())

@@ -12,8 +12,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Moves replicas, changes the number of shards and empties a peer at random, whatever befalls the
- * cluster meanwhile.
+ * Simulates an operator who randomly moves replicas, reshards and drains a peer, regardless of
+ * ongoing faults.
  */
 final class Operator implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(3);
@@ -37,16 +37,16 @@ final class Operator implements AutoCloseable {
   }
 
   /**
-   * Begins to give commands.
+   * Starts sending commands.
    *
-   * @param emptied a peer that is to leave the cluster
+   * @param emptied a peer to drain and remove from the cluster
    */
   void start(Optional<Peer> emptied) {
     leaving = emptied.map(peer -> new Leaving(peer, ShardCommands.id(peer)));
     thread.start();
   }
 
-  /** Waits until the peer that is emptied has left, and ends its process. */
+  /** Waits until the drained peer has left the cluster, then stops its process. */
   void awaitDrain() {
     leaving.ifPresent(
         one -> {
@@ -63,7 +63,7 @@ final class Operator implements AutoCloseable {
         && given.result().asBoolean();
   }
 
-  /** How many commands of each kind the cluster has accepted. */
+  /** Returns the number of accepted commands by type. */
   Map<String, Integer> accepted() {
     return accepted;
   }
@@ -122,7 +122,7 @@ final class Operator implements AutoCloseable {
     return from.get(random.nextInt(from.size()));
   }
 
-  /** Gives no more commands; what was accepted goes on. */
+  /** Stops sending commands. Accepted operations continue. */
   @Override
   public void close() {
     over.countDown();

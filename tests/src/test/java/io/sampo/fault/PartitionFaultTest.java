@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Peers do not hear each other. */
+/** Tests network partitions between peers. */
 @Timeout(180)
 class PartitionFaultTest {
   private static final Duration MAJORITY_LIMIT = Duration.ofSeconds(15);
@@ -120,7 +120,7 @@ class PartitionFaultTest {
     assertThat(cluster.leader().view().orElseThrow().term()).isEqualTo(term);
   }
 
-  /** Creates it, be it at the second try. */
+  /** Creates a collection, retrying if necessary. */
   private static void created(LocalCluster cluster, int peer, String name) {
     cluster.await(
         name,

@@ -3,33 +3,33 @@ package io.sampo.fault;
 import java.util.Set;
 
 /**
- * A change that a client asked for, and what it heard.
+ * A recorded write and its outcome.
  *
- * @param value unique among all changes of a history, greater than 0
- * @param begin nanoseconds of the clock of the whole history, as are all times here
- * @param where the peer that was asked, and with which options
+ * @param value positive and unique among all writes of a history
+ * @param begin start time in nanoseconds on the history's clock, like all times here
+ * @param where the peer that received the write, and the request options
  */
 record PastWrite(
     Kind kind, long value, Set<Long> points, long begin, long end, Heard heard, String where) {
 
-  /** Later than everything that was recorded. */
+  /** A time later than any recorded time. */
   static final long NEVER = Long.MAX_VALUE;
 
   PastWrite {
     points = Set.copyOf(points);
   }
 
-  /** What a change does with the cells of a point. */
+  /** The type of a write, which determines its effect on a point's fields. */
   enum Kind {
     UPSERT,
     OVERWRITE,
     SET_A,
     SET_B,
     DELETE,
-    /** Takes the point away if it is as was thought. */
+    /** Deletes the point if it has the expected value. */
     DELETE_IF;
 
-    /** Whether it gives that cell a value, or takes it away. */
+    /** Returns whether the write sets or clears the field. */
     boolean touches(Cell cell) {
       return switch (this) {
         case UPSERT, DELETE, DELETE_IF -> true;
@@ -39,7 +39,7 @@ record PastWrite(
       };
     }
 
-    /** What the cell is after it. */
+    /** Returns the field's value after the write. */
     long leaves(Cell cell, long value) {
       return switch (this) {
         case UPSERT -> cell == Cell.VECTOR || cell == Cell.N ? value : Cell.ABSENT;
@@ -49,35 +49,41 @@ record PastWrite(
       };
     }
 
-    /** Whether it does so whatever the point was before, even if there was none. */
+    /**
+     * Returns whether the effect is independent of the point's previous state, including its
+     * absence.
+     */
     boolean isUnconditional() {
       return this == UPSERT || this == DELETE;
     }
   }
 
-  /** What the client may conclude. */
+  /** The outcome of a write, as far as the client knows. */
   enum Heard {
-    /** Done, all can see it. */
+    /** The write was applied and is visible to all readers. */
     APPLIED,
-    /** It is kept, and will be seen. */
+    /** The write is durable and will become visible. */
     LOGGED,
-    /** Done, or to be done at any later time, or never. */
+    /** The write may have been applied, may be applied at any later time, or may never be. */
     UNKNOWN,
-    /** It never reached a server. */
+    /** The write never reached a server. */
     UNSENT
   }
 
-  /** Before this it has its place in the order, if it has one at all. */
+  /**
+   * Returns the time by which the write's position in the order is fixed, if it takes effect at
+   * all.
+   */
   long placedBefore() {
     return heard == Heard.UNKNOWN || heard == Heard.UNSENT ? NEVER : end;
   }
 
-  /** Whether who begins to read after its end must see it, or what came later. */
+  /** Returns whether a read that starts after this write ended must see it or a later write. */
   boolean isSeen() {
     return heard == Heard.APPLIED && kind != Kind.DELETE_IF;
   }
 
-  /** Whether it must be seen after everything has come to rest. */
+  /** Returns whether the write must be reflected in the final state. */
   boolean isKept() {
     return isSeen() || (heard == Heard.LOGGED && kind.isUnconditional());
   }

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Reads points whose vector is made from one number. */
+/** Reads test points whose vector is generated from a single number. */
 final class PointReads {
   static final int DIMENSION = 4;
 
-  /** More than there ever are. */
+  /** Scroll limit, larger than any test collection. */
   private static final int ALL = 10_000;
 
   private PointReads() {}
@@ -24,7 +24,7 @@ final class PointReads {
     return "[%d, %d, %d, %d]".formatted(number, number + 1, number + 2, number + 3);
   }
 
-  /** Those of these points that there are; empty where that is not answered. */
+  /** Retrieves those of the given points that exist; returns empty if the request fails. */
   static Optional<Map<Long, Expected>> of(
       URI server, String collection, Collection<Long> points, Duration limit) {
     return in(retrieve(server, collection, points, limit));
@@ -39,7 +39,7 @@ final class PointReads {
         limit);
   }
 
-  /** All points, found one after the other; empty where that is not answered. */
+  /** Scrolls all points; returns empty if the request fails. */
   static Optional<Map<Long, Expected>> scrolled(URI server, String collection, Duration limit) {
     return in(
         post(
@@ -53,7 +53,7 @@ final class PointReads {
     return Answer.to(server, "POST", path, Optional.of(body), limit);
   }
 
-  /** The points of a retrieval or a scroll; empty where it has failed. */
+  /** Parses the points of a retrieve or scroll response; returns empty if the request failed. */
   static Optional<Map<Long, Expected>> in(Answer answer) {
     if (!(answer instanceof Answer.Given given) || given.status() != 200) {
       return Optional.empty();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Too few peers are left to agree on anything. */
+/** Tests a cluster that has lost its quorum. */
 @Timeout(180)
 class QuorumFaultTest {
   private static final Duration READY_LIMIT = Duration.ofSeconds(30);
@@ -64,7 +64,7 @@ class QuorumFaultTest {
     cluster.awaitAgreement(READY_LIMIT);
     cluster.awaitHealth();
     assertThat(ledger.settle(cluster.awaitSameCollections())).isEmpty();
-    // What was unknown is settled now, and must stay as it is.
+    // Operations with unknown outcomes are now decided and must not change again.
     cluster.awaitHealth();
     assertThat(ledger.settle(cluster.awaitSameCollections())).isEmpty();
   }

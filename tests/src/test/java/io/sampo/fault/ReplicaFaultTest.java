@@ -21,7 +21,10 @@ import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Failures of peers that a user of replicas plans for; all on one cluster, which is mended. */
+/**
+ * Tests the peer failures that replication should tolerate. All tests share one cluster, which is
+ * repaired between them.
+ */
 @Tag("long")
 @Timeout(180)
 class ReplicaFaultTest {
@@ -31,7 +34,7 @@ class ReplicaFaultTest {
   private static final Duration QUIET = Duration.ofSeconds(1);
   private static final Duration FROZEN = Duration.ofSeconds(3);
 
-  /** A start of a JVM, and the way back of its replicas. */
+  /** Timeout for a JVM start plus the recovery of its replicas. */
   private static final Duration BACK_LIMIT = Duration.ofSeconds(40);
 
   private static final Duration UNAGREED_WRITE = Duration.ofSeconds(2);
@@ -139,7 +142,8 @@ class ReplicaFaultTest {
     assertThat(collection.upsert(fresh, 1, 1, "weak")).matches(Answer::isOk);
 
     restarted.kill();
-    // The first write finds the replica gone, the last comes when the peer is about to answer.
+    // The first write detects the missing replica; the last arrives just before the peer starts
+    // serving.
     for (long number = 2; number < 20; number++) {
       assertThat(collection.upsert(fresh, 1, number, "weak")).matches(Answer::isOk);
     }
@@ -216,7 +220,7 @@ class ReplicaFaultTest {
     collection.awaitEqual();
     assertThat(result.failedReads()).isZero();
     assertThat(result.failedWrites()).isZero();
-    // A machine that is busy with other things shows in what the same took before.
+    // Add the baseline latency, to tolerate a busy machine.
     assertThat(result.longestRead()).isLessThan(STALLED_READ.plus(quiet.longestRead()));
     assertThat(result.longestWrite()).isLessThan(longestWrite.plus(quiet.longestWrite()));
     assertThat(result.secondWrite()).isLessThan(STALLED_WRITE.plus(quiet.longestWrite()));
@@ -264,7 +268,7 @@ class ReplicaFaultTest {
       assertThat(collection.upsert(asked, 2, number, "strong").isOk()).isFalse();
       assertThat(collection.upsert(asked, 3, number, "weak")).matches(Answer::isOk);
     }
-    // The first may find out that its leader is gone.
+    // The first write may fail while it detects that its leader is down.
     collection.upsert(asked, 4, 1, "medium");
     assertThat(collection.upsert(asked, 4, 2, "medium")).matches(Answer::isOk);
 
@@ -302,7 +306,7 @@ class ReplicaFaultTest {
     }
   }
 
-  /** Neither leads nor hosts the coordinator. */
+  /** Returns a peer that is neither the leader nor the coordinator's host. */
   private static Peer bystander() {
     var leader = cluster.leader();
     var host = cluster.coordinatorsHost();

@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Two readers and a writer of sixty points, who note what failed and what took long. */
+/**
+ * Background load of two readers and one writer on sixty points, which records failures and
+ * latencies.
+ */
 final class ReplicaLoad implements AutoCloseable {
   private static final int READERS = 2;
   static final int POINTS = 60;
 
-  /** Writes go on from here by ones. */
+  /** Value of the first write; each later write increments it. */
   private static final int FIRST_NUMBER = 1000;
 
   private static final Duration PAUSE = Duration.ofMillis(5);
@@ -27,9 +30,9 @@ final class ReplicaLoad implements AutoCloseable {
   private volatile boolean stopped;
 
   /**
-   * What they met.
+   * Counts, failures and maximum latencies of the load.
    *
-   * @param secondWrite the longest but one
+   * @param secondWrite the second-highest write latency
    */
   record Result(
       int writes,
@@ -39,7 +42,9 @@ final class ReplicaLoad implements AutoCloseable {
       Duration longestWrite,
       Duration secondWrite,
       Duration longestRead) {
-    /** Every point has the last number that was written to it, where no write failed. */
+    /**
+     * Asserts that every point holds the last value written to it. Valid only if no write failed.
+     */
     void assertLatest(ReplicatedCollection collection, Peer peer) {
       int end = FIRST_NUMBER + writes;
       for (int number = end - Math.min(writes, POINTS); number < end; number++) {
@@ -90,7 +95,7 @@ final class ReplicaLoad implements AutoCloseable {
     }
   }
 
-  /** The point to which that number is written. */
+  /** Returns the id of the point that this value is written to. */
   private static long point(long number) {
     return number % POINTS + 1;
   }
@@ -104,12 +109,12 @@ final class ReplicaLoad implements AutoCloseable {
     }
   }
 
-  /** How many writes were answered by now. */
+  /** Returns the number of writes completed so far. */
   int writes() {
     return writes.size();
   }
 
-  /** Lets them finish what they do. */
+  /** Stops the clients after their current requests and returns the results. */
   Result end() {
     close();
     return new Result(

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The replicas of a collection as one peer knows them.
+ * One peer's view of a collection's replica states.
  *
  * @param local states by shard
  * @param remote states by shard and peer, such as {@code 0@123}
@@ -31,7 +31,7 @@ record ReplicaStates(
     transfers = List.copyOf(transfers);
   }
 
-  /** Empty if the peer does not say. */
+  /** Fetches the peer's view; returns empty if the request fails. */
   static Optional<ReplicaStates> of(Peer peer, String collection) {
     return peer.get("/collections/" + collection + "/cluster") instanceof Answer.Given given
             && given.status() == 200
@@ -66,7 +66,7 @@ record ReplicaStates(
     return local.size() + remote.size();
   }
 
-  /** How many replicas each shard has. */
+  /** Returns the number of replicas of each shard. */
   Map<Integer, Long> copies() {
     return Stream.concat(
             local.keySet().stream(),
@@ -85,12 +85,12 @@ record ReplicaStates(
         && remote.values().stream().allMatch("Active"::equals);
   }
 
-  /** What the state of a replica on some peer is. */
+  /** Returns the state of a shard's replica on the given peer. */
   Optional<String> state(int shard, long on) {
     return Optional.ofNullable(on == peer ? local.get(shard) : remote.get(shard + "@" + on));
   }
 
-  /** By shard and peer; what is not answered is missing. */
+  /** Returns content digests by shard and peer, omitting peers that do not respond. */
   static Map<Integer, Map<String, String>> digests(Collection<Peer> peers, String collection) {
     var digests = new TreeMap<Integer, Map<String, String>>();
     for (var peer : peers) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What operators see of replicas in telemetry and metrics while a peer is away. */
+/** Tests how telemetry and metrics report replicas while a peer is down. */
 @Timeout(180)
 class ReplicaTelemetryClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -30,7 +30,8 @@ class ReplicaTelemetryClusterTest {
     var id = "{id=\"" + collection.name() + "\"}";
     var asked = cluster.peer(0);
     var away = cluster.peer(2);
-    // A new replica hands writes on until it leads, which is one update instead of two copies.
+    // A new replica forwards writes until it leads, which counts as one update instead of two
+    // replications.
     cluster.awaitTrue(
         "a write that begins at " + asked,
         LIMIT,
@@ -59,7 +60,7 @@ class ReplicaTelemetryClusterTest {
         () -> updatesSent(asked, collection) - earlier >= 2 * POINTS);
 
     away.kill();
-    // Nobody misses it before somebody writes.
+    // The replica is marked Dead only when a write fails to reach it.
     cluster.awaitTrue(
         "dead replica in metrics",
         LIMIT,
@@ -89,7 +90,7 @@ class ReplicaTelemetryClusterTest {
         : List.of();
   }
 
-  /** Its only shard, as the peer tells. */
+  /** Returns the peer's telemetry for the collection's only shard. */
   private static JsonNode shard(Peer peer, ReplicatedCollection collection) {
     var answer = peer.get("/telemetry?details_level=4");
     assertThat(answer).isInstanceOf(Answer.Given.class);
@@ -101,7 +102,10 @@ class ReplicaTelemetryClusterTest {
     throw new AssertionError("no such collection in " + answer);
   }
 
-  /** Each is counted when it is answered, maybe just after the client is. */
+  /**
+   * Returns the number of updates sent to remote replicas. Each is counted on its response,
+   * possibly just after the client gets its own.
+   */
   private static long updatesSent(Peer peer, ReplicatedCollection collection) {
     long updates = 0;
     for (var remote : shard(peer, collection).path("remote")) {

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A collection of a cluster, with replicas on several of its peers. */
+/** A test collection with replicas on several peers of a cluster. */
 record ReplicatedCollection(LocalCluster cluster, String name, int shards, int copies) {
   private static final Duration CREATE_LIMIT = Duration.ofSeconds(10);
   private static final Duration ACTIVE_LIMIT = Duration.ofSeconds(60);
   private static final Duration EQUAL_LIMIT = Duration.ofSeconds(15);
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
-  /** Creates it and waits until all of its replicas are complete. */
+  /** Creates a collection and waits until all of its replicas are Active. */
   static ReplicatedCollection create(LocalCluster cluster, int shards, int copies, int factor) {
     var collection = new ReplicatedCollection(cluster, cluster.newName(), shards, copies);
     cluster.await(
@@ -32,7 +32,7 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
     return collection;
   }
 
-  /** Has peers that are not yet started keep no more of their logs than they need themselves. */
+  /** Configures peers, before they start, to retain no WAL history for other replicas. */
   static void forgetLogs(LocalCluster cluster) {
     for (var peer : cluster.peers()) {
       peer.set("storage.wal.history_mb", "0");
@@ -40,7 +40,10 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
     }
   }
 
-  /** Whether a replica had to be copied, because it lacked more than the logs of others have. */
+  /**
+   * Returns whether a replica needed a full copy because the other replicas' WALs no longer covered
+   * its gap.
+   */
   boolean wasCopied() {
     return cluster.peers().stream()
         .anyMatch(
@@ -49,7 +52,7 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
                     || peer.logs("Starting stream_records transfer"));
   }
 
-  /** Asks a peer to create it, once. */
+  /** Sends one create request to a peer, without retries. */
   Answer ask(Peer peer, int factor, Duration limit) {
     return peer.send(
         "PUT",
@@ -75,7 +78,7 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
         ANSWER_LIMIT);
   }
 
-  /** The number of a point, 0 if there is none; empty where that is not answered. */
+  /** Returns a point's value, 0 if the point does not exist, or empty if the request fails. */
   Optional<Long> number(Peer peer, long point) {
     return PointReads.in(retrieve(peer, point))
         .map(found -> Cell.N.in(Optional.ofNullable(found.get(point))));
@@ -98,7 +101,7 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
     return ReplicaStates.of(peer, name);
   }
 
-  /** Peers with a replica of some shard. */
+  /** Returns the running peers that hold at least one replica. */
   List<Peer> holders() {
     return cluster.running().stream()
         .filter(peer -> states(peer).filter(states -> !states.local().isEmpty()).isPresent())
@@ -118,7 +121,7 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
         .isPresent();
   }
 
-  /** Waits until each shard has the same content on all of its peers. */
+  /** Waits until all replicas of each shard have the same content. */
   void awaitEqual() {
     cluster.awaitTrue(
         "equal replicas of " + name, EQUAL_LIMIT, () -> areEqual(digests(), shards, copies));
@@ -129,7 +132,7 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
   }
 
   /**
-   * Whether all replicas are there and those of a shard hold the same.
+   * Returns whether all replicas exist and those of each shard have equal digests.
    *
    * @param digests by shard and peer
    */

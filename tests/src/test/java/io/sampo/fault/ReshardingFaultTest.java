@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A shard is added under reads and writes, and a peer is killed in each stage of that. */
+/** Tests adding a shard under reads and writes, with a peer killed in each resharding stage. */
 @Tag("long")
 @Timeout(600)
 class ReshardingFaultTest {
@@ -26,14 +26,14 @@ class ReshardingFaultTest {
   private static final int POINTS = 6_000;
   private static final int BATCH = 2_000;
 
-  /** As the coordinator's peer writes them to its log when they begin. */
+  /** Resharding stage names, as logged when each stage begins. */
   private static final List<String> STAGES =
       List.of("MigratingPoints", "HandingOver", "ReadHashRingCommitted", "WriteHashRingCommitted");
 
   @RegisterExtension final Clusters clusters = new Clusters();
   private final LocalCluster cluster = clusters.direct(3);
 
-  /** Who is killed. */
+  /** The role of the peer that is killed. */
   enum Victim {
     SOURCE,
     TARGET,

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A peer comes back to metadata that went on without it. */
+/** Tests restarting a peer after the cluster metadata changed in its absence. */
 @Timeout(240)
 @Tag("long")
 class RestartFaultTest {
@@ -21,7 +21,7 @@ class RestartFaultTest {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final int COLLECTIONS = 30;
 
-  /** More entries than the log keeps. */
+  /** More entries than the Raft log retains. */
   private static final int ENTRIES = 300;
 
   @RegisterExtension final Clusters clusters = new Clusters();
@@ -79,7 +79,7 @@ class RestartFaultTest {
     assertThat(down.get("/cluster/metadata/keys/k9").toString()).contains("299");
   }
 
-  /** A collection with a shard on every peer. */
+  /** Creates a collection with a shard on every peer. */
   private static Answer spread(LocalCluster cluster, String name) {
     return cluster
         .peer(0)

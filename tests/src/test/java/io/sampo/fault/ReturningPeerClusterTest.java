@@ -73,7 +73,10 @@ class ReturningPeerClusterTest {
     leaving.terminate();
   }
 
-  /** Point 1 has that number when the peer returns, and the next one afterwards. */
+  /**
+   * Asserts that the rejoined peer reads {@code number} for point 1, and the next number after
+   * another write.
+   */
   private static void assertServes(ReplicatedCollection collection, Peer peer, long number) {
     collection
         .cluster()

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What came of a round.
+ * The result of a consistency test round.
  *
- * @param commands of operators that were accepted, by kind
- * @param excused reads of peers that were cut off and saw what was old
- * @param details where something is wrong, how it came to that
+ * @param commands accepted operator commands, by type
+ * @param excused stale reads that a partition permits
+ * @param details the history that led to each violation
  */
 record RoundReport(
     RoundSettings settings,

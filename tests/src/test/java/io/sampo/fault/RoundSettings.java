@@ -6,11 +6,11 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * What a round is to do.
+ * The parameters of a consistency test round.
  *
- * @param copies replicas of each shard
- * @param factor how many of them must take a write
- * @param ordering of all writes, or {@code mixed}
+ * @param copies replication factor
+ * @param factor write consistency factor
+ * @param ordering the write ordering of all writes, or {@code mixed}
  */
 record RoundSettings(
     long seed,
@@ -28,7 +28,7 @@ record RoundSettings(
     faults = Set.copyOf(faults);
   }
 
-  /** Draws them. */
+  /** Chooses random settings from the seed. */
   static RoundSettings drawn(long seed, Duration length, Set<ClusterFault> faults) {
     var random = new Random(seed * 77_003L);
     return new RoundSettings(

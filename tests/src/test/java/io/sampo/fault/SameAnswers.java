@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A collection that rests, and reads of every kind, which all peers must answer alike: each has
- * some of the shards and asks others for the rest.
+ * Checks that all peers return the same results for every type of read on an idle collection. Each
+ * peer holds some of the shards and queries other peers for the rest.
  */
 final class SameAnswers {
   private static final int POINTS = 300;
@@ -20,7 +20,7 @@ final class SameAnswers {
   private static final String FILTER =
       "\"filter\": {\"must\": [{\"key\": \"n\", \"range\": {\"gte\": 5, \"lt\": 250}}]}";
 
-  /** Bodies by the path that they are for. */
+  /** Request bodies by path. */
   private static final Map<String, String> READS =
       Map.of(
           "/search?",
@@ -46,7 +46,10 @@ final class SameAnswers {
     this.collection = collection;
   }
 
-  /** Each peer writes its part of the points, and one of them makes an index. */
+  /**
+   * Creates the collection. Each peer writes a share of the points, and one creates a payload
+   * index.
+   */
   static SameAnswers create(LocalCluster cluster) {
     var peers = cluster.peers();
     var answers =
@@ -76,7 +79,7 @@ final class SameAnswers {
     }
   }
 
-  /** Asks every peer; fails where one says something else than the first. */
+  /** Sends every read to every peer, and fails if their responses differ. */
   void check() {
     READS.forEach(
         (path, body) -> {

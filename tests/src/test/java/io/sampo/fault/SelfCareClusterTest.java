@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A cluster keeps itself whole while peers are emptied and lost. */
+/**
+ * Tests that a cluster restores its replication factor automatically as peers are drained or lost.
+ */
 @Timeout(180)
 class SelfCareClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

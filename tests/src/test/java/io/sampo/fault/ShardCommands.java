@@ -5,14 +5,14 @@ import io.sampo.peers.Peer;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What operators do with the only shard of a collection, over REST. */
+/** Operator commands for a collection's only shard, sent over REST. */
 final class ShardCommands {
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
   private ShardCommands() {}
 
   /**
-   * A command that names a source and a target.
+   * Sends a transfer command with a source and a target.
    *
    * @param operation such as {@code move_shard}
    */

@@ -10,13 +10,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * The storage of a peer as a file system in memory that can be filled; only root can make one. An
- * fsync costs nothing there.
+ * A size-limited tmpfs for a peer's storage, which tests can fill. Only root can mount one. An
+ * fsync on it costs nothing.
  */
 record SmallDisk(Path storage) implements AutoCloseable {
   private static final int BLOCK_BYTES = 64 * 1024;
 
-  /** Why there is none. */
+  /** Thrown if the file system cannot be mounted. */
   static final class NotPossible extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -25,7 +25,7 @@ record SmallDisk(Path storage) implements AutoCloseable {
     }
   }
 
-  /** Makes it for a peer that was never started. */
+  /** Mounts a disk for a peer that has never been started. */
   static SmallDisk of(Peer peer, String size) throws IOException, NotPossible {
     var storage = Files.createDirectories(folder(peer));
     var failed = run("mount", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", storage.toString());
@@ -35,7 +35,7 @@ record SmallDisk(Path storage) implements AutoCloseable {
     return new SmallDisk(storage);
   }
 
-  /** That of the peer, if it has one. */
+  /** Returns the peer's small disk, if it has one. */
   static Optional<SmallDisk> of(Peer peer) {
     try {
       var folder = folder(peer);
@@ -55,7 +55,7 @@ record SmallDisk(Path storage) implements AutoCloseable {
     return storage.resolve("ballast");
   }
 
-  /** Takes all space but a little. */
+  /** Fills almost all free space. */
   void fill() {
     var block = new byte[BLOCK_BYTES];
     try (var out =
@@ -78,7 +78,7 @@ record SmallDisk(Path storage) implements AutoCloseable {
     }
   }
 
-  /** Gives the space back. */
+  /** Frees the space that was filled. */
   void empty() {
     try {
       Files.deleteIfExists(ballast());
@@ -87,7 +87,7 @@ record SmallDisk(Path storage) implements AutoCloseable {
     }
   }
 
-  /** Takes it away with all in it; its peer has ended. */
+  /** Unmounts the disk and discards its content. The peer must have exited. */
   @Override
   public void close() {
     try {
@@ -97,7 +97,7 @@ record SmallDisk(Path storage) implements AutoCloseable {
     }
   }
 
-  /** What it said if it failed; empty if it did not. */
+  /** Runs a command; returns its output on failure and an empty string on success. */
   private static String run(String... command) throws IOException {
     var process = new ProcessBuilder(command).redirectErrorStream(true).start();
     var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

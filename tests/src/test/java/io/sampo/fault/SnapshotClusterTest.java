@@ -19,7 +19,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Snapshots of a cluster: one peer's is restored at another, and all replicas follow. */
+/**
+ * Tests that a snapshot taken on one peer can be restored on another, and that all replicas
+ * converge.
+ */
 @Timeout(180)
 class SnapshotClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -28,7 +31,10 @@ class SnapshotClusterTest {
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
-  /** The reference halts consensus with {@code replica}, and replicas may differ with the first. */
+  /**
+   * In Qdrant, priority {@code replica} halts consensus, and {@code no_sync} can leave replicas
+   * diverged.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"no_sync", "snapshot", "replica"})
   void allReplicasAreEqualAfterARestoration(String priority) {
@@ -51,7 +57,7 @@ class SnapshotClusterTest {
     assertThat(restorer.create(cluster.newName(), LIMIT)).matches(Answer::isOk);
   }
 
-  /** The peer of its only replica is gone for good. */
+  /** The peer with the shard's only replica is permanently lost. */
   @Test
   void aLostShardComesBackOnAnyPeer() throws IOException {
     var cluster = clusters.direct(3);
@@ -75,7 +81,10 @@ class SnapshotClusterTest {
     }
   }
 
-  /** All that is left of the shard has missed writes, and has some that the snapshot lacks. */
+  /**
+   * The shard's remaining replicas have missed some writes, and hold others that the snapshot
+   * lacks.
+   */
   @Test
   @Tag("long")
   void deadReplicasOfALostShardAreRebuiltFromItsSnapshot() throws IOException {
@@ -107,7 +116,9 @@ class SnapshotClusterTest {
     assertThat(collection.count(dead).toString()).contains("\"count\":" + POINTS);
   }
 
-  /** Fetches a snapshot into the folder of another peer; where that one finds it. */
+  /**
+   * Downloads a snapshot into a peer's snapshot directory and returns its location for that peer.
+   */
   private static String keep(String url, Peer peer) throws IOException {
     var file =
         Files.createDirectories(peer.process().folder().resolve("snapshots")).resolve("kept");
@@ -127,7 +138,7 @@ class SnapshotClusterTest {
                 .isOk());
   }
 
-  /** Each peer has one of the shards, and so has its snapshot. */
+  /** Each peer holds one of the shards, so its snapshot contains only that shard. */
   @Test
   void shardsThatASnapshotLacksStayAsTheyAre() {
     var cluster = clusters.direct(2);
@@ -147,7 +158,10 @@ class SnapshotClusterTest {
     assertThat(old).isBetween(1L, POINTS - 1L);
   }
 
-  /** One call for the shards of both peers; and a shard lacks nothing that it has itself. */
+  /**
+   * One backup call covers the shards of both peers, and a partial snapshot against a shard's own
+   * state has nothing to send.
+   */
   @Test
   void backupsAndPartialSnapshotsWorkOverRest() {
     var cluster = clusters.direct(2);
@@ -193,7 +207,7 @@ class SnapshotClusterTest {
     }
   }
 
-  /** Makes one; where others can fetch it. */
+  /** Creates a snapshot and returns its download URL. */
   private static String snapshot(ReplicatedCollection collection, Peer peer) {
     var path = "/collections/" + collection.name() + "/snapshots";
     var made = peer.send("POST", path, Optional.empty(), LIMIT);

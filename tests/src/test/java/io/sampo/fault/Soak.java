@@ -19,12 +19,12 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * {@code ./dev soak --hours H | --minutes M | --rounds N}: rounds of a history under faults on one
- * cluster, each with other replicas, factors and orderings. A round prints its seed: {@code --seed}
- * with it and {@code --rounds 1} draws the same again.
+ * {@code ./dev soak --hours H | --minutes M | --rounds N}: runs consistency test rounds under
+ * faults on one cluster, varying replication factor, write consistency factor and ordering. Each
+ * round prints its seed; {@code --seed} with {@code --rounds 1} reproduces its random choices.
  */
 public final class Soak {
-  /** A JVM has to start in it, beside others. */
+  /** Restart timeout; allows for several JVMs starting at once. */
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(60);
 
   private static final int ROUNDS_PER_DRAIN = 5;
@@ -83,7 +83,7 @@ public final class Soak {
     }
   }
 
-  /** In some rounds a new peer joins, and the oldest is to leave. */
+  /** In some rounds, adds a new peer and returns the oldest one, which is to be removed. */
   private Optional<Peer> replaced(LocalCluster cluster, long seed) throws IOException {
     if (seed % ROUNDS_PER_DRAIN != 0) {
       return Optional.empty();
@@ -114,7 +114,7 @@ public final class Soak {
     System.out.println("logs in " + folder);
   }
 
-  /** So that what one round left does not trouble the next. */
+  /** Heals the network and restarts all peers, so that one round cannot affect the next. */
   private static void restart(LocalCluster cluster) {
     cluster.network().heal();
     for (var peer : cluster.peers()) {

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What {@code ./dev soak} was told.
+ * The command-line options of {@code ./dev soak}.
  *
- * @param copies replicas of each shard, drawn for each round if empty; as factor and ordering
- * @param disk size of each peer's disk, such as {@code 256m}, which is filled now and then
- * @param report where the sum is written too
+ * @param copies replication factor; random per round if empty, like factor and ordering
+ * @param disk size of each peer's disk, such as {@code 256m}, which is occasionally filled
+ * @param report a file that also receives the summary
  */
 record SoakOptions(
     Duration length,
@@ -82,7 +82,7 @@ record SoakOptions(
     return faults;
   }
 
-  /** What the round of that number, from 0, is to do. */
+  /** Returns the settings of a round, numbered from 0. */
   RoundSettings round(int number) {
     var drawn = RoundSettings.drawn(seed + number, round, faults);
     return drawn

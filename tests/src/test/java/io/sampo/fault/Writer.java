@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 
 /**
- * One client that changes points of its own, one request after the other, and remembers what was
- * acknowledged. The request during which the server died may or may not have had its effect.
+ * A client that sequentially writes its own set of points and tracks what was acknowledged. The
+ * request in flight when the server dies may or may not have taken effect.
  */
 final class Writer {
   static final int DIMENSION = 8;
@@ -94,7 +94,7 @@ final class Writer {
     }
   }
 
-  /** A request that is sent when it is asked for. */
+  /** A deferred request. */
   private interface Request {
     ListenableFuture<?> send();
   }
@@ -173,10 +173,9 @@ final class Writer {
   }
 
   /**
-   * Compares with what the server has, and goes on from there.
+   * Compares the expected state with the server's, then adopts the server's state.
    *
-   * @return one line for every point that is neither as acknowledged nor as the last request wanted
-   *     it
+   * @return one line per point that matches neither the acknowledged state nor the last request
    */
   List<String> check(Map<Long, Expected> found) {
     var wrong = new ArrayList<String>();

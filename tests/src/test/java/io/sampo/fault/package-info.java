@@ -1,6 +1,6 @@
 /**
- * What happens to acknowledged changes when a real server is killed. Knows the server only through
- * its launcher and an official client.
+ * Fault injection tests against real server processes, which check that acknowledged writes
+ * survive. Knows servers only through the launcher and the network APIs.
  */
 @NullMarked
 package io.sampo.fault;

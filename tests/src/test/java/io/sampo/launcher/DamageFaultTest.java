@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A shard with damaged files is set aside and the other collections serve. Damaged metadata stop
- * the start with exit code 1 and one line that names the file.
+ * Tests startup with corrupt files. A corrupt shard is quarantined while other collections keep
+ * serving. Corrupt metadata aborts startup with exit code 1 and one line that names the file.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 class DamageFaultTest {
@@ -116,7 +116,7 @@ class DamageFaultTest {
   @Test
   void metadataWithADamagedBlockEndTheStart() throws IOException {
     var metadata = storage.resolve("raft");
-    LevelStore.open(metadata).close(); // makes a table of its log
+    LevelStore.open(metadata).close(); // flushes the store's log into an SST file
     try (var files = Files.list(metadata.resolve("native"))) {
       var table = files.filter(file -> file.toString().endsWith(".sst")).findFirst().orElseThrow();
       var content = Files.readAllBytes(table);

@@ -240,7 +240,10 @@ class LauncherTest {
     return text;
   }
 
-  /** Makes the folder look like a machine of 4 GiB on which the process has that limit. */
+  /**
+   * Fakes the system files of a 4 GiB machine on which the process has the given cgroup memory
+   * limit.
+   */
   private void limitMemory(String group, String file, long bytes) throws IOException {
     var limit = folder.resolve("sys/fs").resolve(file);
     Files.createDirectories(limit.getParent());
@@ -250,7 +253,7 @@ class LauncherTest {
     Files.writeString(folder.resolve("proc/meminfo"), "MemTotal:  4194304 kB\n");
   }
 
-  /** Groups of the kernel as services, containers and older systems have them. */
+  /** Covers the cgroup layouts of systemd services, containers and cgroup v1. */
   @ParameterizedTest
   @CsvSource({
     "0::/a.slice/b.service, cgroup/a.slice/b.service/memory.max, 1024",
@@ -300,7 +303,10 @@ class LauncherTest {
     }
   }
 
-  /** An error of which the JVM itself takes no notice, as it is thrown by Java code. */
+  /**
+   * Java code throws this OutOfMemoryError, so the JVM's own out-of-memory handling does not see
+   * it.
+   */
   @Test
   void aServerWithoutMemoryBesideTheHeapEndsWithOneLineAndKeepsWhatItAcknowledged()
       throws IOException {
@@ -322,7 +328,7 @@ class LauncherTest {
     }
   }
 
-  /** How many points were acknowledged. */
+  /** Upserts points until the server exits, and returns how many were acknowledged. */
   private static int storeUntilTheEnd(SampoProcess server) {
     int stored = 0;
     try (var http = new WireHttp(server.url())) {
@@ -352,8 +358,8 @@ class LauncherTest {
   }
 
   /**
-   * Two processors have five nodes ready ten seconds after they were started together. That is time
-   * of processors, which a machine that is busy with other things does not change.
+   * Two CPUs must bring five concurrently started nodes to readiness within the limit. The test
+   * measures CPU time, so other load on the machine does not affect it.
    */
   @Test
   void fiveLaunchersAtOnceNeedNoMoreThanTwoProcessors() throws IOException {
@@ -372,7 +378,7 @@ class LauncherTest {
   }
 
   private static void awaitLine(SampoProcess server, String line) {
-    // Readiness may be answered a moment before it is logged and marked.
+    // The readiness endpoint may succeed just before the log line and the marker file appear.
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     while (!server.output().contains(line)
         || !Files.exists(server.folder().resolve(".qdrant-initialized"))) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** The objects in a manifest for Kubernetes. */
+/** The objects in a Kubernetes manifest. */
 record Manifest(String name, List<Map<?, ?>> objects) {
 
   /** Reads a file of {@code k8s/}. */
@@ -38,17 +38,17 @@ record Manifest(String name, List<Map<?, ?>> objects) {
     return SampoProcess.launcher().orElseThrow().resolve("../..").normalize();
   }
 
-  /** The distribution, which pods have in {@code /sampo}. */
+  /** Returns the distribution directory, which is {@code /sampo} in a pod. */
   static Path home() {
     return tree().resolve("node/target/dist");
   }
 
-  /** Objects of that kind. */
+  /** Returns the objects of the given kind. */
   List<Map<?, ?>> all(String kind) {
     return objects.stream().filter(object -> kind.equals(object.get("kind"))).toList();
   }
 
-  /** What is below these members; numbers are places in lists. Fails where nothing is. */
+  /** Returns the value at a path of keys and list indexes; fails if there is none. */
   static Object at(Object from, Object... path) {
     Object now = from;
     for (var step : path) {
@@ -66,7 +66,10 @@ record Manifest(String name, List<Map<?, ?>> objects) {
     return at(all("StatefulSet").getFirst(), "spec", "template", "spec", "containers", 0);
   }
 
-  /** Variables of the container; those that only Kubernetes knows are empty. */
+  /**
+   * Returns the container's environment variables. Values that Kubernetes supplies at run time are
+   * empty.
+   */
   Map<String, Optional<String>> environment() {
     var variables = new TreeMap<String, Optional<String>>();
     for (var variable : (List<?>) at(container(), "env")) {
@@ -76,7 +79,7 @@ record Manifest(String name, List<Map<?, ?>> objects) {
     return variables;
   }
 
-  /** A command of the container, in the distribution of this source tree. */
+  /** Translates a container command to use this source tree's distribution. */
   static List<String> command(Object words) {
     return ((List<?>) words)
         .stream().map(word -> ((String) word).replaceFirst("^/sampo/", home() + "/")).toList();

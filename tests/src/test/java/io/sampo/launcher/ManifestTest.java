@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Manifests for Kubernetes fit together, and what they start is there. */
+/** Tests that the Kubernetes manifests are consistent and that the commands they run exist. */
 class ManifestTest {
   @ParameterizedTest
   @ValueSource(strings = {"sampo.yaml", "cluster.yaml"})

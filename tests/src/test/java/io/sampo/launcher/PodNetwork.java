@@ -6,14 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Network namespaces on a bridge of their own, one for each life of a pod. Only root can make them.
- */
+/** Network namespaces on a private bridge, one for each run of a pod. Requires root. */
 final class PodNetwork implements AutoCloseable {
   private final long pid = ProcessHandle.current().pid();
   private final String bridge = "sb" + pid;
 
-  /** Of the range that RFC 2544 keeps for tests. */
+  /** Address prefix within the range that RFC 2544 reserves for tests. */
   private final String prefix = "198.18." + pid % 256 + ".";
 
   private final List<Host> hosts = new ArrayList<>();
@@ -21,25 +19,26 @@ final class PodNetwork implements AutoCloseable {
 
   /** A namespace with one address. */
   record Host(String namespace, String address) {
-    /** The same command, run there. */
+    /** Wraps a command so that it runs in this namespace. */
     List<String> running(List<String> command) {
       return Stream.concat(Stream.of("ip", "netns", "exec", namespace), command.stream()).toList();
     }
   }
 
-  /** Fails where this process may not make one. */
+  /** Creates the bridge; fails if this process lacks the privileges. */
   PodNetwork() throws IOException {
-    // Without an address of its own it would take that of a pod, and change it when the pod goes.
+    // Without a fixed MAC address, the bridge would adopt a pod's and change it when that pod is
+    // removed.
     ip("link add %s up address 02:00:00:00:00:01 type bridge".formatted(bridge));
     ip("address add %s/24 dev %s".formatted(gateway(), bridge));
   }
 
-  /** Where pods reach this process. */
+  /** Returns the address at which pods reach this process. */
   String gateway() {
     return prefix + 1;
   }
 
-  /** One with an address that none had before. */
+  /** Creates a namespace with a previously unused address. */
   Host add() throws IOException {
     var name = bridge + "-" + ++last;
     ip("netns add " + name);
@@ -51,7 +50,7 @@ final class PodNetwork implements AutoCloseable {
     return hosts.getLast();
   }
 
-  /** Nothing answers at its address any more, not even with a refusal. */
+  /** Removes a namespace. Its address then drops packets instead of refusing connections. */
   void remove(Host host) throws IOException {
     hosts.remove(host);
     ip("link delete " + host.namespace());

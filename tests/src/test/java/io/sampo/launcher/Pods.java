@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The pods of {@code k8s/cluster.yaml} as processes of this machine: each has a network namespace,
- * with another address at every start. A file of hosts takes the place of the cluster's names.
+ * Runs the pods of {@code k8s/cluster.yaml} as local processes. Each has a network namespace and
+ * gets a new address on every start. A hosts file stands in for cluster DNS.
  */
 final class Pods implements AutoCloseable {
   private static final String SERVICE = "sampo-headless";
@@ -56,7 +56,7 @@ final class Pods implements AutoCloseable {
     return folder.resolve("pod-" + pod);
   }
 
-  /** Starts a pod at an address that none had before. */
+  /** Starts a pod at a previously unused address. */
   void start(int pod) throws IOException {
     addresses.put(pod, network.add());
     writeHosts();
@@ -72,7 +72,10 @@ final class Pods implements AutoCloseable {
     Files.writeString(hosts(), lines);
   }
 
-  /** A command of the manifest, with what the manifest and Kubernetes put into its environment. */
+  /**
+   * Builds a command from the manifest, with the environment that the manifest and Kubernetes would
+   * provide.
+   */
   private ProcessBuilder command(int pod, Object... path) throws IOException {
     var data = Files.createDirectories(data(pod));
     var builder =
@@ -98,7 +101,7 @@ final class Pods implements AutoCloseable {
     return builder;
   }
 
-  /** Runs what the manifest has run before a pod ends; its exit code. */
+  /** Runs the pod's preStop hook and returns its exit code. */
   int beforeStop(int pod, URI kubernetes) throws IOException, InterruptedException {
     var builder = command(pod, "lifecycle", "preStop", "exec", "command");
     builder.environment().put("KUBERNETES_PROXY", kubernetes.toString());
@@ -110,7 +113,7 @@ final class Pods implements AutoCloseable {
     return hook.exitValue();
   }
 
-  /** Ends it as a node that fails does. */
+  /** Kills a pod, as a node failure would. */
   void kill(int pod) throws IOException, InterruptedException {
     var process = running.remove(pod);
     if (process != null) {
@@ -121,7 +124,7 @@ final class Pods implements AutoCloseable {
     }
   }
 
-  /** Its volume is gone. */
+  /** Deletes the contents of a pod's volume. */
   void wipe(int pod) throws IOException {
     try (var files = Files.walk(data(pod).resolve("storage"))) {
       for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -136,7 +139,7 @@ final class Pods implements AutoCloseable {
         server, method, path, Optional.of(body).filter(text -> !text.isEmpty()), LONGEST_ANSWER);
   }
 
-  /** Whether all that run are ready and name the same peers, of which there are so many. */
+  /** Returns whether all running pods are ready and list the same {@code peers} peers. */
   boolean areOne(int peers) {
     var books = new ArrayList<List<String>>();
     for (var pod : running.keySet()) {

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manifest of a cluster, rehearsed: pods start in any order, move, lose a disk, and go. */
+/**
+ * Tests the cluster manifest on simulated pods, which start in any order, change address, lose a
+ * disk and are removed.
+ */
 @Tag("long")
 @Timeout(230)
 class PodsClusterTest {
@@ -90,7 +93,7 @@ class PodsClusterTest {
     }
   }
 
-  /** Runs the hook, while the set has so many replicas. */
+  /** Runs the preStop hook against a mock Kubernetes API that reports the given replica count. */
   private static int stop(PodNetwork network, Pods pods, int pod, int replicas) throws Exception {
     var kubernetes =
         HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral(network.gateway()), 0), 0);
@@ -114,7 +117,7 @@ class PodsClusterTest {
     }
   }
 
-  /** The test's own time-out is the limit. */
+  /** Polls until the condition holds, bounded only by the test's timeout. */
   private static void await(BooleanSupplier condition) throws InterruptedException {
     while (!condition.getAsBoolean()) {
       Thread.sleep(POLL_MILLIS);

@@ -11,14 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A run of the launcher that ends by itself.
+ * The result of a launcher run that exits by itself.
  *
- * @param output what it printed, on both streams
+ * @param output stdout and stderr combined
  */
 record Run(int exitCode, String output) {
   private static final int LIMIT_SECONDS = 60;
 
-  /** Runs it on free ports with its data below a folder, which is its working folder too. */
+  /** Runs the launcher on free ports, with {@code folder} as its working and data directory. */
   static Run of(Path folder, Map<String, String> environment, String... arguments)
       throws IOException {
     return of(SampoProcess.launcher().orElseThrow(), folder, environment, arguments);
@@ -35,7 +35,7 @@ record Run(int exitCode, String output) {
     builder.environment().put("QDRANT__SERVICE__GRPC_PORT", "0");
     builder.environment().putAll(environment);
     var process = builder.start();
-    // One that does not end by itself would keep its output open, and the reader below waiting.
+    // A process that hangs would keep its output open and block the read below.
     CompletableFuture.delayedExecutor(LIMIT_SECONDS, TimeUnit.SECONDS)
         .execute(process::destroyForcibly);
     try (var stream = process.getInputStream()) {
@@ -52,7 +52,7 @@ record Run(int exitCode, String output) {
     }
   }
 
-  /** Lines that tell an operator of an error. */
+  /** Returns the log lines at ERROR level. */
   List<String> errors() {
     return output.lines().filter(line -> line.contains(" ERROR ")).toList();
   }

@@ -1,6 +1,6 @@
 /**
- * The launcher as its users meet it: processes, files, signals, exit codes. Knows {@code bin/sampo}
- * and the wire, and must not know what is inside.
+ * Black-box tests of the launcher: processes, files, signals and exit codes. Knows {@code
+ * bin/sampo} and the network APIs, and must not know the server's internals.
  */
 @NullMarked
 package io.sampo.launcher;

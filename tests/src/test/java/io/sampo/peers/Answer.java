@@ -13,16 +13,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What came of a request. */
+/** The outcome of an HTTP request: a response, a failure to connect, or no response. */
 public sealed interface Answer {
-  /** The system property with the API key that all requests of this process send. */
+  /** Name of the system property whose API key is sent with every request from this process. */
   String API_KEY_PROPERTY = "sampo.api-key";
 
-  /** The server answered. */
+  /** The server responded. */
   record Given(int status, String text) implements Answer {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** The member {@code result}; a missing node where there is none. */
+    /** Returns the {@code result} field, or a missing node if there is none. */
     public JsonNode result() {
       try {
         return JSON.readTree(text).path("result");
@@ -32,23 +32,23 @@ public sealed interface Answer {
     }
   }
 
-  /** Nobody listens: the request was not even sent. */
+  /** The connection failed, so the request was never sent. */
   record Unsent(String why) implements Answer {}
 
-  /** No answer came; whether the server did what was asked is unknown. */
+  /** No response arrived, so it is unknown whether the server executed the request. */
   record Lost(String why) implements Answer {}
 
-  /** What a client may conclude of a change it asked for. */
+  /** What a client can conclude about a write from its outcome. */
   enum Verdict {
-    /** It is done. */
+    /** The write took effect. */
     ACKNOWLEDGED,
-    /** It is not done and never will be. */
+    /** The write did not take effect and never will. */
     REFUSED,
-    /** One or the other. */
+    /** The write may or may not take effect. */
     UNKNOWN
   }
 
-  /** Sends one request on a connection of its own, once. */
+  /** Sends one request on a new connection, without retries. */
   static Answer to(URI server, String method, String path, Optional<String> body, Duration limit) {
     try (var http = new WireHttp(server, limit)) {
       var headers = new HashMap<>(Map.of("Content-Type", "application/json"));
@@ -63,14 +63,14 @@ public sealed interface Answer {
     }
   }
 
-  /** Whether it is a plain success. */
+  /** Returns whether the response has status 200. */
   default boolean isOk() {
     return this instanceof Given(int status, _) && status == 200;
   }
 
   /**
-   * Without a leader nothing was proposed, and what the client did wrong is known before anything
-   * happens; every other failure of the server leaves it open.
+   * Classifies the outcome. A no-leader error or a client error means that nothing was proposed;
+   * any other server error leaves the outcome unknown.
    */
   default Verdict verdict() {
     return switch (this) {

@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * {@code GET /cluster} of one peer.
+ * One peer's response to {@code GET /cluster}.
  *
- * @param peers URI by id
- * @param leader 0 while none is known
- * @param role empty before the first step of consensus
+ * @param peers URI by peer id
+ * @param leader 0 while no leader is known
+ * @param role empty until consensus has started
  * @param thread {@code working}, {@code stopped} or {@code stopped_with_err}
  */
 public record ClusterView(

@@ -12,19 +12,19 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Clusters of one test, to be registered as an extension of its class: it ends them, prints their
- * logs where the test failed, and takes their files away where it did not.
+ * A JUnit extension that manages a test's clusters. It stops them after the test, prints their logs
+ * on failure and deletes their files on success.
  */
 public final class Clusters implements AfterEachCallback {
   private final List<LocalCluster> opened = new ArrayList<>();
   private final List<Path> folders = new ArrayList<>();
 
-  /** Peers that talk to each other directly; none is started yet. */
+  /** Creates an unstarted cluster whose peers connect directly. */
   public LocalCluster direct(int size) {
     return opened(LocalCluster.direct(folder(), size));
   }
 
-  /** Peers with a network between them that can be cut; none is started yet. */
+  /** Creates an unstarted cluster whose network can be partitioned. */
   public LocalCluster cuttable(int size) {
     requireLoopbackNetwork();
     return opened(LocalCluster.cuttable(folder(), size));

@@ -24,18 +24,19 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The network between peers of one machine. Peers bind to 127.0.0.1, and each advertises a loopback
- * address of its own, where this listens on the same ports and passes on what comes.
+ * A TCP proxy that injects partitions and delays between local peers. Peers bind to 127.0.0.1 and
+ * each advertises its own loopback address, where the proxy listens on the same ports and forwards
+ * traffic.
  *
- * <p>Who connects is read from the first bytes: the greeting of the data plane and the handshake of
- * remoting carry their sender's address as text. A direction that is cut stalls and closes nothing:
- * as with TCP over lost packets, what was sent arrives after healing, in order. A connection that
- * is made over a cut direction is silent until then. Any thread.
+ * <p>The caller is identified from the first bytes: the data plane greeting and the remoting
+ * handshake both contain the sender's address as text. A cut direction stalls without closing
+ * connections: as with TCP under packet loss, the data arrives in order after healing. A connection
+ * opened over a cut direction is silent until then. Thread-safe.
  */
 public final class CutNetwork implements AutoCloseable {
   private static final int BACKLOG = 64;
 
-  /** So that no part of an address is 0 or 255 where that means something. */
+  /** Keeps address octets away from the reserved values 0 and 255. */
   private static final int PEERS_PER_OCTET = 250;
 
   private final String prefix;
@@ -53,7 +54,7 @@ public final class CutNetwork implements AutoCloseable {
     this.prefix = prefix;
   }
 
-  /** Whether this machine has a loopback network, and not just one address. */
+  /** Returns whether this machine has a whole loopback network rather than a single address. */
   public static boolean isPossible() {
     try (var socket = new ServerSocket()) {
       socket.bind(new InetSocketAddress("127.0.253.1", 0));
@@ -63,18 +64,18 @@ public final class CutNetwork implements AutoCloseable {
     }
   }
 
-  /** A network of its own, whole and without peers. */
+  /** Creates a network on a random loopback prefix, with no peers and no partitions. */
   public static CutNetwork create() {
     var random = ThreadLocalRandom.current();
     return new CutNetwork("127." + random.nextInt(1, PEERS_PER_OCTET) + ".");
   }
 
-  /** The address that a peer advertises. */
+  /** Returns the address that a peer advertises. */
   public String host(int peer) {
     return prefix + peer / PEERS_PER_OCTET + "." + (peer % PEERS_PER_OCTET + 1);
   }
 
-  /** Passes on what is sent to a port of a peer. */
+  /** Starts forwarding connections to a peer's port. */
   public void serve(int peer, int port) {
     try {
       var listener = new ServerSocket();
@@ -101,7 +102,7 @@ public final class CutNetwork implements AutoCloseable {
         Thread.ofVirtual().start(() -> connect(caller, peer, port));
       }
     } catch (SocketException _) {
-      // Closed.
+      // The listener was closed.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -124,7 +125,7 @@ public final class CutNetwork implements AutoCloseable {
         connection.start();
       }
     } catch (IOException _) {
-      // The nearest to a refused connection that is left to do.
+      // The connection is already accepted, so a reset is the closest thing to refusing it.
       ProxiedConnection.reset(caller);
     }
   }
@@ -133,7 +134,7 @@ public final class CutNetwork implements AutoCloseable {
     connections.remove(connection);
   }
 
-  /** Peers whose address somebody may call from; the called one is none of them. */
+  /** Returns the peers that can connect to this peer: all but itself. */
   Collection<Integer> callersOf(int peer) {
     lock.lock();
     try {
@@ -143,39 +144,39 @@ public final class CutNetwork implements AutoCloseable {
     }
   }
 
-  /** Nothing passes in this direction any more. */
+  /** Blocks traffic in one direction. */
   public void cut(int from, int to) {
     change(() -> cuts.add(new Link(from, to)));
   }
 
-  /** Nothing passes between these two. */
+  /** Blocks traffic between two peers in both directions. */
   public void cutBothWays(int one, int other) {
     cut(one, other);
     cut(other, one);
   }
 
-  /** Nothing passes between a peer and all others. */
+  /** Blocks all traffic to and from a peer. */
   public void isolate(int peer) {
     isolateOut(peer);
     isolateIn(peer);
   }
 
-  /** What a peer sends arrives nowhere; it hears all others. */
+  /** Blocks a peer's outbound traffic only. */
   public void isolateOut(int peer) {
     callersOf(peer).forEach(other -> cut(peer, other));
   }
 
-  /** Nothing arrives at a peer; all others hear it. */
+  /** Blocks a peer's inbound traffic only. */
   public void isolateIn(int peer) {
     callersOf(peer).forEach(other -> cut(other, peer));
   }
 
-  /** What passes in this direction is late by so much. */
+  /** Delays traffic in one direction. */
   public void delay(int from, int to, Duration by) {
     change(() -> delays.put(new Link(from, to), by));
   }
 
-  /** All that passes to and from a peer is late by so much. */
+  /** Delays all traffic to and from a peer. */
   public void delayAll(int peer, Duration by) {
     for (var other : callersOf(peer)) {
       delay(peer, other, by);
@@ -183,7 +184,7 @@ public final class CutNetwork implements AutoCloseable {
     }
   }
 
-  /** How much has arrived in this direction. */
+  /** Returns the number of bytes delivered in one direction. */
   public long passedBytes(int from, int to) {
     var passed = passedBytes.get(new Link(from, to));
     return passed == null ? 0 : passed.sum();
@@ -193,7 +194,7 @@ public final class CutNetwork implements AutoCloseable {
     passedBytes.computeIfAbsent(link, _ -> new LongAdder()).add(bytes);
   }
 
-  /** Everything passes again at once, what was held back too. */
+  /** Removes all cuts and delays, and delivers the traffic that was held back. */
   public void heal() {
     change(
         () -> {
@@ -231,9 +232,9 @@ public final class CutNetwork implements AutoCloseable {
   }
 
   /**
-   * Waits until bytes of a connection may pass.
+   * Waits until a connection's direction is not cut.
    *
-   * @param forward whether they go to the called peer
+   * @param forward whether the bytes flow toward the called peer
    */
   void awaitOpen(ProxiedConnection connection, boolean forward) throws InterruptedException {
     lock.lock();
@@ -246,7 +247,10 @@ public final class CutNetwork implements AutoCloseable {
     }
   }
 
-  /** Whose caller is unknown passes only while nobody is cut off from the called one. */
+  /**
+   * Returns whether the direction is cut. A connection from an unidentified caller counts as cut if
+   * any peer is cut off from the called peer.
+   */
   private boolean isCut(ProxiedConnection connection, boolean forward) {
     var known = connection.link(forward);
     int called = connection.called();
@@ -256,7 +260,7 @@ public final class CutNetwork implements AutoCloseable {
             () -> cuts.stream().anyMatch(cut -> (forward ? cut.to() : cut.from()) == called));
   }
 
-  /** The caller of a connection became known. */
+  /** Wakes the waiting connections after a caller has been identified. */
   void identified() {
     change(() -> {});
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The network knows who is who from what real remoting sends. */
+/** Tests that the proxy identifies peers from real Artery remoting traffic. */
 @Timeout(60)
 class CutNetworkArteryTest {
   private static final int PEERS = 3;
@@ -32,7 +32,7 @@ class CutNetworkArteryTest {
   private final List<Integer> ports = new ArrayList<>();
   private CutNetwork network;
 
-  /** Answers with what it got. */
+  /** An actor that echoes each message to its sender. */
   private static final class Echo extends AbstractActor {
     @Override
     public Receive createReceive() {

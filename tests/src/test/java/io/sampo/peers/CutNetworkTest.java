@@ -164,7 +164,7 @@ class CutNetworkTest {
 
   @Test
   void anAddressIsNotTakenForAnotherThatBeginsLikeIt() throws IOException {
-    network.serve(9, FreePorts.next()); // its address is that of peer 0 and a nought
+    network.serve(9, FreePorts.next()); // its address is peer 0's with a trailing zero
     try (var pair = call(9)) {
       network.isolateOut(0);
       send(pair.caller, "not cut");
@@ -181,7 +181,7 @@ class CutNetworkTest {
     }
   }
 
-  /** A connection that has said who it is. */
+  /** Opens a connection and identifies its caller as the given peer. */
   private Pair call(int peer) throws IOException {
     var caller = new Socket(network.host(CALLED), server.getLocalPort());
     var target = server.accept();
@@ -190,7 +190,7 @@ class CutNetworkTest {
     return new Pair(caller, target);
   }
 
-  /** The called one's address stands in a handshake too. */
+  /** Returns a handshake, which also contains the called peer's address. */
   private String hello(int peer) {
     return "AKKA\1\n" + network.host(CALLED) + ":25520 \"" + network.host(peer) + ":25520";
   }

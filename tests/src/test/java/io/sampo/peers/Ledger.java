@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What was asked of collections with unique names and how it ended, to be compared with what peers
- * list. Any thread.
+ * Records the outcomes of creating and deleting uniquely named collections, for comparison with
+ * what peers list. Thread-safe.
  */
 public final class Ledger {
-  /** What must be found of one collection. */
+  /** The expected state of one collection. */
   private enum Fate {
     PRESENT,
     ABSENT,
@@ -23,7 +23,7 @@ public final class Ledger {
   private final Map<Answer.Verdict, Integer> verdicts = new EnumMap<>(Answer.Verdict.class);
   private final List<String> wrong = new ArrayList<>();
 
-  /** A collection that nobody had asked for before was to be created. */
+  /** Records the outcome of creating a collection with a previously unused name. */
   public synchronized void created(String name, Answer answer) {
     fates.put(
         name,
@@ -37,7 +37,10 @@ public final class Ledger {
     }
   }
 
-  /** A collection whose creation was acknowledged was to be deleted, once. */
+  /**
+   * Records the outcome of the single attempt to delete a collection whose creation was
+   * acknowledged.
+   */
   public synchronized void deleted(String name, Answer answer) {
     switch (count(answer)) {
       case ACKNOWLEDGED -> {
@@ -47,7 +50,7 @@ public final class Ledger {
         }
       }
       case REFUSED -> {
-        // It stays what it was.
+        // The expected state is unchanged.
       }
       case UNKNOWN -> fates.put(name, Fate.UNKNOWN);
     }
@@ -59,7 +62,7 @@ public final class Ledger {
     return verdict;
   }
 
-  /** Names of collections that must exist. */
+  /** Returns the names of the collections that must exist. */
   public synchronized List<String> present() {
     return fates.entrySet().stream()
         .filter(entry -> entry.getValue() == Fate.PRESENT)
@@ -67,14 +70,15 @@ public final class Ledger {
         .toList();
   }
 
-  /** How many changes ended so. */
+  /** Returns the number of operations with this verdict. */
   public synchronized int count(Answer.Verdict verdict) {
     return verdicts.getOrDefault(verdict, 0);
   }
 
   /**
-   * What contradicts a list that all peers agree on, long after the last deadline. What was unknown
-   * is known from now on. Contradictions are told once.
+   * Returns the violations against a collection list that all peers agree on, taken well after the
+   * last request deadline. Resolves unknown outcomes from that list. Each violation is reported
+   * once.
    */
   public synchronized List<String> settle(Set<String> found) {
     fates.replaceAll(

@@ -1,6 +1,6 @@
 package io.sampo.peers;
 
-/** One direction between two peers, by their numbers. */
+/** A directed network link between two peers, identified by their indexes. */
 public record Link(int from, int to) {
   Link back() {
     return new Link(to, from);

@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Several peers on this machine. The first begins the cluster, the others join it. Ended as a whole
- * by {@link #close}. One thread drives it.
+ * A cluster of local peer processes. The first peer bootstraps it and the others join. {@link
+ * #close} stops them all. Not thread-safe.
  */
 public final class LocalCluster implements AutoCloseable {
   private static final Duration FORMATION_LIMIT = Duration.ofSeconds(60);
@@ -33,7 +33,10 @@ public final class LocalCluster implements AutoCloseable {
               + "(?:coordinates from here|Coordinator started).*$",
           Pattern.MULTILINE);
 
-  /** What changes a peer's part in the control cluster; only the first of them may have it in. */
+  /**
+   * Matches log lines that change a peer's control cluster membership. Only the first alternative
+   * can make it a member.
+   */
   private static final Pattern CONTROL =
       Pattern.compile(
           "[Cc]ontrol cluster(?: membership)?: \\w+ -> (\\w+), (?:formation|generation) (\\d+)"
@@ -53,12 +56,12 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** Peers that talk to each other directly; none is started yet. */
+  /** Creates an unstarted cluster whose peers connect directly. */
   public static LocalCluster direct(Path folder, int size) {
     return new LocalCluster(folder, size, Optional.empty());
   }
 
-  /** Peers with a network between them that can be cut; none is started yet. */
+  /** Creates an unstarted cluster whose network can be partitioned. */
   public static LocalCluster cuttable(Path folder, int size) {
     return new LocalCluster(folder, size, Optional.of(CutNetwork.create()));
   }
@@ -67,12 +70,12 @@ public final class LocalCluster implements AutoCloseable {
     add(number == 0 ? Optional.empty() : Optional.of(peers.getFirst().uri()));
   }
 
-  /** One more peer that asks a running one to let it join; not started yet. */
+  /** Adds an unstarted peer that will join through a running peer. */
   public Peer add() {
     return addJoining(running().getFirst().uri());
   }
 
-  /** One more peer that asks at an address to be let in; not started yet. */
+  /** Adds an unstarted peer that will join through the given bootstrap address. */
   public Peer addJoining(String bootstrap) {
     return add(Optional.of(bootstrap));
   }
@@ -105,13 +108,13 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** Gives a stopped peer other ports for its next start. */
+  /** Assigns new ports to a stopped peer for its next start. */
   public void move(Peer peer) {
     peer.move();
     serve(peer);
   }
 
-  /** Takes all files of a stopped peer. */
+  /** Deletes all data of a stopped peer. */
   public void wipe(Peer peer) {
     delete(peer.process().folder().resolve("storage"));
     delete(peer.process().folder().resolve("snapshots"));
@@ -130,7 +133,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** Starts all at once and waits until they are one cluster; how long that took since then. */
+  /** Starts all peers at once, waits until they form one cluster and returns the time waited. */
   public Duration start() {
     peers.forEach(Peer::launch);
     return awaitAgreement(FORMATION_LIMIT);
@@ -144,12 +147,12 @@ public final class LocalCluster implements AutoCloseable {
     return peers.get(number);
   }
 
-  /** Those that should answer. */
+  /** Returns the peers that are alive and not paused. */
   public List<Peer> running() {
     return peers.stream().filter(Peer::isRunning).toList();
   }
 
-  /** Ends a peer that is not expected back. */
+  /** Stops a peer and removes it from this fixture. */
   public void discard(Peer peer) {
     peer.close();
     peers.remove(peer);
@@ -159,12 +162,12 @@ public final class LocalCluster implements AutoCloseable {
     return network.orElseThrow(() -> new IllegalStateException("peers talk directly"));
   }
 
-  /** A name that no collection of this cluster had. */
+  /** Returns a collection name not yet used in this cluster. */
   public String newName() {
     return "c" + names.incrementAndGet();
   }
 
-  /** The peer that most say leads; waits until there is one. */
+  /** Waits for a leader and returns the peer that most peers report as leader. */
   public Peer leader() {
     return await("a leader", AGREEMENT_LIMIT, this::leaderNow);
   }
@@ -180,7 +183,7 @@ public final class LocalCluster implements AutoCloseable {
     return running().stream().filter(peer -> peer != leader).toList();
   }
 
-  /** Where the coordinator began last, by the logs. */
+  /** Returns the peer on which the coordinator last started, according to the logs. */
   public Peer coordinatorsHost() {
     return await(
         "a host of the coordinator",
@@ -191,13 +194,16 @@ public final class LocalCluster implements AutoCloseable {
                 .max(Comparator.comparing(peer -> hostedSince(peer).orElseThrow())));
   }
 
-  /** Whether all that run are members of one control cluster, as their logs say. */
+  /**
+   * Returns whether all running peers are members of the same control cluster, according to their
+   * logs.
+   */
   public boolean areInControlCluster() {
     var formations = running().stream().map(LocalCluster::formationOf).distinct().toList();
     return formations.size() == 1 && formations.getFirst().isPresent();
   }
 
-  /** The number of the formation that it is a full member of. */
+  /** Returns the number of the control cluster formation in which the peer is a full member. */
   private static Optional<String> formationOf(Peer peer) {
     return CONTROL
         .matcher(peer.process().output())
@@ -216,8 +222,8 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Waits until all running peers know each other and name the same leader and commit, and are
-   * ready; how long that took.
+   * Waits until all running peers are ready, know each other and report the same leader and commit
+   * index. Returns the time waited.
    */
   public Duration awaitAgreement(Duration limit) {
     var from = System.nanoTime();
@@ -240,8 +246,8 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * What must hold soon after every fault: all agree within ten seconds, and within ten more a
-   * collection can be created that all of them list. The time until both held.
+   * Checks recovery after a fault: all peers must agree within ten seconds, and within ten more a
+   * new collection must be created and listed by all. Returns the total time.
    */
   public Duration awaitHealth() {
     var took = awaitAgreement(AGREEMENT_LIMIT);
@@ -276,12 +282,12 @@ public final class LocalCluster implements AutoCloseable {
     return took;
   }
 
-  /** Whether it says that there is such a collection. */
+  /** Returns whether the peer lists the collection. */
   public static boolean lists(Peer peer, String collection) {
     return peer.collections().map(names -> names.contains(collection)).orElse(false);
   }
 
-  /** Waits until all running peers list the same collections; these. */
+  /** Waits until all running peers list the same collections, and returns their names. */
   public Set<String> awaitSameCollections() {
     return await(
         "the same collections everywhere",
@@ -295,12 +301,15 @@ public final class LocalCluster implements AutoCloseable {
         });
   }
 
-  /** Polls until it holds; fails with the state of all peers and their logs. */
+  /** Polls until the condition holds. On timeout, fails with the state and logs of all peers. */
   public void awaitTrue(String what, Duration limit, BooleanSupplier condition) {
     await(what, limit, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
   }
 
-  /** Polls until there is one; fails with the state of all peers and their logs. */
+  /**
+   * Polls until the supplier returns a value. On timeout, fails with the state and logs of all
+   * peers.
+   */
   public <T> T await(String what, Duration limit, Supplier<Optional<T>> value) {
     return await(what, limit, value, () -> "");
   }
@@ -329,7 +338,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /** What each peer says, in a line each. */
+  /** Describes each peer's state, one per line. */
   public String state() {
     return peers.stream().map(LocalCluster::state).collect(Collectors.joining("\n"));
   }
@@ -348,7 +357,7 @@ public final class LocalCluster implements AutoCloseable {
             peer.collections().map(Set::size));
   }
 
-  /** The last lines of every peer's log. */
+  /** Returns the last lines of every peer's log. */
   public String logs() {
     return peers.stream()
         .map(peer -> "---- " + peer + "\n" + tail(peer.process().output()))
@@ -360,7 +369,7 @@ public final class LocalCluster implements AutoCloseable {
     return String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
   }
 
-  /** Kills all that is left. */
+  /** Kills all remaining peers and closes the network. */
   @Override
   public void close() {
     peers.forEach(Peer::close);

@@ -15,13 +15,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * One process of a cluster, with ports, files and an address that it keeps over its starts. Signals
- * come from one thread, requests from any.
+ * One server process of a test cluster, which keeps its ports, files and address across restarts.
+ * One thread controls the process; any thread may send requests.
  */
 public final class Peer implements AutoCloseable {
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(3);
 
-  /** Beyond the time that the server is given for a change: it must answer by itself. */
+  /** Added to the server-side timeout, so that the server responds before the client times out. */
   private static final Duration ANSWER_SLACK = Duration.ofSeconds(5);
 
   private static final String MEMORY = "-Xmx256m";
@@ -44,12 +44,12 @@ public final class Peer implements AutoCloseable {
     this.process = SampoProcess.prepared(folder, Map.of());
   }
 
-  /** Its place in the cluster, from 0. */
+  /** Returns the peer's 0-based index in the cluster. */
   public int number() {
     return number;
   }
 
-  /** Where other peers reach it. */
+  /** Returns the URI at which other peers reach this peer. */
   public String uri() {
     return "http://" + host + ":" + p2pPort;
   }
@@ -62,7 +62,7 @@ public final class Peer implements AutoCloseable {
     return controlPort;
   }
 
-  /** Ports that it listens on for other peers from the next start on. */
+  /** Picks new peer-to-peer ports for the next start. */
   void move() {
     p2pPort = FreePorts.next();
     controlPort = FreePorts.next();
@@ -72,41 +72,42 @@ public final class Peer implements AutoCloseable {
     return process;
   }
 
-  /** Sets a key of its configuration, such as {@code storage.node_type}, from the next start on. */
+  /** Sets a configuration key, such as {@code storage.node_type}, for later starts. */
   public void set(String key, String value) {
     settings.put("QDRANT__" + key.toUpperCase(Locale.ROOT).replace(".", "__"), value);
   }
 
-  /** Leaves a key of its configuration as it is by default, from the next start on. */
+  /** Resets a configuration key to its default for later starts. */
   public void unset(String key) {
     settings.remove("QDRANT__" + key.toUpperCase(Locale.ROOT).replace(".", "__"));
   }
 
-  /** The heap of the next starts. */
+  /** Sets the maximum heap size for later starts. */
   public void heap(int megabytes) {
     settings.put("SAMPO_JAVA_OPTS", "-Xmx" + megabytes + "m");
   }
 
-  /** Starts it without waiting. */
+  /** Starts the peer without waiting for readiness. */
   public void launch() {
     launch(bootstrap, List.of());
   }
 
   /**
-   * Starts it without waiting, to begin the cluster anew with what it knows.
+   * Starts the peer with {@code --reinit}, without waiting, to rebuild the cluster from its local
+   * state.
    *
-   * @param first the address of the peer that has done so already; empty if this one does
+   * @param first the address of the peer that was reinitialized first; empty for that peer itself
    */
   public void launchAnew(Optional<String> first) {
     launch(first, List.of("--reinit"));
   }
 
-  /** Starts it without waiting and without a bootstrap peer, so that it cannot join again. */
+  /** Starts the peer without waiting and without a bootstrap peer, so that it cannot rejoin. */
   public void launchWithoutBootstrap() {
     launch(Optional.empty(), List.of());
   }
 
-  /** Starts it without waiting; if it has no files, it asks that peer to let it in. */
+  /** Starts the peer without waiting. If it has no data, it joins through {@code member}. */
   public void launchJoining(Peer member) {
     launch(Optional.of(member.uri()), List.of());
   }
@@ -127,7 +128,7 @@ public final class Peer implements AutoCloseable {
     paused = false;
   }
 
-  /** Starts it and waits until it is ready. */
+  /** Starts the peer and waits until it is ready. */
   public void start(Duration limit) {
     launch();
     process.awaitReady(limit);
@@ -138,12 +139,12 @@ public final class Peer implements AutoCloseable {
     paused = false;
   }
 
-  /** Asks it to end and waits for that; its exit code. */
+  /** Stops the peer gracefully and returns its exit code. */
   public int terminate() {
     return process.stop();
   }
 
-  /** Nothing in it runs any more, and its connections stay. */
+  /** Freezes the process with SIGSTOP. Its connections stay open. */
   public void pause() {
     process.signal("STOP");
     paused = true;
@@ -154,7 +155,7 @@ public final class Peer implements AutoCloseable {
     paused = false;
   }
 
-  /** Whether its log holds such a text. */
+  /** Returns whether the peer's log contains the text. */
   public boolean logs(String text) {
     return process.output().contains(text);
   }
@@ -163,7 +164,7 @@ public final class Peer implements AutoCloseable {
     return paused;
   }
 
-  /** Whether it should answer. */
+  /** Returns whether the process is alive and not paused. */
   public boolean isRunning() {
     return process.isAlive() && !paused;
   }
@@ -176,7 +177,7 @@ public final class Peer implements AutoCloseable {
     return Answer.to(process.url(), "GET", path, Optional.empty(), REQUEST_LIMIT);
   }
 
-  /** Sends a change that the server may take so long for. */
+  /** Sends a request for which the server may take up to {@code limit}. */
   public Answer send(String method, String path, Optional<String> body, Duration limit) {
     return Answer.to(process.url(), method, path, body, limit.plus(ANSWER_SLACK));
   }
@@ -198,14 +199,14 @@ public final class Peer implements AutoCloseable {
         limit);
   }
 
-  /** Empty if it does not say. */
+  /** Returns the peer's view of the cluster, or empty if the request fails. */
   public Optional<ClusterView> view() {
     return get("/cluster") instanceof Answer.Given given && given.status() == 200
         ? Optional.of(ClusterView.of(given.result()))
         : Optional.empty();
   }
 
-  /** Names of all collections; empty if it does not say. */
+  /** Returns all collection names, or empty if the request fails. */
   public Optional<Set<String>> collections() {
     if (!(get("/collections") instanceof Answer.Given given) || given.status() != 200) {
       return Optional.empty();

@@ -12,21 +12,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One connection through the network: two sockets and, per direction, a thread that reads and one
- * that writes, so that what is late does not narrow the way.
+ * One proxied connection: two sockets, with a reader and a writer thread per direction, so that a
+ * delay does not reduce throughput.
  */
 final class ProxiedConnection {
   private static final int CHUNK_BYTES = 16 * 1024;
 
-  /** On the way at once: with the sockets' own buffers about a megabyte, then the sender stalls. */
+  /**
+   * Maximum chunks in flight. With the socket buffers, the sender stalls after about a megabyte.
+   */
   private static final int CHUNKS = 48;
 
-  /** The handshake stands in the first frame. */
+  /**
+   * Length of the prefix searched for the caller's address; the handshake is in the first frame.
+   */
   private static final int LOOKED_THROUGH_BYTES = 8 * 1024;
 
   private static final int DIRECTIONS = 2;
 
-  /** Bytes that came; empty = the end. */
+  /** Received bytes and their delivery time. An empty array marks the end of the stream. */
   private record Chunk(byte[] bytes, long dueNanos) {}
 
   private final CutNetwork network;
@@ -51,12 +55,12 @@ final class ProxiedConnection {
     direction(target, caller, false);
   }
 
-  /** The peer that was called. */
+  /** Returns the index of the called peer. */
   int called() {
     return called;
   }
 
-  /** The direction in which bytes go, once the caller is known. */
+  /** Returns the link that this direction uses, or empty until the caller is identified. */
   Optional<Link> link(boolean forward) {
     var known = from;
     if (known.isEmpty()) {
@@ -85,7 +89,7 @@ final class ProxiedConnection {
           queue.put(new Chunk(bytes, due(forward)));
         }
       } catch (IOException _) {
-        // Reset: an end too, that is seen after what came before it.
+        // Treat a reset as end of stream, delivered after the preceding data.
       }
       queue.put(new Chunk(new byte[0], due(forward)));
     } catch (InterruptedException _) {
@@ -121,7 +125,7 @@ final class ProxiedConnection {
     }
   }
 
-  /** Only the forward reader calls it. */
+  /** Identifies the caller from its first bytes. Called only by the forward reader thread. */
   private void identify(byte[] bytes) {
     if (first.length >= LOOKED_THROUGH_BYTES) {
       return;
@@ -144,7 +148,7 @@ final class ProxiedConnection {
     }
   }
 
-  /** Where an address stands as a whole: 127.0.5.1 is not in 127.0.5.12. */
+  /** Finds an address as a whole token: 127.0.5.1 does not match 127.0.5.12. */
   private static int indexOf(String text, String host) {
     for (int at = text.indexOf(host); at >= 0; at = text.indexOf(host, at + 1)) {
       int end = at + host.length();
@@ -165,16 +169,16 @@ final class ProxiedConnection {
     try {
       socket.close();
     } catch (IOException _) {
-      // It is gone either way.
+      // The socket is unusable either way.
     }
   }
 
-  /** Ends a connection as a port does that nobody listens on. */
+  /** Resets a connection, as a closed port does. */
   static void reset(Socket socket) {
     try (socket) {
       socket.setSoLinger(true, 0);
     } catch (IOException _) {
-      // It is gone either way.
+      // The socket is unusable either way.
     }
   }
 }

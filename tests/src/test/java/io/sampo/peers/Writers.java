@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Clients that create collections with unique names at all peers in turn and delete every second
- * one again, until they are told to stop. They keep books of the answers.
+ * Clients that create uniquely named collections on all peers in turn, and delete every second one,
+ * until stopped. They record the outcomes in a ledger.
  */
 public final class Writers implements AutoCloseable {
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(50);
@@ -26,9 +26,9 @@ public final class Writers implements AutoCloseable {
   }
 
   /**
-   * Starts them.
+   * Starts the clients.
    *
-   * @param limit what the server is given for each change, in whole seconds
+   * @param limit server-side timeout of each operation, in whole seconds
    */
   public static Writers start(LocalCluster cluster, Ledger ledger, int clients, Duration limit) {
     var writers = new Writers(cluster, ledger, limit);
@@ -65,7 +65,7 @@ public final class Writers implements AutoCloseable {
     }
   }
 
-  /** Lets them finish what they do, and waits for that. */
+  /** Stops the clients and waits for their current requests. */
   @Override
   public void close() {
     stopped = true;

@@ -1,6 +1,6 @@
 /**
- * Several real servers as one cluster, and the network between them, which can be cut. Talks to
- * them over the wire and by signals; must not know what is inside.
+ * Test fixtures for a cluster of real server processes and a network that can be partitioned. Uses
+ * only the network APIs and signals; must not know the server's internals.
  */
 @NullMarked
 package io.sampo.peers;

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Loads a data set through one door and compares what comes out with what is true. */
+/** Loads a data set over one protocol and compares the query results with the ground truth. */
 final class Check {
   private static final int THREADS = 2;
   private static final int SAMPLE = 1000;
@@ -24,7 +24,7 @@ final class Check {
   private final int batch;
 
   /**
-   * @param batch points in one request
+   * @param batch points per request
    */
   Check(DataSet data, List<Question> questions, int batch) {
     this.data = data;
@@ -32,10 +32,10 @@ final class Check {
     this.batch = batch;
   }
 
-  /** Questions of one kind: how many, how far the worst score was off, and what was wrong. */
+  /** Results for one query group: query count, largest score error and mismatches. */
   record Line(String group, int asked, double worst, List<String> wrong) {}
 
-  /** Makes the collections and fills them. */
+  /** Creates and fills the collections. */
   void load(Door door) throws IOException {
     for (var place : Place.values()) {
       door.create(place.name(door), place.metrics(), data.vectors().columns());
@@ -56,7 +56,7 @@ final class Check {
         });
   }
 
-  /** Asks everything; one line for each kind of question. */
+  /** Runs all queries and returns one result per query group. */
   List<Line> ask(Door door) throws IOException {
     var lines = new TreeMap<String, Line>();
     inParallel(
@@ -92,7 +92,7 @@ final class Check {
     var seen = new HashSet<Integer>();
     for (var rank = 0; rank < Math.min(hits.size(), question.scores().length); rank++) {
       var hit = hits.get(rank);
-      // The point must be one that has this score: which of several twins comes first is free.
+      // The hit must really have this score; tied points may come in any order.
       var own = question.metric().score(question.vector(), data.vectors().row(hit.id()));
       var off =
           Math.max(
@@ -139,7 +139,7 @@ final class Check {
     }
   }
 
-  /** Points picked by chance, always the same ones, come back as they were given. */
+  /** Checks that a fixed random sample of points is retrieved exactly as it was stored. */
   private Line sample(Door door) throws IOException {
     var ids = new Random(42).ints(0, data.size()).distinct();
     var picked = ids.limit(Math.min(SAMPLE, data.size() / 2)).boxed().toList();

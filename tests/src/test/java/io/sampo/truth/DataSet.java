@@ -18,11 +18,11 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
 /**
- * A folder of vectors with payloads, queries, named filters and, where it has them, known answers.
+ * A data set: vectors with payloads, queries, named filters and optional ground truth.
  *
- * @param payloads JSON objects; the line is the point's id
- * @param filters by name, in REST form
- * @param known {@code {"name": {"ids": [[…]], "scores": [[…]]}}}, best first
+ * @param payloads JSON objects, indexed by point id
+ * @param filters by name, in REST format
+ * @param known ground truth as {@code {"name": {"ids": [[…]], "scores": [[…]]}}}, best first
  */
 public record DataSet(
     Float16Matrix vectors,
@@ -55,7 +55,7 @@ public record DataSet(
     return vectors.rows();
   }
 
-  /** A point's payload. */
+  /** Returns a point's parsed payload. */
   public JsonNode payload(int id) {
     try {
       return JSON.readTree(payloads.get(id));

@@ -7,39 +7,39 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One of the two protocols, with just what the check needs. Used by several threads. Vectors of the
- * cosine collection have no name; the others lie in a second collection under their metric's name.
+ * A minimal REST or gRPC client for the ground-truth check. Thread-safe. Cosine vectors are
+ * unnamed; other metrics use a second collection, with vectors named after the metric.
  */
 public interface Door extends AutoCloseable {
-  /** A point and how well it fits. */
+  /** A search hit: point id and score. */
   record Hit(int id, double score) {}
 
-  /** A point as the server keeps it. */
+  /** A point as retrieved from the server. */
   record Kept(int id, JsonNode payload, float[] vector) {}
 
-  /** What the table calls it. */
+  /** Returns the protocol's name for the report. */
   String name();
 
-  /** Makes a collection with one vector for each metric; a single one has no name. */
+  /** Creates a collection with one vector per metric. A single vector is unnamed. */
   void create(String collection, Set<Metric> metrics, int dimension) throws IOException;
 
   /**
-   * Stores points and waits until they can be found.
+   * Upserts points and waits until they are searchable.
    *
-   * @param withPayload whether payloads are stored too
+   * @param withPayload whether to include payloads
    */
   void store(
       String collection, Set<Metric> metrics, DataSet data, int from, int to, boolean withPayload)
       throws IOException;
 
-  /** Exact search. */
+  /** Runs an exact search. */
   List<Hit> search(String collection, Optional<String> vectorName, Question question)
       throws IOException;
 
-  /** How many points match; all of them without a filter. */
+  /** Counts the points that match the filter, or all points if there is none. */
   long count(String collection, Optional<JsonNode> filter) throws IOException;
 
-  /** Points with payload and unnamed vector. */
+  /** Retrieves points with their payload and unnamed vector. */
   List<Kept> retrieve(String collection, List<Integer> ids) throws IOException;
 
   @Override

@@ -12,13 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The filters of a data set, in REST form: judged here in the plainest way, and translated for
- * gRPC. Knows only the conditions that the data sets use.
+ * Evaluates a data set's REST filters naively, as a reference, and converts them to gRPC. Supports
+ * only the conditions that the data sets use.
  */
 public final class Filters {
   private Filters() {}
 
-  /** Whether a payload matches. */
+  /** Returns whether a payload matches the filter. */
   static boolean matches(JsonNode filter, JsonNode payload) {
     for (var condition : filter.path("must")) {
       if (!holds(condition, payload)) {
@@ -67,7 +67,7 @@ public final class Filters {
     throw new IllegalArgumentException("a condition this program does not know: " + condition);
   }
 
-  /** The same for gRPC. */
+  /** Converts a REST filter to its gRPC message. */
   public static Common.Filter toGrpc(JsonNode filter) {
     var message = Common.Filter.newBuilder();
     filter.path("must").forEach(condition -> message.addMust(conditionToGrpc(condition)));

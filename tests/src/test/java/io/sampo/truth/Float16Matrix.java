@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Rows of half-precision numbers, as NumPy writes them (format version 1: magic, header length,
- * header, values in C order, little endian).
+ * A float16 matrix read from a NumPy file (format version 1: magic, header length, header, then
+ * little-endian values in C order).
  */
 public record Float16Matrix(int rows, int columns, short[] values) {
   private static final Pattern SHAPE =
@@ -37,7 +37,7 @@ public record Float16Matrix(int rows, int columns, short[] values) {
     }
   }
 
-  /** A copy of one row. */
+  /** Returns a copy of one row as float32. */
   public float[] row(int row) {
     var copy = new float[columns];
     for (var i = 0; i < columns; i++) {

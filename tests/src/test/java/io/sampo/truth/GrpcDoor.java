@@ -33,7 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 
-/** gRPC, through the official Java client. */
+/** The gRPC implementation, built on the official Java client. */
 public final class GrpcDoor implements Door {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -107,7 +107,7 @@ public final class GrpcDoor implements Door {
         .toList();
   }
 
-  /** The ten nearest by the index, as applications ask. */
+  /** Runs a typical application query: the ten nearest neighbors, using the index. */
   public void searchIndexed(String collection, float[] vector) throws IOException {
     done(
         client.queryAsync(
@@ -146,7 +146,7 @@ public final class GrpcDoor implements Door {
     return kept;
   }
 
-  /** A JSON value as payloads have it. */
+  /** Converts JSON to a gRPC payload value. */
   public static Value fromJson(JsonNode json) {
     return switch (json.getNodeType()) {
       case STRING -> value(json.textValue());
@@ -179,7 +179,7 @@ public final class GrpcDoor implements Door {
     return switch (value.getKindCase()) {
       case STRING_VALUE -> nodes.textNode(value.getStringValue());
       case BOOL_VALUE -> nodes.booleanNode(value.getBoolValue());
-      // As a parser makes it: the smallest kind that holds the number.
+      // Use the smallest integer type that fits, as the JSON parser does.
       case INTEGER_VALUE ->
           value.getIntegerValue() == (int) value.getIntegerValue()
               ? nodes.numberNode((int) value.getIntegerValue())

@@ -1,13 +1,13 @@
 package io.sampo.truth;
 
-/** How two vectors are compared, computed plainly in double precision. */
+/** Distance metrics, with naive double-precision reference implementations. */
 public enum Metric {
   COSINE("Cosine", true, 1e-6),
   DOT("Dot", true, 1e-6),
   EUCLID("Euclid", false, 1e-6),
   MANHATTAN("Manhattan", false, 1e-5);
 
-  /** Known answers are written with six decimals. */
+  /** Rounding error of ground-truth scores, which have six decimals. */
   private static final double ROUNDING = 5e-7;
 
   private final String wireName;
@@ -24,17 +24,17 @@ public enum Metric {
     return wireName;
   }
 
-  /** How far a score may be from the known one. */
+  /** Returns the allowed deviation from a ground-truth score. */
   double tolerance() {
     return tolerance;
   }
 
-  /** Sorts the best score first. */
+  /** Compares two scores so that the better one sorts first. */
   int compare(double one, double other) {
     return largeIsGood ? Double.compare(other, one) : Double.compare(one, other);
   }
 
-  /** The score a client sees. */
+  /** Returns the score as the API reports it. */
   double score(float[] one, float[] other) {
     return switch (this) {
       case DOT -> dot(one, other);

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where a data set lies: cosine vectors without a name and with payload in one collection, the
- * other metrics as named vectors in a second one.
+ * The two collections that hold a data set: one with unnamed cosine vectors and payloads, and one
+ * with a named vector for each other metric.
  */
 enum Place {
   COSINE(Set.of(Metric.COSINE), true),
@@ -28,7 +28,7 @@ enum Place {
     return withPayload;
   }
 
-  /** Its name on the server, another one for each protocol it is loaded by. */
+  /** Returns the collection's name on the server, which differs per protocol. */
   String name(Door door) {
     return "truth-" + door.name().toLowerCase(Locale.ROOT) + "-" + name().toLowerCase(Locale.ROOT);
   }
@@ -37,7 +37,7 @@ enum Place {
     return COSINE.metrics.contains(metric) ? COSINE : METRICS;
   }
 
-  /** The name of the vector there, if it has one. */
+  /** Returns the vector name used for a metric, or empty for the unnamed vector. */
   static Optional<String> vectorName(Metric metric) {
     return of(metric) == COSINE
         ? Optional.empty()

@@ -4,14 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 
 /**
- * One search and the scores that its answer must have.
+ * A search query and its ground-truth scores.
  *
- * @param group what the table calls questions of its kind
- * @param filter in REST form
- * @param scores best first; as many as points match, or as were asked for
+ * @param group the name of its query group in the report
+ * @param filter in REST format
+ * @param scores best first; one per matching point, up to the limit
  */
 public record Question(
     String group, Metric metric, float[] vector, Optional<JsonNode> filter, double[] scores) {
-  /** How many points each question asks for. */
+  /** Number of results that each query requests. */
   public static final int LIMIT = 100;
 }
