@@ -26,15 +26,18 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Files of this peer's replicas as they were at one moment, for the peers that take them over. They
- * take no space of their own until the replica removes or adds to them. Those of a transfer go when
- * it is over, all others when they are released. Any thread.
+ * Point-in-time copies of local replicas, which other peers download. The copies are hard links, so
+ * they use no extra space until the replica changes its files. A transfer's copy is deleted when
+ * the transfer ends, any other when it is released. Thread-safe.
  */
 public final class FrozenReplicas {
-  /** Transfers have lower numbers: they are those of entries of the log. */
+  /**
+   * The lowest id of a copy that belongs to no transfer. Transfer ids are catalog indexes, which
+   * are lower.
+   */
   public static final long FIRST_HOLD = 1L << 62;
 
-  /** Whoever asked for them is gone, or they would be released by now. */
+  /** Age at which an unreleased copy is deleted, because its requester must have failed. */
   private static final long LONGEST_HOLD_NANOS = Duration.ofDays(1).toNanos();
 
   private static final Disk DISK = LocalDisk.INSTANCE;
@@ -47,14 +50,14 @@ public final class FrozenReplicas {
   private final Map<Long, Frozen> frozen = new ConcurrentHashMap<>();
   private final KeyedQueue<Long> turns = new KeyedQueue<>();
 
-  /** Each file is mapped when its first piece is asked for. */
+  /** One frozen copy. Each file is memory-mapped on its first read. */
   private record Frozen(FrozenFiles files, long sinceNanos, Map<String, MemorySegment> mapped) {}
 
   /**
-   * None yet.
+   * Creates the service.
    *
-   * @param folder for them
-   * @param executor may wait for the disk
+   * @param folder the directory for frozen copies
+   * @param executor runs tasks that block on the disk
    */
   public FrozenReplicas(
       ReplicaRegistry replicas,
@@ -70,7 +73,10 @@ public final class FrozenReplicas {
     catalog.listen(state -> letGo(over(state)));
   }
 
-  /** Freezes a replica for a transfer or a hold, anew if it was frozen before. */
+  /**
+   * Freezes the files of a replica, replacing an earlier copy with the same id, and returns their
+   * manifest.
+   */
   public CompletionStage<byte[]> freeze(ReplicaId id, long transfer) {
     return turns.take(
         transfer,
@@ -101,7 +107,7 @@ public final class FrozenReplicas {
     return DISK.read(files.manifest());
   }
 
-  /** A piece as it lies in the page cache; empty where the files are not kept any more. Blocks. */
+  /** Returns a memory-mapped chunk, or an empty buffer if the copy has been released. Blocks. */
   public ByteBuffer read(long transfer, Piece piece) {
     var kept = frozen.get(transfer);
     if (kept == null) {
@@ -118,17 +124,20 @@ public final class FrozenReplicas {
                 piece.file(), name -> WholeFiles.map(files.folder().resolve(name), length))
             .asSlice(piece.offsetBytes(), piece.lengthBytes());
     if (!content.isLoaded()) {
-      content.load(); // or a connection's thread would wait for the disk
+      content.load(); // otherwise a network thread would block on the disk
     }
     return content.asByteBuffer();
   }
 
-  /** Lets files go that nobody needs any more. */
+  /** Deletes a frozen copy. */
   public CompletionStage<Void> release(long transfer) {
     return turns.take(transfer, () -> CompletableFuture.runAsync(() -> remove(transfer), executor));
   }
 
-  /** Those that the metadata have no more; one that they do not have yet is younger than they. */
+  /**
+   * Returns the ids of obsolete copies. A transfer id above the catalog's index is not applied here
+   * yet, so its copy stays.
+   */
   private Set<Long> over(CatalogState state) {
     long now = nanoTime.getAsLong();
     var over = new HashSet<Long>();

@@ -26,8 +26,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives points of this peer's replicas to the shards that they belong to after a resharding, and
- * has shards forget what belongs to others. Any thread.
+ * Migrates points from local replicas to their new shards during resharding, and deletes the points
+ * that a shard does not own. Thread-safe.
  */
 public final class PointMover {
   private static final int PAGE = 1000;
@@ -38,13 +38,13 @@ public final class PointMover {
   private final Line line;
   private final LongSupplier nanoTime;
 
-  /** The way to all replicas of a shard. */
+  /** Writes to all replicas of a shard. */
   @FunctionalInterface
   public interface Line {
     /**
-     * Completes when they have taken over what is known of the points.
+     * Merges point states into a shard, and completes when its replicas have accepted them.
      *
-     * @param resharding number of the one that is to go on then; of no account for deletions
+     * @param resharding id of the resharding that must still be running; ignored for deletions
      */
     CompletionStage<Void> merge(ReplicaId shard, long resharding, List<PointState> points);
   }
@@ -57,9 +57,9 @@ public final class PointMover {
   }
 
   /**
-   * Gives points away for some seconds.
+   * Migrates points for a few seconds.
    *
-   * @return whether the other shards have all that was written here before the call
+   * @return true if the new shards have every write that preceded the call
    */
   public CompletionStage<Boolean> give(ReplicaId giver, long resharding) {
     var division =
@@ -68,7 +68,7 @@ public final class PointMover {
             .orElseThrow(
                 () ->
                     new RefusedException(
-                        new Refusal.Precondition("that resharding does not go on any more")));
+                        new Refusal.Precondition("the resharding is not running")));
     return feed.give(
         giver,
         resharding,
@@ -99,20 +99,20 @@ public final class PointMover {
   }
 
   /**
-   * Has a shard forget for some seconds what belongs to others, as points are divided now.
+   * Deletes, for a few seconds, the points that the current hash ring assigns to other shards.
    *
-   * @return whether nothing of that is left
+   * @return true if none remain
    */
   public CompletionStage<Boolean> clean(ReplicaId shard) {
     long untilNanos = nanoTime.getAsLong() + LONGEST_STEP.toNanos();
     return feed.settled(shard).thenCompose(_ -> new Cleanup(shard, untilNanos).forget(null));
   }
 
-  /** Before that, points of others are what a shard is to show later. */
+  /** Throws while points migrate, because the shard then holds points that it is about to own. */
   private static boolean isHandedOver(Division division) {
     if (!division.change().stage().mayEnd()) {
       throw new RefusedException(
-          new Refusal.Precondition("points of that shard are on their way to others"));
+          new Refusal.Precondition("the shard's points are still migrating"));
     }
     return true;
   }
@@ -126,7 +126,7 @@ public final class PointMover {
         .orElseGet(() -> Filter.mustNot(new HashRing(all).owns(shard)));
   }
 
-  /** One step of forgetting, which ends early if points are divided anew. */
+  /** One cleanup step. It ends early if the hash ring changes. */
   private final class Cleanup {
     private final ReplicaId shard;
     private final long untilNanos;
@@ -146,7 +146,7 @@ public final class PointMover {
 
     private CompletionStage<Boolean> mark(List<PointState> page) {
       if (!begun.isDividedLike(entry(shard))) {
-        return CompletableFuture.completedFuture(false); // they may be its own by now
+        return CompletableFuture.completedFuture(false); // the shard may own these points now
       }
       if (page.isEmpty()) {
         return CompletableFuture.completedFuture(true);
@@ -158,7 +158,7 @@ public final class PointMover {
               .map(MovedStates::forgotten)
               .toList();
       if (marks.isEmpty()) {
-        return forget(last); // a step that ended here would bring no progress
+        return forget(last); // ending the step here would make no progress
       }
       return line.merge(shard, 0, marks)
           .thenCompose(

@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 class PeerTransfersTest {
   private static final long BEGUN_AT = 7;
 
-  /** Else the other peers are asked to know earlier metadata, and keep writes from the target. */
+  /**
+   * Otherwise the other peers would await an older catalog index and send no writes to the target.
+   */
   @Test
   void aTransferIsNotKnownBeforeTheCoordinatorsOwnPeerKnowsIt() {
     var catalog = new Catalog(CatalogState.EMPTY);

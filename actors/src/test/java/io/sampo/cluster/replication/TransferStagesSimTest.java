@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A replica moves under reads and writes, and each fault befalls each party in each stage. */
+/** Moves a replica under load, and injects each fault into each peer role at each stage. */
 class TransferStagesSimTest {
   private static final long MILLI = 1_000_000;
   private static final int SEEDS = 3;
@@ -86,7 +86,7 @@ class TransferStagesSimTest {
     }
   }
 
-  /** So many writes and as many reads within that time. */
+  /** Schedules {@code times} writes and as many reads within {@code millis}. */
   private static void work(
       SimulatedCluster cluster, Clients clients, SplittableRandom random, int times, long millis) {
     for (int i = 0; i < times; i++) {
@@ -95,7 +95,9 @@ class TransferStagesSimTest {
     }
   }
 
-  /** Three different peers; the first two of the cluster have the replicas. */
+  /**
+   * Returns a different peer for each role. The first two peers of the cluster hold the replicas.
+   */
   private static SimulatedPeer peer(SimulatedCluster cluster, Party party) {
     var coordinator = cluster.consensus().coordinator();
     var others = cluster.peers().stream().filter(peer -> !peer.equals(coordinator)).toList();

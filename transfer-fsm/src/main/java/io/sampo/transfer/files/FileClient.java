@@ -8,26 +8,31 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The way to the files of replicas on other peers. Any thread; does not block. */
+/** Client for the replica files of other peers. Thread-safe and non-blocking. */
 public interface FileClient {
   /**
-   * Has a replica's files stay as they are now for as long as the transfer goes on; those of an
-   * earlier question are let go.
+   * Freezes the files of a remote replica until the transfer ends, and releases those that an
+   * earlier call froze for it.
    *
-   * @return their manifest
+   * @return the manifest of the frozen files
    */
   CompletionStage<byte[]> freeze(PeerId peer, ReplicaId replica, long transfer, Duration limit);
 
-  /** Lets frozen files go before their transfer is over, or where there is none. */
+  /**
+   * Releases frozen files before their transfer ends, or files that were frozen without a transfer.
+   */
   CompletionStage<Void> release(PeerId peer, ReplicaId replica, long transfer, Duration limit);
 
-  /** How far the replica of that peer has come; empty where it takes over no files. */
+  /**
+   * Returns the progress of the file copy to the replica on {@code peer}, or empty if none is
+   * running.
+   */
   CompletionStage<Optional<FileProgress>> progress(PeerId peer, ReplicaId replica, Duration limit);
 
   /**
-   * Content of frozen files; empty where they are not kept any more.
+   * Reads a chunk of a frozen file. The result is empty if the source has released the files.
    *
-   * @param place for it; after a failure it may still be written to
+   * @param place the destination buffer, which may still be written to after a failure
    */
   CompletionStage<ByteBuffer> read(
       PeerId peer, long transfer, Piece piece, ByteBuffer place, Duration limit);

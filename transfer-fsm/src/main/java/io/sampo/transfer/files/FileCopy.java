@@ -29,13 +29,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes this peer's replica what another one is by its files: those that lack come in pieces, are
- * compared with their checksums, and take the place of the replica's own, with all indexes. Done in
- * steps of some seconds; what has come stays when a step fails, and when this peer restarts. Any
- * thread.
+ * Replaces the files of a local replica with those of a remote one, including all indexes. Missing
+ * files are downloaded in chunks and verified by checksum, in steps of a few seconds. Downloaded
+ * data survives a failed step and a restart. Thread-safe.
  */
 public final class FileCopy {
-  /** Beside the replica's own files. */
+  /** Name of the download directory inside the replica's directory. */
   private static final String INCOMING = "incoming";
 
   private static final Duration LONGEST_STEP = Duration.ofSeconds(10);
@@ -53,10 +52,10 @@ public final class FileCopy {
   private final Map<ReplicaId, Told> told = new ConcurrentHashMap<>();
   private final KeyedQueue<ReplicaId> turns = new KeyedQueue<>();
 
-  /** What is said of a transfer. */
+  /** The progress that is reported for a transfer. */
   private record Told(long transfer, FileProgress progress) {}
 
-  /** How far it has come. */
+  /** The phase of a running copy: downloading or installing. */
   private sealed interface Progress {
     long transfer();
   }
@@ -66,9 +65,9 @@ public final class FileCopy {
   private record Adopting(long transfer, CompletableFuture<Void> adopted) implements Progress {}
 
   /**
-   * Nothing comes yet.
+   * Creates the service.
    *
-   * @param executor may wait for other peers and the disk
+   * @param executor runs tasks that block on other peers and on the disk
    */
   public FileCopy(
       FileClient line,
@@ -84,10 +83,10 @@ public final class FileCopy {
   }
 
   /**
-   * Takes over files of the source for some seconds.
+   * Copies files from {@code source} for a few seconds.
    *
-   * @param transfer a number that is the same in all steps
-   * @return whether that was all, and the replica has them
+   * @param transfer the transfer's id, equal in all steps
+   * @return true once the replica has opened with the copied files
    */
   public CompletionStage<Boolean> from(PeerId source, ReplicaId id, long transfer) {
     return turns.take(
@@ -103,7 +102,7 @@ public final class FileCopy {
                     }));
   }
 
-  /** How far a replica has come; empty where nothing comes. */
+  /** Returns the progress of the copy to a replica, or empty if none is running. */
   public Optional<FileProgress> progress(ReplicaId id) {
     return Optional.ofNullable(told.get(id)).map(Told::progress);
   }
@@ -120,19 +119,19 @@ public final class FileCopy {
         });
   }
 
-  /** Looks whether something came for replicas that need it no more. */
+  /** Deletes the downloads of replicas that were removed or have become active. */
   public void tidy() {
     told.keySet().forEach(this::tidy);
   }
 
-  /** The same for one replica, also for what came before this peer was started. */
+  /** Deletes the download of one replica if it is obsolete, even one from before a restart. */
   public void tidy(ReplicaId id) {
     if (isOver(id)) {
       turns.take(id, () -> CompletableFuture.runAsync(() -> remove(id), executor));
     }
   }
 
-  /** The replica is gone, or has become complete in another way. */
+  /** Returns true if the replica was removed or has become active. */
   private boolean isOver(ReplicaId id) {
     return files.folder(id).isEmpty() || files.isComplete(id);
   }
@@ -161,10 +160,10 @@ public final class FileCopy {
 
     boolean run() {
       if (!files.isFilled(id)) {
-        // Whoever asks has gone on meanwhile, or another has taken its place and done it.
+        // A stale request: the transfer has passed this stage, possibly under a new coordinator.
         throw new RefusedException(
             new Refusal.Precondition(
-                "the replica of shard " + id.shard() + " is not to be replaced any more"));
+                "the replica of shard " + id.shard() + " is not the target of a file copy"));
       }
       var now = progress.get(id);
       if (now == null || now.transfer() != transfer) {
@@ -204,7 +203,10 @@ public final class FileCopy {
       return begun;
     }
 
-    /** A disk that files of one replica have filled would stop the logs of all. */
+    /**
+     * Rejects a download that does not fit, because a full disk would stop the WALs of all
+     * replicas.
+     */
     private void requireSpace(long bytes) {
       long free = Math.max(0, files.freeBytes() - promisedToOthers());
       if (bytes > free) {
@@ -216,7 +218,7 @@ public final class FileCopy {
       }
     }
 
-    /** What is still to come for other replicas; one whose transfer was given up asks anew. */
+    /** Returns the bytes that the running downloads of other replicas still need. */
     private long promisedToOthers() {
       long bytes = 0;
       for (var other : progress.entrySet()) {
@@ -233,7 +235,7 @@ public final class FileCopy {
       FileCopy.this.tell(id, transfer, said -> said.at(shard.hereBytes(), shard.totalBytes()));
     }
 
-    /** Whether all is here. */
+    /** Downloads chunks until the step's deadline, and returns true if the download is complete. */
     private boolean receive(IncomingShard shard) {
       var pieces = shard.pieces();
       var window = new PieceWindow(new RemoteFiles(line, throttle), source, transfer);
@@ -254,7 +256,7 @@ public final class FileCopy {
           progress.remove(id);
           shard.close();
           throw new RefusedException(
-              new Refusal.ShardUnavailable("peer " + source + " has begun anew"));
+              new Refusal.ShardUnavailable("peer " + source + " has released the frozen files"));
         }
         tell(shard);
       }
@@ -277,7 +279,7 @@ public final class FileCopy {
     }
 
     private Adopting adopt(IncomingShard shard) {
-      progress.remove(id); // what cannot be finished begins anew
+      progress.remove(id); // a failed installation restarts the copy
       // Validation reads the whole shard, which may take longer than a step.
       var adopted =
           CompletableFuture.runAsync(shard::finish, executor)

@@ -3,12 +3,12 @@ package io.sampo.transfer.files;
 import java.util.Optional;
 
 /**
- * How far a replica has come that takes over the files of another one.
+ * The progress of a file copy to a replica.
  *
- * @param bytes that are here, also those that were here before
- * @param ofBytes of all files, 0 where nothing is known yet
- * @param failures steps that failed in this transfer
- * @param lastFailure why the last of them did
+ * @param bytes bytes present at the target, including those that it already had
+ * @param ofBytes total size of all files; 0 if unknown
+ * @param failures number of failed steps in this transfer
+ * @param lastFailure the error message of the last failed step
  */
 public record FileProgress(long bytes, long ofBytes, int failures, Optional<String> lastFailure) {
   static final FileProgress NONE = new FileProgress(0, 0, 0, Optional.empty());

@@ -6,31 +6,34 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
-/** The files of this peer's replicas. Any thread. */
+/** Access to the files of the local replicas. Thread-safe. */
 public interface LocalFiles {
-  /** Where a replica is kept; empty where this peer is not to have it. */
+  /** Returns the directory of a replica, or empty if the replica is not assigned to this peer. */
   Optional<Path> folder(ReplicaId replica);
 
-  /** Whether all agree that this peer's replica has everything. */
+  /** Returns true if the catalog lists the local replica as in sync. */
   boolean isComplete(ReplicaId replica);
 
   /**
-   * Whether all agree that the replica is filled from another one, and takes no part in writes yet:
-   * its files may be replaced.
+   * Returns true if the replica is the target of a transfer and receives no writes yet, so its
+   * files may be replaced.
    */
   boolean isFilled(ReplicaId replica);
 
-  /** How much may be added to them. */
+  /** Returns the disk space that is available for replica files. */
   long freeBytes();
 
-  /** Where frozen files are kept: a folder on the same disk, emptied at every start. */
+  /**
+   * Returns the directory for frozen files. It is on the replicas' file system and is emptied at
+   * startup.
+   */
   Path frozen();
 
   /**
-   * Gives a replica the frozen files of another one in the place of its own; completes when it
-   * serves with them.
+   * Replaces the files of a replica with those in {@code frozen}, and completes when the replica
+   * has reopened.
    *
-   * @param wanted asked when the replica is closed: if it says no, nothing is changed
+   * @param wanted checked once the replica is closed; if it returns false, nothing is changed
    */
   CompletionStage<Void> adopt(ReplicaId replica, Path frozen, BooleanSupplier wanted);
 }

@@ -11,14 +11,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /**
- * Pieces of frozen files that were asked for, each on its way into a buffer beside the heap. Of no
- * use after a failure. One thread; blocks.
+ * A sliding window of in-flight chunk requests, each with an off-heap buffer. Blocking, not
+ * thread-safe, and unusable after a failure.
  */
 final class PieceWindow {
-  /** Asked for before the first of them is written, so that disk and link work at a time. */
+  /** Maximum number of in-flight requests. Several keep the disk and the network busy at once. */
   private static final int MOST = 6;
 
-  /** On a slow link; a peer that is gone is noticed earlier. */
+  /**
+   * Timeout of one chunk request, sized for a slow link. The failure detector notices a dead peer
+   * sooner.
+   */
   private static final Duration LONGEST_PIECE = Duration.ofMinutes(1);
 
   private final RemoteFiles remote;
@@ -28,8 +31,8 @@ final class PieceWindow {
   private final Queue<ByteBuffer> free = new ArrayDeque<>();
 
   /**
-   * Grows with each piece that comes: all that is asked over a broken link is sent in vain when it
-   * is back.
+   * Current window size. It starts at 1 and grows with each response, because requests queued on a
+   * broken link waste bandwidth when it recovers.
    */
   private int width = 1;
 
@@ -46,8 +49,8 @@ final class PieceWindow {
   }
 
   /**
-   * Asks for as many of these as there is room for and the rate allows; one at least is on its way
-   * then.
+   * Requests as many chunks as the window and the rate limit allow, and at least one if the window
+   * is empty.
    */
   void fill(Iterator<Piece> pieces) {
     while (pieces.hasNext() && asked.size() < width && (isEmpty() || remote.throttle().isFree())) {
@@ -64,9 +67,9 @@ final class PieceWindow {
   }
 
   /**
-   * Waits for the oldest piece, and lends its content.
+   * Waits for the oldest chunk and passes it to {@code taker}, which must not retain the buffer.
    *
-   * @return false where the source does not keep the files any more
+   * @return false if the source has released the files
    */
   boolean take(BiConsumer<Piece, ByteBuffer> taker) {
     var next = asked.remove();

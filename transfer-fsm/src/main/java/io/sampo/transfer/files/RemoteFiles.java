@@ -12,27 +12,29 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Whole files of other peers' replicas, at the rate of transfers. Any thread. */
+/**
+ * Downloads files from the replicas of other peers, within the transfer rate limit. Thread-safe.
+ */
 public record RemoteFiles(FileClient line, Throttle throttle) {
 
   private static final Duration LONGEST_FREEZE = Duration.ofSeconds(30);
 
   /**
-   * Has a replica's files stay as they are until {@link #release}.
+   * Freezes the files of a remote replica until {@link #release} is called.
    *
-   * @param hold a number of its own, from {@code FrozenReplicas.FIRST_HOLD} on
-   * @return their manifest
+   * @param hold a unique id, at least {@code FrozenReplicas.FIRST_HOLD}
+   * @return the manifest of the frozen files
    */
   public CompletionStage<byte[]> freeze(PeerId peer, ReplicaId replica, long hold) {
     return line.freeze(peer, replica, hold, LONGEST_FREEZE);
   }
 
-  /** Lets them go; a peer that does not hear it does so when nobody has asked for a while. */
+  /** Releases frozen files. If the request is lost, the peer releases them after a timeout. */
   public void release(PeerId peer, ReplicaId replica, long hold) {
     line.release(peer, replica, hold, LONGEST_FREEZE);
   }
 
-  /** Writes one of them to a new file, and compares it with its checksums. Blocks. */
+  /** Downloads one frozen file to {@code to} and verifies its checksums. Blocks. */
   public void fetch(PeerId from, long hold, ShardFile file, Path to) {
     long length = file.extent().lengthBytes();
     if (length == 0) {
@@ -46,7 +48,7 @@ public record RemoteFiles(FileClient line, Throttle throttle) {
         window.fill(pieces);
         if (!window.take((_, content) -> received.append(content))) {
           throw new RefusedException(
-              new Refusal.ShardUnavailable("peer " + from + " has begun anew"));
+              new Refusal.ShardUnavailable("peer " + from + " has released the frozen files"));
         }
       }
     }

@@ -7,26 +7,26 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps what several threads transfer together below a rate. Copies of replicas get it by their
- * age: with equal shares none would be complete before all are.
+ * A rate limiter that all file transfers of a peer share. Older transfers have priority, because
+ * with equal shares all would finish late.
  */
 public final class Throttle {
-  /** What may come at once after a pause. */
+  /** Maximum burst after an idle period, as time at the full rate. */
   private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final long bytesPerSecond;
   private final LongSupplier nanoTime;
 
-  /** Numbers of the transfers that ask for pieces just now; older ones have lower numbers. */
+  /** Ids of the transfers that are downloading. Older transfers have lower ids. */
   private final NavigableSet<Long> asking = new ConcurrentSkipListSet<>();
 
-  /** When all that was taken so far may have been transferred. */
+  /** The time at which the rate limit has covered all bytes reserved so far. */
   private long freeNanos;
 
   /**
-   * Nothing is taken yet.
+   * Creates a rate limiter.
    *
-   * @param bytesPerSecond 0 = no limit
+   * @param bytesPerSecond the limit; 0 disables it
    */
   public Throttle(long bytesPerSecond, LongSupplier nanoTime) {
     this.bytesPerSecond = bytesPerSecond;
@@ -34,12 +34,12 @@ public final class Throttle {
     freeNanos = nanoTime.getAsLong();
   }
 
-  /** Whether more may be transferred without a wait. */
+  /** Returns true if more bytes can be transferred without waiting. */
   synchronized boolean isFree() {
     return freeNanos - nanoTime.getAsLong() <= 0;
   }
 
-  /** Does the work of a transfer, to which younger ones give way meanwhile. */
+  /** Runs {@code work} while {@code transfer} has priority over newer transfers. */
   boolean during(long transfer, BooleanSupplier work) {
     asking.add(transfer);
     try {
@@ -49,12 +49,12 @@ public final class Throttle {
     }
   }
 
-  /** Whether older transfers leave nothing of the rate to this one. */
+  /** Returns true if older transfers are using the whole rate. */
   boolean isTakenAhead(long transfer) {
     return asking.lower(transfer) != null && !isFree();
   }
 
-  /** Waits until so much more may be transferred. */
+  /** Blocks until {@code bytes} may be transferred. */
   void take(long bytes) {
     long waitNanos = reserve(bytes);
     if (waitNanos > 0) {
@@ -66,7 +66,7 @@ public final class Throttle {
     }
   }
 
-  /** How long to wait before so much more is transferred. */
+  /** Reserves {@code bytes}, and returns the nanoseconds to wait before transferring them. */
   synchronized long reserve(long bytes) {
     if (bytesPerSecond == 0) {
       return 0;

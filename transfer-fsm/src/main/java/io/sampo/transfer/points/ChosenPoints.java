@@ -14,21 +14,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Sends those points of this peer's replicas that match a filter to replicas of other shards. Any
- * thread.
+ * Sends the points of a local replica that match a filter to a replica of another shard.
+ * Thread-safe.
  */
 public final class ChosenPoints {
   private final PointFeed feed;
   private final Line line;
 
-  /** The way to the replicas that get the points. */
+  /** Client for the target replicas. */
   @FunctionalInterface
   public interface Line {
-    /** Completes when that replica has taken over what is known of the points. */
+    /**
+     * Merges point states into the replica on {@code peer}, and completes when it has accepted
+     * them.
+     */
     CompletionStage<Void> merge(PeerId peer, ReplicaId replica, List<PointState> points);
   }
 
-  /** A replica that gets them. */
+  /** The replica that receives the points. */
   public record Target(ReplicaId replica, PeerId peer) {}
 
   public ChosenPoints(PointFeed feed, Line line) {
@@ -37,10 +40,10 @@ public final class ChosenPoints {
   }
 
   /**
-   * Sends for some seconds.
+   * Sends points for a few seconds.
    *
-   * @param transfer a number that is the same in all steps
-   * @return whether the target has all that was written before the call
+   * @param transfer the transfer's id, equal in all steps
+   * @return true if the target has every write that preceded the call
    */
   public CompletionStage<Boolean> send(
       ReplicaId source, long transfer, Target target, Filter filter) {
@@ -48,7 +51,10 @@ public final class ChosenPoints {
         source, transfer, Filter.ALL, 1, points -> send(source, target, filter, points));
   }
 
-  /** Those that match, and those that are deleted: the target may have them from before. */
+  /**
+   * Sends the matching points and all tombstones, because the target may hold an older version of a
+   * deleted point.
+   */
   private CompletionStage<Void> send(
       ReplicaId source, Target target, Filter filter, List<PointState> points) {
     var alive = new HashSet<PointId>();

@@ -27,29 +27,30 @@ import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives away what replicas of this peer know of their points: first page after page, then what was
- * written since, by the log. States carry the stamps of all writes, deletions among them, so that
- * it does not matter in which order they are taken, or how often. Any thread.
+ * Streams the point states of a local replica: first all points page by page, then those that the
+ * WAL shows as changed since. States carry the stamps of all writes and deletions, so merging them
+ * is idempotent and order-independent. Thread-safe.
  */
 public final class PointFeed {
   /**
-   * Of usual points less than half a region of a small heap: larger arrays bring collections about.
+   * Points per page. A typical page stays under half a G1 region of a small heap; larger arrays
+   * trigger garbage collections.
    */
   private static final int PAGE = 250;
 
   /**
-   * A page that is divided among shards is larger, up to this factor: each part is a write of its
-   * own.
+   * Maximum factor by which a page grows if it is split among shards, where each part is a separate
+   * write.
    */
   private static final int MOST_PARTS = 4;
 
-  /** Less than a page, since shards get uneven shares. */
+  /** Points per target shard in a split page. Smaller than a page, because the split is uneven. */
   private static final int PART = 180;
 
-  /** So that the disks of others are busy while this peer reads. */
+  /** Maximum number of pages in flight, so that targets write while this peer reads. */
   private static final int PAGES_UNDER_WAY = 4;
 
-  /** Operations of the log that are looked at together. */
+  /** Size of one batch of operations read from the WAL. */
   private static final long PORTION_BYTES = 1L << 20;
 
   private static final Duration LONGEST_STEP = Duration.ofSeconds(10);
@@ -62,19 +63,20 @@ public final class PointFeed {
   private final Map<ReplicaId, Progress> progress = new ConcurrentHashMap<>();
   private final KeyedQueue<ReplicaId> turns = new KeyedQueue<>();
 
-  /** Who gets the states. */
+  /** The consumer of point states. */
   @FunctionalInterface
   public interface Sink {
-    /** Completes when they are taken over. */
+    /** Completes when the target has accepted the states. */
     CompletionStage<Void> take(List<PointState> states);
   }
 
   /**
-   * How far a replica's points have been given.
+   * The position of a stream.
    *
-   * @param logged the entry of its log at which the copy began, or up to which the log was followed
-   * @param after the last point that was taken over, {@code null} = none
-   * @param isCopied whether all have been looked at once
+   * @param logged the WAL position at which the scan began, or up to which the WAL has been
+   *     followed
+   * @param after the last acknowledged point; {@code null} if there is none
+   * @param isCopied whether the scan of all points is complete
    */
   private record Progress(
       long feed, ReplicaHandle source, long logged, @Nullable PointId after, boolean isCopied) {
@@ -87,13 +89,13 @@ public final class PointFeed {
     }
   }
 
-  /** Some that are on their way. */
+  /** A page in flight. */
   private record Page(PointId last, CompletionStage<Void> taken) {}
 
   /**
-   * Nothing is given yet.
+   * Creates the service.
    *
-   * @param reads where data are read
+   * @param reads runs the blocking reads
    */
   public PointFeed(ReplicaRegistry replicas, LongSupplier nanoTime, Executor reads) {
     this.replicas = replicas;
@@ -102,12 +104,12 @@ public final class PointFeed {
   }
 
   /**
-   * Gives points for some seconds.
+   * Streams points for a few seconds.
    *
-   * @param feed a number that is the same in all steps
-   * @param among which points; looks at ids alone
-   * @param takers among how many shards the sink divides them
-   * @return whether all that was written before the call is taken over
+   * @param feed the stream's id, equal in all steps
+   * @param among selects the points; may only test point ids
+   * @param takers number of shards among which the sink splits the points
+   * @return true if the sink has every write that preceded the call
    */
   public CompletionStage<Boolean> give(
       ReplicaId source, long feed, Filter among, int takers, Sink sink) {
@@ -118,13 +120,13 @@ public final class PointFeed {
     return turns.take(source, () -> new Step(source, open(source), among, takers, sink).run(feed));
   }
 
-  /** What that replica holds; refused unless it is complete. */
+  /** Reads from a local replica. Fails unless the replica is open and active. */
   public <A> CompletionStage<A> read(ReplicaId source, ShardRead.Direct<A> request) {
     return CompletableFuture.supplyAsync(
         () -> open(source).data().readHere(request, Deadline.in("Transfer", LONGEST_READ)), reads);
   }
 
-  /** Completes when reads see all that the replica has logged. */
+  /** Completes when the replica has applied its whole WAL, so that reads see it. */
   public CompletionStage<Void> settled(ReplicaId source) {
     return open(source).settled();
   }
@@ -137,7 +139,7 @@ public final class PointFeed {
             () ->
                 new RefusedException(
                     new Refusal.Precondition(
-                        "no complete local replica of shard " + source.shard())));
+                        "no active local replica of shard " + source.shard())));
   }
 
   private final class Step {
@@ -197,7 +199,8 @@ public final class PointFeed {
     }
 
     /**
-     * Completes when so many pages are under way at most. What counts is how far all were taken.
+     * Completes when at most {@code left} pages are in flight. The position advances only over
+     * acknowledged pages, in order.
      */
     private CompletionStage<Void> taken(Progress begun, int left) {
       if (underWay.size() <= left) {
@@ -212,7 +215,7 @@ public final class PointFeed {
               });
     }
 
-    /** Gives what has been written since, as it is now. */
+    /** Sends the current state of the points that the WAL shows as changed since {@code now}. */
     private CompletionStage<Boolean> follow(Progress now) {
       progress.put(id, now);
       if (isLate()) {
@@ -225,7 +228,8 @@ public final class PointFeed {
                   switch (logged) {
                     case Missing.Operations portion -> follow(now, portion);
                     case Missing.GivenUp() -> {
-                      progress.remove(id); // so all of them are looked at once more
+                      // the WAL is truncated, so the next step scans all points again
+                      progress.remove(id);
                       yield CompletableFuture.completedFuture(false);
                     }
                   });

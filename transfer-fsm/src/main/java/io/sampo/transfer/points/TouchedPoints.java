@@ -8,7 +8,7 @@ import io.sampo.storage.model.PointVectors;
 import io.sampo.storage.model.UpdateOperation;
 import java.util.List;
 
-/** Which points an operation may have changed. */
+/** Extracts the ids of the points that an update operation may have changed. */
 final class TouchedPoints {
   private TouchedPoints() {}
 

@@ -70,7 +70,7 @@ class FileCopyTest {
           null,
           null);
 
-  /** Small, so that there are many files. */
+  /** Small segments, so that the shard has many files. */
   private static final EngineSettings SETTINGS =
       new EngineSettings(
           LocalDisk.INSTANCE,
@@ -111,7 +111,7 @@ class FileCopyTest {
     source.close();
   }
 
-  /** As a peer does that begins to live. */
+  /** Creates a new service, as a peer does at startup. */
   private void start() {
     takeOver = new FileCopy(link, replicas, new Throttle(0, () -> 0), () -> 0, Runnable::run);
   }
@@ -156,7 +156,7 @@ class FileCopyTest {
     assertThat(take(5)).isTrue();
     assertThat(takeOver.progress(SHARD))
         .contains(new FileProgress(come.ofBytes(), come.ofBytes(), 1, come.lastFailure()));
-    assertThat(link.sentAgain()).isLessThan(10); // which had come before the break
+    assertThat(link.sentAgain()).isLessThan(10); // downloaded before the link broke
     assertSame();
   }
 
@@ -172,7 +172,7 @@ class FileCopyTest {
     link.breakAfter = 10;
     assertThatThrownBy(() -> take(5)).hasMessageContaining("broken");
     link.frozen = Optional.empty();
-    assertThatThrownBy(() -> take(5)).hasMessageContaining("has begun anew");
+    assertThatThrownBy(() -> take(5)).hasMessageContaining("has released the frozen files");
     upsert(61);
     link.breakAfter = 3;
     assertThatThrownBy(() -> take(5)).hasMessageContaining("broken");
@@ -243,14 +243,14 @@ class FileCopyTest {
     assertThat(LocalDisk.INSTANCE.exists(incoming)).isFalse();
   }
 
-  /** To the source, of which a test can cut it off. */
+  /** A link to the source that a test can break. */
   private final class Link implements FileClient {
     final List<Piece> sent = new ArrayList<>();
     Optional<FrozenFiles> frozen = Optional.empty();
     int breakAfter = Integer.MAX_VALUE;
     private int times;
 
-    /** Pieces that came for nothing. */
+    /** Returns the number of chunks that were sent more than once. */
     long sentAgain() {
       return sent.size() - sent.stream().distinct().count();
     }
@@ -298,7 +298,7 @@ class FileCopyTest {
     }
   }
 
-  /** Of this peer: one, which is closed. */
+  /** The local peer's only replica, which is closed. */
   private final class Replicas implements LocalFiles {
     boolean complete;
     Set<ReplicaId> dead = Set.of();
