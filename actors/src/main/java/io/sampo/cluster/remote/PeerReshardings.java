@@ -128,8 +128,8 @@ public final class PeerReshardings implements ReshardingPort {
   }
 
   @Override
-  public CompletionStage<Void> give(PeerId peer, ReplicaId giver, long resharding) {
-    return untilAll(peer, giver, new TransferRequest.GivePoints(resharding));
+  public CompletionStage<StepResult> migratePoints(PeerId peer, ReplicaId source, long resharding) {
+    return ask(peer, source, new TransferRequest.GivePoints(resharding));
   }
 
   @Override
@@ -163,12 +163,7 @@ public final class PeerReshardings implements ReshardingPort {
 
   @Override
   public CompletionStage<Void> clean(PeerId peer, ReplicaId shard) {
-    return untilAll(peer, shard, new TransferRequest.Clean());
-  }
-
-  private CompletionStage<Void> untilAll(
-      PeerId peer, ReplicaId replica, TransferRequest.Step step) {
-    return peers.askUntilDone(peer, replica, step, "Resharding", LONGEST_STEP);
+    return peers.askUntilDone(peer, shard, new TransferRequest.Clean(), "Resharding", LONGEST_STEP);
   }
 
   private <R> CompletionStage<R> ask(PeerId peer, ReplicaId replica, ShardRequest<R> question) {

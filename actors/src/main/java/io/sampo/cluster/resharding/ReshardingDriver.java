@@ -6,6 +6,7 @@ import io.sampo.cluster.catalog.ReshardingStage;
 import io.sampo.storage.shard.Failures;
 import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -115,11 +116,11 @@ public final class ReshardingDriver {
     if (!why.toString().equals(loggedFailure) || next instanceof AfterFailure.GiveUp) {
       loggedFailure = why.toString();
       LOG.warn(
-          "resharding of {}, {}: {}; {}",
+          "Resharding of collection {} failed in stage {} and will {}: {}",
           entry.name(),
           change.stage().label(),
-          why.toString(),
-          next);
+          next instanceof AfterFailure.GiveUp ? "be aborted" : "retry",
+          Objects.requireNonNullElse(why.getMessage(), why.getClass().getSimpleName()));
     }
     switch (next) {
       case AfterFailure.Again(var pause) -> workAfter(pause);

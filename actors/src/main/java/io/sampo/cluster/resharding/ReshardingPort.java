@@ -5,6 +5,7 @@ import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -25,8 +26,8 @@ public interface ReshardingPort {
   /** Has that peer's replica get from another one what it lacks. */
   CompletionStage<Void> pull(PeerId peer, ReplicaId replica, PeerId from);
 
-  /** Has that peer's replica give to other shards all points that go there. */
-  CompletionStage<Void> give(PeerId peer, ReplicaId giver, long resharding);
+  /** Makes the replica on {@code peer} send points to their new shards for a few seconds. */
+  CompletionStage<StepResult> migratePoints(PeerId peer, ReplicaId source, long resharding);
 
   /**
    * Completes when that replica has indexed the points that it has now, or cannot be waited for.

@@ -10,7 +10,6 @@ import io.sampo.storage.model.RefusedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.actor.ReshardingStreamRecordsActor;
 import io.sampo.transfer.actor.TransferActor;
-import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -122,9 +121,7 @@ final class ReshardingWork {
             entry.name(),
             giver,
             source,
-            () ->
-                port.give(source, entry.replica(giver), division.change().number())
-                    .thenApply(_ -> StepResult.DONE));
+            () -> port.migratePoints(source, entry.replica(giver), division.change().number()));
     spawner.accept(transfer);
     return transfer.result();
   }

@@ -20,6 +20,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.actor.TransferActor;
+import io.sampo.transfer.model.StepResult;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,8 +90,10 @@ class ReshardingWorkTest {
     }
 
     @Override
-    public CompletionStage<Void> give(PeerId peer, ReplicaId giver, long resharding) {
-      return note(peer, "%s gives from %s".formatted(peer, giver.shard()));
+    public CompletionStage<StepResult> migratePoints(
+        PeerId peer, ReplicaId giver, long resharding) {
+      return note(peer, "%s gives from %s".formatted(peer, giver.shard()))
+          .thenApply(_ -> StepResult.DONE);
     }
 
     @Override
