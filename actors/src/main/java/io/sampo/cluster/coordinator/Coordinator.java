@@ -5,8 +5,6 @@ import io.sampo.cluster.catalog.CatalogMachine;
 import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.catalog.Outcome;
 import io.sampo.cluster.journal.JournalAccess;
-import io.sampo.cluster.recovery.Recoveries;
-import io.sampo.cluster.resharding.ReshardingPort;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.port.TransferPort;
 import java.time.Duration;
@@ -33,8 +31,8 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * The one writer of the catalog: a persistent actor whose journal is the consensus log. Decides on
  * the state after all changes before, persists what follows together with the answer, and then
  * answers. Refusals are persisted as well: a coordinator that was replaced without knowing it
- * cannot persist, and so cannot answer either. It spawns a child for every transfer and resharding,
- * and has Dead replicas brought back.
+ * cannot persist, and so cannot answer either. It spawns a child for every transfer, and wakes the
+ * {@link CollectionSupervisor} of every collection that has work.
  */
 public final class Coordinator
     extends EventSourcedBehavior<Coordinator.Command, CatalogChange, CatalogState> {
@@ -59,12 +57,9 @@ public final class Coordinator
     boolean hasPassed(Instant moment, PeerId onClockOf);
   }
 
-  /** Who carries out, asks for, and counts transfers between peers, and who moves points. */
+  /** What the coordinator needs in a cluster to run transfers and to wake supervisors. */
   public record Helpers(
-      TransferPort transfers,
-      Recoveries.Dependencies recoveries,
-      TransferMetrics metrics,
-      ReshardingPort reshardings) {}
+      TransferPort transfers, TransferMetrics metrics, SupervisorRegion supervisors) {}
 
   private enum Tend implements Command {
     /** Sees to it, now and then, that all helpers are at work. */
@@ -83,8 +78,7 @@ public final class Coordinator
   private final TimerScheduler<Command> timers;
   private final Clocks clocks;
   private final Optional<Transfers<Command>> transfers;
-  private final Optional<Reshardings<Command>> reshardings;
-  private final Optional<Recoveries> recoveries;
+  private final Optional<Supervisors> supervisors;
   private final Optional<TransferMetrics> metrics;
   private final LogReaders readers;
   private final long maxCollections;
@@ -123,8 +117,7 @@ public final class Coordinator
     this.timers = timers;
     this.clocks = clocks;
     this.transfers = helpers.map(found -> new Transfers<>(context, found.transfers()));
-    this.reshardings = helpers.map(found -> new Reshardings<>(context, found.reshardings()));
-    this.recoveries = helpers.map(found -> new Recoveries(found.recoveries()));
+    this.supervisors = helpers.map(found -> new Supervisors(context, found.supervisors()));
     this.metrics = helpers.map(Helpers::metrics);
     this.readers = readers;
     this.maxCollections = maxCollections;
@@ -205,8 +198,7 @@ public final class Coordinator
 
   private void follow(CatalogState state) {
     transfers.ifPresent(children -> children.follow(state));
-    reshardings.ifPresent(children -> children.follow(state));
-    recoveries.ifPresent(dead -> dead.look(state));
+    supervisors.ifPresent(entities -> entities.follow(state));
   }
 
   private Effect<CatalogChange, CatalogState> tend(CatalogState state) {

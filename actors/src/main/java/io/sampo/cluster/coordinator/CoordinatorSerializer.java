@@ -6,16 +6,19 @@ import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
-/** Form of messages between actors and the coordinator: JSON, a manifest per message. */
+/** Serializes the messages to and from the coordinator as JSON, with one manifest per type. */
 public final class CoordinatorSerializer extends SerializerWithStringManifest {
   private static final int IDENTIFIER = 7_302;
   private static final String EXECUTE = "x2";
   private static final String ANSWER = "a1";
+  private static final String WAKE = "w1";
 
   private final ActorRefResolver refs;
 
   /** An {@code Execute} as it travels. */
   private record ExecuteForm(CoordinatorForms.RequestForm request, String replyTo) {}
+
+  private record WakeForm(long catalogIndex, String replyTo) {}
 
   /** Called by Pekko. */
   public CoordinatorSerializer(ExtendedActorSystem system) {
@@ -29,17 +32,24 @@ public final class CoordinatorSerializer extends SerializerWithStringManifest {
 
   @Override
   public String manifest(Object message) {
-    return message instanceof Coordinator.Answer ? ANSWER : EXECUTE;
+    return switch (message) {
+      case Coordinator.Answer _ -> ANSWER;
+      case CollectionSupervisor.Command.Wake _ -> WAKE;
+      default -> EXECUTE;
+    };
   }
 
   @Override
   public byte[] toBinary(Object message) {
     return CoordinatorForms.json(
-        message instanceof Coordinator.Command.Execute execute
-            ? new ExecuteForm(
-                CoordinatorForms.RequestForm.of(execute.request()),
-                refs.toSerializationFormat(execute.replyTo()))
-            : message);
+        switch (message) {
+          case Coordinator.Command.Execute(var request, var replyTo) ->
+              new ExecuteForm(
+                  CoordinatorForms.RequestForm.of(request), refs.toSerializationFormat(replyTo));
+          case CollectionSupervisor.Command.Wake(var index, var replyTo) ->
+              new WakeForm(index, refs.toSerializationFormat(replyTo));
+          default -> message;
+        });
   }
 
   @Override
@@ -50,6 +60,11 @@ public final class CoordinatorSerializer extends SerializerWithStringManifest {
         var form = CoordinatorForms.read(bytes, ExecuteForm.class);
         yield new Coordinator.Command.Execute(
             form.request().request(), refs.resolveActorRef(form.replyTo()));
+      }
+      case WAKE -> {
+        var form = CoordinatorForms.read(bytes, WakeForm.class);
+        yield new CollectionSupervisor.Command.Wake(
+            form.catalogIndex(), refs.resolveActorRef(form.replyTo()));
       }
       default -> throw new NotSerializableException("unknown message " + manifest);
     };

@@ -1,9 +1,11 @@
 package io.sampo.cluster.node;
 
 import io.sampo.cluster.balance.BalancerActor;
+import io.sampo.cluster.coordinator.CollectionSupervisor;
 import io.sampo.cluster.coordinator.Coordinator;
 import io.sampo.cluster.coordinator.LogReaders;
 import io.sampo.cluster.coordinator.MetadataGateway;
+import io.sampo.cluster.coordinator.SupervisorRegion;
 import io.sampo.cluster.journal.JournalAccess;
 import io.sampo.cluster.journal.LogClient;
 import io.sampo.cluster.metadata.Metadata;
@@ -12,6 +14,7 @@ import io.sampo.cluster.remote.PeerReplicas;
 import io.sampo.cluster.remote.PeerReshardings;
 import io.sampo.cluster.remote.PeerTransfers;
 import io.sampo.shard.replication.PeerView;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -21,9 +24,10 @@ import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
 /**
- * What runs once in the cluster: the coordinator, and beside it who spreads the replicas.
+ * The actors that the control cluster places on its members: the coordinator and the balancer as
+ * singletons, and the collection supervisors as sharded entities.
  *
- * @param balance has one step of spreading done
+ * @param balance runs one step of the balancer
  */
 record ControlSingletons(
     Metadata metadata,
@@ -35,14 +39,21 @@ record ControlSingletons(
     Supplier<CompletionStage<Void>> balance,
     LogReaders readers,
     LocalNode.Settings settings) {
-  /**
-   * Takes part in hosting them.
-   *
-   * @return the way to the coordinator, wherever it runs
-   */
+  /** Outlasts a failover of the coordinator, so that running workflows continue through it. */
+  private static final Duration SUPERVISOR_IDLE_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Lets this actor system host them, and returns the proxy of the coordinator. */
   ActorRef<Coordinator.Command> start(ActorSystem<Void> system) {
     JournalAccess.of(system).connect(log, metadata, settings.uuids().get());
     var transfers = new PeerTransfers(others, metadata.catalog(), gateway, peers);
+    var supervisors =
+        new SupervisorRegion(
+            system,
+            new CollectionSupervisor.Dependencies(
+                metadata.catalog(),
+                recoveries,
+                new PeerReshardings(others, metadata.catalog(), gateway, peers),
+                SUPERVISOR_IDLE_TIMEOUT));
     var singletons = ClusterSingleton.get(system);
     singletons.init(SingletonActor.of(BalancerActor.create(balance), "balancer"));
     return singletons.init(
@@ -51,10 +62,7 @@ record ControlSingletons(
                 peers::hasPassed,
                 Optional.of(
                     new Coordinator.Helpers(
-                        transfers,
-                        recoveries,
-                        settings.metrics().transfers(),
-                        new PeerReshardings(others, metadata.catalog(), gateway, peers))),
+                        transfers, settings.metrics().transfers(), supervisors)),
                 readers,
                 settings.maxCollections()),
             "coordinator"));

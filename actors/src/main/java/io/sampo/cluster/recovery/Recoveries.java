@@ -1,10 +1,8 @@
 package io.sampo.cluster.recovery;
 
 import io.sampo.cluster.catalog.CatalogCommand.RecoverReplica;
-import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.catalog.CollectionEntry;
 import io.sampo.cluster.catalog.TransferPolicy;
-import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
@@ -12,8 +10,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -23,20 +19,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the Dead replicas of all shards brought back, one after the other, from complete ones. What
- * it remembers of a shard it forgets when all of the shard's replicas are complete. Any thread.
+ * Starts transfers that recover the Dead replicas of one collection from Active ones. Keeps backoff
+ * state for a shard until all of its replicas are complete. Thread-safe.
  */
 public final class Recoveries {
   private static final Logger LOG = LoggerFactory.getLogger(Recoveries.class);
 
   private final Dependencies dependencies;
-  private final Map<ReplicaId, ShardRecovery> shards = new HashMap<>();
+  private final Map<ShardId, ShardRecovery> shards = new HashMap<>();
 
-  /** Collections for which the coordinator is being asked. */
-  private final Set<UUID> asking = new HashSet<>();
-
-  /** Metadata in which all replicas were complete. */
-  private long completeAt = -1;
+  /** Transfer limits apply per collection, so at most one proposal is in flight. */
+  private boolean proposing;
 
   /**
    * What it works with.
@@ -55,54 +48,59 @@ public final class Recoveries {
     this.dependencies = dependencies;
   }
 
-  /** Does what can be done now; to be called several times a second. Does not block. */
-  public synchronized void look(CatalogState state) {
-    if (state.index() == completeAt) {
-      return;
-    }
-    var incomplete = new HashSet<ReplicaId>();
-    for (var entry : state.collections().values()) {
-      for (var shard : entry.shardIds()) {
-        if (!ShardRecovery.incomplete(entry, shard).isEmpty()) {
-          incomplete.add(entry.replica(shard));
-          next(entry, shard);
-        }
+  /** Proposes the next recovery, if one can start. Non-blocking; call several times a second. */
+  public synchronized void look(CollectionEntry entry) {
+    var incomplete = new HashSet<ShardId>();
+    for (var shard : entry.shardIds()) {
+      if (!ShardRecovery.incomplete(entry, shard).isEmpty()) {
+        incomplete.add(shard);
+        next(entry, shard);
       }
     }
     shards.keySet().retainAll(incomplete);
-    completeAt = incomplete.isEmpty() ? state.index() : -1;
   }
 
-  /** Each collection has limits for transfers, so it has one question at a time. */
   private void next(CollectionEntry entry, ShardId shard) {
     var recovery =
         shards.computeIfAbsent(
-            entry.replica(shard),
-            _ -> new ShardRecovery(shard, dependencies.silence(), dependencies.nanoTime()));
+            shard, _ -> new ShardRecovery(shard, dependencies.silence(), dependencies.nanoTime()));
     recovery.follow(entry);
-    if (!asking.contains(entry.uuid())) {
+    if (!proposing) {
       recovery
           .next(entry, dependencies.policy().get())
-          .ifPresent(recover -> ask(recover, recovery));
+          .ifPresent(recover -> ask(entry.name(), recover, recovery));
     }
   }
 
-  private void ask(RecoverReplica recover, ShardRecovery recovery) {
-    asking.add(recover.collection());
+  private void ask(String collection, RecoverReplica recover, ShardRecovery recovery) {
+    proposing = true;
     dependencies
         .propose()
         .apply(recover)
-        .whenComplete((_, failure) -> answered(recover, recovery, failure));
+        .whenComplete((_, failure) -> answered(collection, recover, recovery, failure));
   }
 
   private synchronized void answered(
-      RecoverReplica recover, ShardRecovery recovery, @Nullable Throwable failure) {
-    asking.remove(recover.collection());
+      String collection,
+      RecoverReplica recover,
+      ShardRecovery recovery,
+      @Nullable Throwable failure) {
+    proposing = false;
     if (failure == null) {
       recovery.begun(recover);
-      LOG.info("{} begins", recover);
+      LOG.info(
+          "Recovering shard {} of collection {} on peer {} from peer {}",
+          recover.shard(),
+          collection,
+          recover.to(),
+          recover.from());
     } else {
-      LOG.debug("{}: {}", recover, failure.getMessage());
+      LOG.debug(
+          "Recovery of shard {} of collection {} on peer {} did not start: {}",
+          recover.shard(),
+          collection,
+          recover.to(),
+          failure.getMessage());
     }
   }
 

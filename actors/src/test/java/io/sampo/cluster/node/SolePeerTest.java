@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.balance.BalanceSettings;
 import io.sampo.cluster.collection.change.CollectionDefaults;
+import io.sampo.cluster.coordinator.SupervisorRegion;
 import io.sampo.cluster.membership.ClusterStatus;
 import io.sampo.cluster.snapshot.SnapshotSettings;
 import io.sampo.cluster.telemetry.TestInstruments;
@@ -108,7 +109,7 @@ class SolePeerTest {
                     "pekko.cluster.jmx.enabled",
                     "off"))
             .withFallback(TestPeer.remoting(0))
-            .withFallback(ConfigFactory.load()));
+            .withFallback(SupervisorRegion.configure(ConfigFactory.load())));
   }
 
   /** Only one that coordinates has this done. */

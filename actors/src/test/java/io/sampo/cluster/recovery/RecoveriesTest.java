@@ -65,7 +65,7 @@ class RecoveriesTest {
   private List<RecoverReplica> look() {
     int before = asked.size();
     nanos++;
-    recoveries.look(state);
+    recoveries.look(entry(state));
     return asked.subList(before, asked.size()).stream().map(Asked::recover).toList();
   }
 
@@ -81,7 +81,7 @@ class RecoveriesTest {
 
   @Test
   void aPeerThatIsHeardAfterItsReplicaWasSeenDeadGetsItBack() {
-    recoveries.look(state);
+    recoveries.look(entry(state));
     assertThat(asked).as("it may have been killed a moment ago").isEmpty();
     assertThat(look()).containsExactly(FIRST);
   }

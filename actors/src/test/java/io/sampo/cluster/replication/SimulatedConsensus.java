@@ -272,7 +272,7 @@ final class SimulatedConsensus {
                 }
                 return over;
               });
-      recoveries.look(latest);
+      latest.collections().values().forEach(recoveries::look);
       latest.collections().values().forEach(this::followResharding);
     }
 

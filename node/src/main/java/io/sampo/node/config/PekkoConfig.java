@@ -2,6 +2,7 @@ package io.sampo.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.sampo.cluster.coordinator.SupervisorRegion;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.node.config.ClusterSettings.Tls;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
@@ -68,9 +70,7 @@ public final class PekkoConfig {
       Set.of(
           "daemon-create",
           "pekko-cluster-client",
-          "pekko-data-replication",
           "pekko-pubsub",
-          "pekko-replicated-data",
           "pekko-stream-ref",
           "reliable-delivery",
           "replicated-event-sourcing");
@@ -127,7 +127,7 @@ public final class PekkoConfig {
     own.put("pekko.cluster.gossip-interval", GOSSIP);
     own.put("pekko.cluster.failure-detector.heartbeat-interval", HEARTBEAT);
     own.put("pekko.cluster.scheduler.tick-duration", CLUSTER_TIMERS);
-    return compose(own, BASE);
+    return compose(own, SupervisorRegion.configure(BASE));
   }
 
   private static Map<String, Object> local(NodeSettings settings) {
@@ -152,7 +152,9 @@ public final class PekkoConfig {
     var artery = "pekko.remote.artery.";
     // Drops PoisonPill, Kill and all system messages. Singletons move by the events of the cluster.
     own.put(artery + "untrusted-mode", "on");
-    own.put(artery + "trusted-selection-paths", TRUSTED_PATHS);
+    own.put(
+        artery + "trusted-selection-paths",
+        Stream.concat(TRUSTED_PATHS.stream(), SupervisorRegion.REMOTE_PATHS.stream()).toList());
     own.put(artery + "transport", cluster.tls().isPresent() ? "tls-tcp" : "tcp");
     own.put(artery + "canonical.hostname", host);
     own.put(artery + "canonical.port", port);
