@@ -22,7 +22,7 @@ class EncodingsTest {
   private static final byte[] TEXT = "sampo ".repeat(1000).getBytes(StandardCharsets.UTF_8);
   private static final byte[] ZEROS = new byte[10 << 20];
 
-  /** Nothing at hand writes Brotli, so these were written elsewhere. */
+  /** Precomputed Brotli data, because no Brotli encoder is on the class path. */
   private static final String BROTLI_TEXT = "G28X+I1Utb8GCWubU29wcVscgOQBYAs=";
 
   private static final String BROTLI_ZEROS = "y///P/gnAOKxQCD3/i///z/wTwDEYRGA7v0H";

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster that says what it is told to and notes what it is asked. */
+/** A fake cluster API that returns preset responses and records its calls. */
 public final class FakeCluster implements ClusterApi {
   public final SortedMap<String, String> metadata = new TreeMap<>();
   public Optional<ClusterStatus> status = Optional.empty();

@@ -34,13 +34,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Who is let in where, over all routes. */
+/** Tests authentication and authorization on every route. */
 class RestAccessTest {
-  /** What no key is needed for. */
+  /** Routes that need no API key. */
   private static final Set<String> OPEN =
       Set.of("GET /", "GET /healthz", "GET /livez", "GET /readyz");
 
-  /** What is asked with POST and changes nothing; all else that is not GET does. */
+  /** Read-only POST routes. Every other non-GET route modifies data. */
   private static final Pattern QUESTIONS =
       Pattern.compile(
           "POST /collections/\\{collection_name}/(facet|points"
@@ -184,7 +184,7 @@ class RestAccessTest {
     return CLIENT.send(request.build(), BodyHandlers.ofString());
   }
 
-  /** The variables of a template stand for themselves. */
+  /** Builds a request for a route, using each template variable's name as its value. */
   private static HttpRequest.Builder request(String route) {
     var parts = route.split(" ");
     return HttpRequest.newBuilder(
@@ -197,7 +197,9 @@ class RestAccessTest {
     return TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES);
   }
 
-  /** Whoever comes so far has been let in. */
+  /**
+   * Returns a stub whose methods all throw. A request that reaches it has passed the access check.
+   */
   private static <T> T nothing(Class<T> type) {
     return type.cast(
         Proxy.newProxyInstance(

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the server does with bytes, whatever is behind it. */
+/** Tests the HTTP layer of the REST server, independently of the APIs behind it. */
 class RestServerTest {
   private static final int MAX_BODY_BYTES = 64 << 10;
   private static final int MAX_REQUESTS = 2;
@@ -62,11 +62,11 @@ class RestServerTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-  /** What the points answer to an update. */
+  /** The fake points API's handler for updates. */
   private static final AtomicReference<Function<UpdateRequest, CompletionStage<UpdateResult>>>
       ON_UPDATE = new AtomicReference<>();
 
-  /** Whether all servers listen. */
+  /** Whether all servers are reported as listening. */
   private static final AtomicBoolean SERVING = new AtomicBoolean();
 
   private static final ResponseRecorder RESPONSES = new ResponseRecorder(InstantSource.system());
@@ -523,7 +523,7 @@ class RestServerTest {
             });
   }
 
-  /** A point in each part, and none in the last. */
+  /** Returns a paged result with one point per page and an empty last page. */
   private static ResultPage<ScrollPage> page(long id, long last) {
     var point = new PointRecord(PointId.num(id), null, null, null, null);
     return id == last

@@ -29,12 +29,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Connections on which little or nothing comes, and requests that take their time. */
+/** Tests idle and slow connections, and long-running requests. */
 class SlowClientsTest {
   private static final int MAX_BODY_BYTES = 1 << 20;
   private static final int PATIENCE_MS = 20_000;
 
-  /** Shorter than an answer takes below. */
+  /** The idle timeout, shorter than the slow responses in these tests. */
   private static final Duration SILENCE = Duration.ofMillis(200);
 
   private static final String CHUNKED =
@@ -46,7 +46,7 @@ class SlowClientsTest {
 
   private final MemoryBudget memory = new MemoryBudget(32 << 20, Duration.ZERO);
 
-  /** Answers updates. */
+  /** The result that the fake API returns for updates. */
   private CompletableFuture<UpdateResult> answer = new CompletableFuture<>();
 
   @BeforeEach
@@ -94,7 +94,7 @@ class SlowClientsTest {
         .getPort();
   }
 
-  /** Memory is set aside for what has come, not for what may come. */
+  /** Memory is reserved for the bytes received, not for the maximum body size. */
   @Test
   void manyBodiesWithoutALengthFitAtATime() throws IOException {
     int port = start(Duration.ofMinutes(1));
@@ -180,7 +180,8 @@ class SlowClientsTest {
     var client = connect(port);
     var idle = connect(port);
     write(client, CHUNKED + "d\r\n{\"points\":[]}\r\n0\r\n\r\n");
-    // Both have been silent for as long when the idle one is cut; give the other three times that.
+    // Each idle connection that is closed marks one idle timeout. The busy connection must survive
+    // three.
     for (int i = 0; i < 3; i++) {
       assertThat(idle.getInputStream().read()).isEqualTo(-1);
       idle = connect(port);

@@ -54,8 +54,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A peer of three, with a collection of two shards: one replica here and one elsewhere of the
- * first, which is being transferred to a third; of the second one a dead one elsewhere only.
+ * Telemetry of one peer in a three-peer cluster, with a two-shard collection. The first shard has a
+ * local and a remote replica and is being transferred to the third peer. The second has only a Dead
+ * remote replica.
  */
 public final class TelemetryFixture {
   public static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
@@ -65,7 +66,7 @@ public final class TelemetryFixture {
 
   private TelemetryFixture() {}
 
-  /** All that this peer tells. */
+  /** Returns the peer's full telemetry. */
   public static View view() {
     return telemetry(cluster(), recorder(), recorder())
         .view(true, null)
@@ -73,7 +74,7 @@ public final class TelemetryFixture {
         .join();
   }
 
-  /** The same behind what a server asks. */
+  /** Returns the peer's telemetry as the service that the server calls. */
   public static NodeTelemetry telemetry(
       ClusterApi cluster, ResponseRecorder rest, ResponseRecorder grpc) {
     return new NodeTelemetry(
@@ -125,7 +126,7 @@ public final class TelemetryFixture {
             (_, _) -> "sampo_own 1\n"));
   }
 
-  /** Answers of half a second and one that was refused. */
+  /** Returns a recorder with sample responses, including a 500 ms upsert and a rejected one. */
   public static ResponseRecorder recorder() {
     var recorder = new ResponseRecorder(InstantSource.fixed(NOW));
     var upsert = "PUT /collections/{collection_name}/points";

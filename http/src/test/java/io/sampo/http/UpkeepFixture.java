@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Quotas and issues of a node without data. */
+/** Quota and issue services for a node without data. */
 final class UpkeepFixture {
   private UpkeepFixture() {}
 

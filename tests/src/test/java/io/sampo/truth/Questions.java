@@ -9,7 +9,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** The questions of a data set: with its known answers, or with what brute force finds. */
+/**
+ * Builds the queries of a data set, with its stored ground truth or else with brute-force results.
+ */
 public final class Questions {
   private static final String OWN_LEXNAME = "own_lexname";
 
@@ -17,7 +19,7 @@ public final class Questions {
   private final int perGroup;
 
   /**
-   * @param perGroup how many questions of each kind are asked at most
+   * @param perGroup maximum number of queries per group
    */
   public Questions(DataSet data, int perGroup) {
     this.data = data;
@@ -61,7 +63,7 @@ public final class Questions {
     return lexname(nearest.get(query).get(0).intValue());
   }
 
-  /** Points of the same kind as this one. */
+  /** Returns a filter for points with the same {@code lexname} as this point. */
   private ObjectNode lexname(int point) {
     var filter = DataSet.JSON.createObjectNode();
     var condition = filter.putArray("must").addObject().put("key", "lexname");

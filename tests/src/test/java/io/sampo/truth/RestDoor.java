@@ -15,7 +15,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** REST, spoken plainly; each thread has a connection of its own. */
+/** The REST implementation, on raw HTTP with one connection per thread. */
 public final class RestDoor implements Door {
   private final URI url;
   private final Queue<WireHttp> connections = new ConcurrentLinkedQueue<>();

@@ -25,15 +25,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Graphs over a part of the real data, against brute force: how much of what is nearest they find
- * at the default settings, for every metric and every kind of filter.
+ * Measures HNSW recall against brute force on a subset of real data, at default settings, for every
+ * metric and filter type.
  */
 class SubsetRecallTest {
   private static final Path DATA = Path.of("src/test/resources/wordnet").toAbsolutePath();
   private static final int LIMIT = 10;
   private static final double LEAST = 0.98;
 
-  /** Of sixteen places a code is rounded to, and of six decimals the known scores are. */
+  /** Score tolerance for rounding errors; the ground truth has six decimals. */
   private static final double ROUNDING = 1e-5;
 
   @TempDir Path folder;
@@ -71,7 +71,7 @@ class SubsetRecallTest {
         row -> question.filter().map(one -> Filters.matches(one, data.payload(row))).orElse(true);
     double last = question.scores()[wanted - 1];
     var right = new int[1];
-    // A filter leaves the fewer, the more widely one has to search.
+    // The more selective the filter, the wider the search must be.
     int ef = question.filter().isEmpty() ? 100 : data.size();
     Objects.requireNonNull(graphs.get(question.metric()))
         .search(

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A part of the real data, small enough to lie here, against brute force: over both protocols, and
- * again after a kill -9. {@code ./dev truth} does it with all of the data.
+ * Compares exact search with brute force on a small checked-in subset of real data, over both
+ * protocols and again after kill -9. {@code ./dev truth} does the same with the full data set.
  */
 class SubsetTruthTest {
   private static final Path DATA = Path.of("src/test/resources/wordnet").toAbsolutePath();

@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code ./dev truth --data DIR [--queries N] [--folder DIR]}: loads a data set into a server of
- * its own, over gRPC and again over REST, and compares every answer with the known truth: fresh,
- * after a kill -9, and after a restart. Exit code 1 if anything differs.
+ * {@code ./dev truth --data DIR [--queries N] [--folder DIR]}: loads a data set into a dedicated
+ * server, over gRPC and again over REST, and compares every result with the ground truth: after
+ * loading, after kill -9 and after a restart. Exits with 1 on any difference.
  */
 public final class TruthProgram {
   private static final int BATCH = 200;

@@ -1,6 +1,6 @@
 /**
- * Real data against known answers: loads a data set through official clients and compares exact
- * search with what brute force finds. Knows the wire, and must not know how the server works.
+ * Ground-truth tests on real data: loads a data set through the client APIs and compares exact
+ * search with brute force. Knows the network APIs, and must not know the server's internals.
  */
 @NullMarked
 package io.sampo.truth;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What users give of a configuration comes back as they gave it. */
+/** Tests that a collection's configuration is returned as the user submitted it. */
 class CollectionRoundTripTest {
   private static final ObjectMapper JSON = new ObjectMapper();
 

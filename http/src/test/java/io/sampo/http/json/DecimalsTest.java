@@ -32,7 +32,10 @@ class DecimalsTest {
     }
   }
 
-  /** Just at, just above and just below the middle of two floats, where estimates go wrong. */
+  /**
+   * Tests values at, just above and just below the midpoint of two floats, where approximations
+   * fail.
+   */
   @Test
   void midpointsBetweenFloatsAreRoundedToEven() {
     var random = new Random(SEED);
@@ -94,7 +97,10 @@ class DecimalsTest {
     checkInList(text, bytes);
   }
 
-  /** The reader has a pass of its own for floats in a list, and leaves the odd ones to others. */
+  /**
+   * Checks the reader's fast path for floats in arrays, which falls back to the general parser for
+   * unusual ones.
+   */
   private static void checkInList(String text, byte[] list) {
     if (isJson(text)) {
       var in = JsonReader.of(list);
@@ -106,7 +112,7 @@ class DecimalsTest {
     }
   }
 
-  /** Without zeros in front, and no more than a double holds. */
+  /** Returns whether the number has no leading zeros and is finite as a double. */
   private static boolean isJson(String text) {
     return !text.matches("-?0[0-9].*") && Double.isFinite(Double.parseDouble(text));
   }

@@ -119,7 +119,7 @@ class JsonReaderTest {
     assertThatThrownBy(() -> reader("[1,{\"a\":tru}]").skip()).isInstanceOf(FormatException.class);
   }
 
-  /** Damaged texts are JSON to us exactly where they are JSON to Jackson. */
+  /** The reader must accept a corrupted text exactly when Jackson does. */
   @Test
   void agreesWithJacksonOnDamagedTexts() {
     var random = new Random(SEED);
@@ -147,7 +147,7 @@ class JsonReaderTest {
     return damaged.toString();
   }
 
-  /** An integer to Jackson, a float to the reference. */
+  /** Replaces {@code -0}, which Jackson reads as an integer and Qdrant as a float. */
   private static String withoutMinusZero(String text) {
     return text.replaceAll("-0(?![.\\deE])", "-1");
   }

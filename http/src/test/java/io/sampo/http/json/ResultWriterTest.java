@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The text of a result does not depend on where its pages end. */
+/** Tests that a result's JSON does not depend on its page boundaries. */
 class ResultWriterTest {
   private static ScoredPoint hit(long id) {
     return ScoredPoint.unscored(PointId.num(id));

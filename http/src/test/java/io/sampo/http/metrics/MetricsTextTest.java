@@ -50,7 +50,7 @@ class MetricsTextTest {
             "memory_resident_bytes 2",
             "process_threads 40",
             "process_minor_page_faults_total 7")
-        .noneMatch(line -> line.contains("system_max_mmaps")); // not known here
+        .noneMatch(line -> line.contains("system_max_mmaps")); // not available in this fixture
   }
 
   @Test
@@ -66,7 +66,7 @@ class MetricsTextTest {
             "rest_responses_duration_seconds_count" + UPSERT + "} 1",
             "grpc_responses_total{endpoint=\"/qdrant.Points/Upsert\",status=\"0\"} 1")
         .noneMatch(line -> line.contains("GET"))
-        // how long refusals take is nobody's business
+        // no latency is reported for rejected requests
         .noneMatch(line -> line.contains("duration") && line.contains("status=\"400\""));
   }
 

@@ -37,7 +37,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** The shapes that the reference was seen to answer with. */
+/** Tests the cluster routes against response formats observed from Qdrant. */
 class ClusterRoutesTest {
   private static final Instant NOW = Instant.parse("2026-11-22T01:45:11.533614039Z");
   private static final PeerId ONE = new PeerId(2155564854043412L);
@@ -308,7 +308,9 @@ class ClusterRoutesTest {
     return call(method, target, "application/json", json);
   }
 
-  /** The result alone, or status and text of a plain answer. */
+  /**
+   * Calls a route and returns its {@code result}, or the status and text of a plain-text response.
+   */
   private String call(String method, String target, String contentType, String body) {
     var parsed = Target.parse(target);
     var match = router.find(method, parsed.segments()).orElseThrow();

@@ -295,7 +295,7 @@ class ShardRoutesTest {
         .hasMessageContaining("missing field `shard_key`");
   }
 
-  /** The result alone. */
+  /** Calls a route and returns its {@code result}. */
   private String call(String request, String body) {
     var words = request.split(" ", 2);
     var parsed = Target.parse("/collections/c" + words[1]);

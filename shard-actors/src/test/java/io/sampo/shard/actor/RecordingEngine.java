@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
-/** An engine that only knows ids, and whose disk a test can break. */
+/** A fake shard engine that stores only point ids and can inject disk failures. */
 final class RecordingEngine implements ShardEngine {
   final ConcurrentSkipListSet<PointId> ids = new ConcurrentSkipListSet<>();
   volatile long applied;
@@ -39,7 +39,7 @@ final class RecordingEngine implements ShardEngine {
   volatile @Nullable Error error;
   volatile boolean closed;
 
-  /** What a second engine on the same folder finds. */
+  /** Returns the engine that reopening the same directory would give. */
   RecordingEngine reopen() {
     var next = new RecordingEngine();
     next.ids.addAll(ids);
@@ -132,7 +132,7 @@ final class RecordingEngine implements ShardEngine {
     closed = true;
   }
 
-  /** Answers only what resolving an update asks. */
+  /** A view that supports only the reads needed to resolve an update. */
   private record View(List<PointId> all) implements LocalView {
     @Override
     public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
@@ -148,7 +148,7 @@ final class RecordingEngine implements ShardEngine {
     }
   }
 
-  /** Ids in order, for assertions. */
+  /** Returns the sorted numeric ids, for assertions. */
   List<Long> numbers() {
     var sorted = new TreeMap<Long, Boolean>();
     ids.forEach(id -> sorted.put(((PointId.Num) id).value(), true));

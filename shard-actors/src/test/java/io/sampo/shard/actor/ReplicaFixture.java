@@ -29,12 +29,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** A replica without its actor, whose worker works when the test says so. */
+/** A replica without its actor. Its worker runs only when the test requests it. */
 final class ReplicaFixture {
   static final ReplicaId ID = new ReplicaId(new UUID(7, 7), new ShardId(0));
   static final PeerId SELF = new PeerId(1);
 
-  /** As it is when it serves, with no operation but that. */
+  /** An Active replica whose only operation is that state change. */
   static final Replica ACTIVE = Replica.NEW.after(1, ReplicaState.ACTIVE);
 
   final RecordingEngine engine = new RecordingEngine();
@@ -54,7 +54,7 @@ final class ReplicaFixture {
               SystemScheduler.INSTANCE,
               new WriteBacklog(MemoryBudget.unlimited(), SystemScheduler.INSTANCE)));
 
-  /** The worker does all that it was given. */
+  /** Runs all queued worker tasks. */
   void work() {
     while (!work.isEmpty()) {
       work.removeFirst().run();
@@ -65,7 +65,7 @@ final class ReplicaFixture {
     return PendingUpdate.of(draft, false, () -> true);
   }
 
-  /** One that says of itself how large it is. */
+  /** Returns an update that reports the given size. */
   static PendingUpdate large(long bytes) {
     return new PendingUpdate(
         upsert(1),
@@ -89,7 +89,7 @@ final class ReplicaFixture {
     return new UpdateOperation.Upsert(List.of(new Point(PointId.num(id), Map.of(), Payload.EMPTY)));
   }
 
-  /** Of a collection without vectors. */
+  /** Returns the configuration of a collection without vectors. */
   static CollectionConfig config() {
     return new CollectionConfig(
         new CollectionParams(VectorsConfig.NONE, Map.of(), 1, null, 1, 1, null, null, true, null),
@@ -101,7 +101,7 @@ final class ReplicaFixture {
         null);
   }
 
-  /** Keeps nothing. */
+  /** An operation history that retains nothing. */
   static final class NoHistory implements OperationHistory {
     @Override
     public long firstKept(String persistenceId) {

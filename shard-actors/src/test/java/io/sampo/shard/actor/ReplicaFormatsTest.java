@@ -36,7 +36,7 @@ class ReplicaFormatsTest {
     assertThat(ReplicaBytes.read(ReplicaBytes.write(replica))).isEqualTo(replica);
   }
 
-  /** As builds before clocks could have gaps wrote them. */
+  /** Uses the format of builds whose version vectors could not have gaps. */
   @Test
   void olderBytesAreAReplicaWithoutHistory() {
     var bytes =

@@ -67,7 +67,7 @@ class ReplicaHostTest {
   private static final ShardRead.Matching ALL_IDS = new ShardRead.Matching(Filter.ALL);
   private static final ReplicaId ID = new ReplicaId(new UUID(7, 7), new ShardId(0));
 
-  /** A replica that has taken ten operations. */
+  /** A replica that has applied ten operations. */
   private static final Replica OTHER =
       Replica.NEW.after(
           10,
@@ -452,7 +452,8 @@ class ReplicaHostTest {
   void aReplicaWhoseLogWasTruncatedGoesOnAfterAFailedWrite() {
     truncates = true;
     want(true);
-    for (long id : List.of(1L, 3L)) { // with nothing left of the log, and then with a rest
+    // first with a fully truncated WAL, then with entries remaining
+    for (long id : List.of(1L, 3L)) {
       long operation = await(submit(upsert(id)).here().applied().toCompletableFuture());
       eventually(() -> truncations.contains(operation));
       PersistenceTestKit.create(kit.system()).failNextPersisted();
@@ -469,7 +470,7 @@ class ReplicaHostTest {
     want(true);
     var replica = registry.find(ID).orElseThrow();
     PersistenceTestKit.create(kit.system()).failNextNPersisted(2);
-    for (int updates : List.of(1, 500)) { // the many gather while the actor begins anew
+    for (int updates : List.of(1, 500)) { // the 500 updates queue up while the actor restarts
       var logged =
           LongStream.range(0, updates)
               .mapToObj(id -> submit(upsert(id)).here().logged().toCompletableFuture())

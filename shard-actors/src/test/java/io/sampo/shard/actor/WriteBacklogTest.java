@@ -12,7 +12,7 @@ class WriteBacklogTest {
   private static final UUID SLOW = new UUID(0, 1);
   private static final UUID OTHER = new UUID(0, 2);
 
-  /** A quarter is for the backlog, and half of that for one collection. */
+  /** A quarter of this budget is for the write backlog, and one collection may use half of that. */
   private final MemoryBudget budget = new MemoryBudget(8_000, Duration.ZERO);
 
   private final WriteBacklog backlog = new WriteBacklog(budget, SystemScheduler.INSTANCE);

@@ -178,7 +178,7 @@ class ReplicaSetRulesTest {
     return new WriteOutcome.Failed(peer, BROKEN);
   }
 
-  /** Of peers 1, 2, … in these states, as peer 1 sees them. */
+  /** Returns a replica set of peers 1, 2, … in the given states, as seen by peer 1. */
   private static ReplicaSet set(int writeFactor, ReplicaState... states) {
     var byPeer = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
     for (int i = 0; i < states.length; i++) {

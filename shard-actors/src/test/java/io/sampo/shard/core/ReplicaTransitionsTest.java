@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ReplicaTransitionsTest {
   /**
-   * States that only some others may become; every state may become those that a transfer gives.
+   * Lists the states that have restricted predecessors. The states that a transfer sets can follow
+   * any state.
    */
   @ParameterizedTest
   @CsvSource({

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SchedulerTest {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** Time passes when the test says so. */
+  /** A scheduler whose tasks run only when the test triggers them. */
   private static final class Manual implements Scheduler {
     final ArrayDeque<Runnable> due = new ArrayDeque<>();
 

@@ -36,7 +36,7 @@ class CaughtUpRuleTest {
         .isEqualTo(Verdict.ASK_AGAIN);
   }
 
-  /** It was away while its shard went to other peers, and remembers only those that had it. */
+  /** The peer was down while its shard moved, and knows only the previous replica holders. */
   @Test
   void whoMayNotKnowWhereTheReplicasAreWaitsUntilItDoes() {
     var almost = LONGEST_SILENCE.minusNanos(1);
@@ -116,7 +116,7 @@ class CaughtUpRuleTest {
         .isEqualTo(Verdict.SERVE);
   }
 
-  /** Seen with a disk that was full: the log was followed again only after seconds. */
+  /** With a full disk, a peer can take seconds to resume following the Raft log. */
   @Test
   void whoHearsAMajorityAndNotWhatItAgreedOnWaitsLongerForASilentReplica() {
     var almost = LONGEST_WAIT.minusNanos(1);

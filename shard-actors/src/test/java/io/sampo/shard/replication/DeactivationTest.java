@@ -24,7 +24,7 @@ class DeactivationTest {
   private final List<PeerId> claims = new ArrayList<>();
   private long nanos;
 
-  /** Nobody agrees. */
+  /** The subject under test; every commit that it requests times out. */
   private final Deactivation deactivation =
       new Deactivation(
           sets,

@@ -14,7 +14,9 @@ class DigestScheduleTest {
   private final DigestSchedule schedule = new DigestSchedule(0);
   private VersionVector has = VersionVector.NONE;
 
-  /** Looks every five seconds, and tells the seconds at which replicas are compared. */
+  /**
+   * Polls the schedule every five seconds and returns the seconds at which replicas are compared.
+   */
   private List<Integer> comparisons(int writingSeconds, int allSeconds, boolean areEqual) {
     var compared = new ArrayList<Integer>();
     for (int second = 0; second <= allSeconds; second += 5) {

@@ -14,7 +14,7 @@ class DiscrepancyTest {
   private static final PointId ONE = PointId.num(1);
   private static final PointId TWO = PointId.num(2);
 
-  /** Of a replica whose two points have these values. */
+  /** Returns the digest of a replica whose two points have these values. */
   private static Digest digest(float one, float two) {
     var builder = new DigestBuilder();
     builder.add(ONE, Payload.EMPTY, Map.of("", new VectorValue.Dense(new float[] {one})));

@@ -56,7 +56,7 @@ class ReplicaSetsTest {
     }
   }
 
-  /** A set that is made while a replica fails must not stay. */
+  /** A replica set computed concurrently with a replica's failure must not stay cached. */
   @Test
   void aReplicaThatFailsWhileItsSetIsReadStaysUnused() throws InterruptedException {
     var reads = new AtomicLong();
@@ -72,11 +72,11 @@ class ReplicaSetsTest {
                 });
     try {
       for (long index = 2; index < ROUNDS; index++) {
-        // Another state than the one it failed in: it is used again, and its set is made anew.
+        // A state change re-enables the failed replica and rebuilds its set.
         var other = index % 2 == 0 ? ReplicaState.ACTIVE_READ : ReplicaState.ACTIVE;
         agreed.agree(ReplicaState.ACTIVE, other, ReplicaState.ACTIVE);
         assertThat(sets.disable(SHARD, OTHER)).isTrue();
-        long begun = reads.get() + 2; // what was read meanwhile is over then
+        long begun = reads.get() + 2; // concurrent reads have finished by then
         while (reads.get() < begun) {
           Thread.onSpinWait();
         }

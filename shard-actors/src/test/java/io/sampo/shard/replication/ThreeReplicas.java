@@ -19,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** A shard with a replica on each of the peers 1 to 3, and what is agreed on about them. */
+/** A test fixture: a shard with replicas on peers 1 to 3, and their committed states. */
 final class ThreeReplicas implements AgreedReplicas {
   static final ReplicaId SHARD = new ReplicaId(new UUID(0, 1), new ShardId(0));
   static final PeerId SELF = new PeerId(1);
@@ -42,7 +42,7 @@ final class ThreeReplicas implements AgreedReplicas {
     return new AgreedShard(replicas, PARAMS, Map.of(), false, Set.of(), Set.of());
   }
 
-  /** All agree on these states. */
+  /** Commits the given replica states. */
   void agree(ReplicaState... states) {
     last = new Agreement(last.index() + 1, shard(states));
     listeners.forEach(Runnable::run);

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Filters and payloads of tests as clients write them; only well-formed ones. */
+/** Parses test filters and payloads from client-style JSON. Handles only well-formed input. */
 final class FilterJson {
   private FilterJson() {}
 
@@ -225,7 +225,7 @@ final class FilterJson {
     return ((Number) present(json)).longValue();
   }
 
-  @SuppressWarnings("unchecked") // A list of one type in a test that says so.
+  @SuppressWarnings("unchecked") // The test supplies a list of one element type.
   private static <T> Set<T> set(Object json) {
     return new LinkedHashSet<>((List<T>) json);
   }
@@ -234,7 +234,7 @@ final class FilterJson {
     return (List<?>) present(json);
   }
 
-  @SuppressWarnings("unchecked") // Objects of JSON have strings as keys.
+  @SuppressWarnings("unchecked") // JSON objects have string keys.
   static Map<String, @Nullable Object> map(@Nullable Object json) {
     return (Map<String, @Nullable Object>) present(json);
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** The rules of filters, one by one, without an index. */
+/** Tests each filter rule without payload indexes. */
 final class FilterPlanTest {
   private static final TestRows COLORS =
       TestRows.of(

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What indexes change in the answers, and what they must not. */
+/** Tests where payload indexes change filter results and where they must not. */
 final class IndexedFilterTest {
 
   @Test

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Indexes that keep the elements of an array apart. */
+/** Tests payload indexes that distinguish array elements, for nested filters. */
 final class NestedIndexTest {
   private static final String[] ROWS = {
     "{'o':[{'k':'a','n':1},{'k':'b','n':2}]}",

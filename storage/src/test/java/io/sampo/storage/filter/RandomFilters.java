@@ -6,8 +6,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Random payloads and filters over a few values, so that they meet. Only such payloads for which an
- * index and a scan must agree: no other types beside the excepted ones, no nulls in arrays.
+ * Generates random payloads and filters over a small value domain, so that filters match often.
+ * Generates only payloads on which an index and a scan must agree: no mixed types under {@code
+ * except}, and no nulls in arrays.
  */
 final class RandomFilters {
   private RandomFilters() {}
@@ -26,7 +27,7 @@ final class RandomFilters {
         .collect(Collectors.joining(",", "{", "}"));
   }
 
-  /** A missing value, a null, one or several. */
+  /** Returns a JSON field that is absent, null, a single value or an array. */
   private static String member(Random random, String name, Supplier<String> value) {
     return switch (random.nextInt(8)) {
       case 0 -> "";

@@ -19,7 +19,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A segment in lists; all rows have the vectors {@code ""} and {@code "v"}. */
+/** An in-memory segment for filter tests. Every row has the vectors {@code ""} and {@code "v"}. */
 final class TestRows implements SegmentRows {
   static final Deadline NO_TIMEOUT = Deadline.in("test", Duration.ofDays(1));
 
@@ -27,10 +27,13 @@ final class TestRows implements SegmentRows {
   private final List<Payload> payloads = new ArrayList<>();
   private FieldIndexes indexes = FieldIndexes.empty();
 
-  /** How many payloads were fetched. */
+  /** Number of payload fetches so far. */
   int fetches;
 
-  /** Points with the ids 1, 2, 3 … and payloads in which {@code '} stands for a quote. */
+  /**
+   * Creates points with ids 1, 2, 3, … from JSON payloads in which {@code '} stands for a double
+   * quote.
+   */
   static TestRows of(String... payloads) {
     var rows = new TestRows();
     for (var payload : payloads) {
@@ -56,7 +59,7 @@ final class TestRows implements SegmentRows {
         field, FieldSchema.of(FieldSchema.FieldType.valueOf(type.toUpperCase(Locale.ROOT))));
   }
 
-  /** Indexes as they come back from a file. */
+  /** Returns these rows with their indexes serialized and read back. */
   TestRows reopened() throws IOException {
     var file = new ByteArrayOutputStream();
     indexes.write(new DataOutputStream(file));
@@ -68,7 +71,7 @@ final class TestRows implements SegmentRows {
     return this;
   }
 
-  /** The same rows with the same indexes, none of which is loaded. */
+  /** Returns the same rows with the same indexes declared but not loaded. */
   TestRows unloaded() {
     var copy = new TestRows();
     copy.ids.addAll(ids);
@@ -78,7 +81,9 @@ final class TestRows implements SegmentRows {
     return copy;
   }
 
-  /** Ids of matching rows, by the plan with all its shortcuts; the plan is checked on the way. */
+  /**
+   * Returns the ids of matching rows using the optimized plan, and checks the plan's consistency.
+   */
   Set<PointId> matching(String filter) {
     var plan = FilterPlan.of(FilterJson.filter(filter), this, NO_TIMEOUT);
     var test = plan.newTest(this::payload);
@@ -112,7 +117,7 @@ final class TestRows implements SegmentRows {
     return found;
   }
 
-  /** The numbers of {@link #matching}. */
+  /** Returns the result of {@link #matching} as numeric ids. */
   List<Integer> numbers(String filter) {
     return matching(filter).stream().map(id -> (int) ((PointId.Num) id).value()).toList();
   }

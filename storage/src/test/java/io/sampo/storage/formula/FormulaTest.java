@@ -170,7 +170,7 @@ class FormulaTest {
     assertThat(value(new Apply(Function.ACOSH, constant(1)))).isZero();
   }
 
-  /** The expected numbers follow from the formulas alone. */
+  /** The expected values are derived from the decay formulas. */
   @ParameterizedTest
   @CsvSource({"LIN, 0.75, 0.5, 0", "EXP, 0.7071068, 0.5, 0.25", "GAUSS, 0.8408964, 0.5, 0.0625"})
   void decaysHaveTheirMidpointAtTheScale(Kind kind, float half, float one, float two) {

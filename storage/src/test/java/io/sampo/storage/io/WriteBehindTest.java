@@ -16,7 +16,7 @@ class WriteBehindTest {
 
   private final AtomicInteger forced = new AtomicInteger();
 
-  /** One on which forcing a file does that. */
+  /** Returns a disk that runs the given action on each fsync. */
   private Disk disk(Runnable force) {
     var file =
         (DiskFile)

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Takes a picture of a journal at one of its forces, and makes of it what the disk may hold after
- * the machine stopped there.
+ * Simulates a power loss: copies a journal at one of its fsyncs and derives what the disk could
+ * hold if the machine had stopped there.
  */
 final class Crash {
   private static final int PAGE_BYTES = 512;
@@ -25,7 +25,7 @@ final class Crash {
   private final Path oldIndex;
   private final int indexAtForce;
 
-  /** Sizes of the files when they were last forced. */
+  /** File sizes at their last fsync. */
   private final Map<String, Long> durable = new HashMap<>();
 
   private final Map<String, Long> acknowledged = new HashMap<>();
@@ -57,7 +57,10 @@ final class Crash {
     return 100 + (int) (seed % 7) * 400;
   }
 
-  /** On the commit thread, as are the two below: what is acknowledged cannot change meanwhile. */
+  /**
+   * Captures the files at the chosen fsync. Runs on the commit thread, like the next two methods,
+   * so acknowledgements cannot change concurrently.
+   */
   void beforeForce(int forcesSoFar) {
     try {
       if (!taken && forcesSoFar == indexAtForce) {
@@ -95,7 +98,7 @@ final class Crash {
     return deletedThen.getOrDefault(pid, 0L);
   }
 
-  /** What is found after the crash. */
+  /** Returns the journal directory as it is found after the crash. */
   Path image() throws IOException {
     if (!taken) {
       throw new AssertionError("seed %d: fewer forces than expected".formatted(seed));

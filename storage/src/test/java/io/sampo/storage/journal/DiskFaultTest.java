@@ -86,7 +86,7 @@ class DiskFaultTest {
     try (var journal = open(files, Fixture.settings(folder))) {
       for (long n = 1; n <= 80; n++) {
         if (n % 2 == 0) {
-          // With a segment to be made, this hits its header; otherwise the group itself.
+          // If a new segment is due, the error hits its header; otherwise it hits the group commit.
           files.bytesBeforeError = (int) n;
           files.nextWrite = new IOException(FULL);
         }
@@ -211,8 +211,8 @@ class DiskFaultTest {
   }
 
   /**
-   * The machine stops in the middle of a force: of what was not forced, any pages may be on the
-   * disk and any may be missing.
+   * Simulates a power loss during an fsync: any subset of the unsynced pages may have reached the
+   * disk.
    */
   @ParameterizedTest
   @ValueSource(longs = {0, NO_HISTORY_IS_GIVEN_UP, Fixture.SEGMENT_BYTES})
@@ -304,14 +304,14 @@ class DiskFaultTest {
     }
   }
 
-  /** A file system of its own that is really full. */
+  /** Uses a dedicated file system that really runs out of space. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aRealDiskThatIsFullAndThenIsNot(boolean nativeIndex) throws Exception {
     onSmallDisk(mount -> fillAndEmpty(mount, nativeIndex));
   }
 
-  /** Many times the size of the disk is written, and all but the last is history. */
+  /** Writes many times the disk's size; everything but the latest data is reclaimable history. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aRealDiskIsNeverFullBecauseOfHistory(boolean nativeIndex) throws Exception {
@@ -381,7 +381,7 @@ class DiskFaultTest {
   }
 
   private static void fillAndEmpty(Path mount, boolean nativeIndex) throws IOException {
-    // The native LevelDB must not meet a full disk; the pure-Java one and the log may.
+    // The native LevelDB must never hit a full disk; the pure-Java one and the WAL may.
     var settings = smallDiskSettings(mount, nativeIndex, nativeIndex ? 3 << 20 : 0, 0);
     Files.createDirectories(mount);
     var filler = mount.resolve("filler");

@@ -10,32 +10,32 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Real files behind a disk that fails when it is told to. */
+/** Real WAL files with injectable I/O failures. */
 final class FaultyFiles implements LogFiles {
   private final LogFiles disk;
   final AtomicInteger forces = new AtomicInteger();
   final AtomicInteger writes = new AtomicInteger();
 
-  /** The next write stops after so many bytes with this error. */
+  /** If set, the next write fails with this error after {@code bytesBeforeError} bytes. */
   volatile @Nullable IOException nextWrite;
 
   volatile int bytesBeforeError;
 
-  /** Forces fail with this error as long as it is set. */
+  /** While set, every fsync fails with this error. */
   volatile @Nullable IOException force;
 
-  /** Truncations fail with this error as long as it is set. */
+  /** While set, every truncation fails with this error. */
   volatile @Nullable IOException truncate;
 
   volatile @Nullable Runnable beforeForce;
   volatile @Nullable Runnable beforeRead;
 
-  /** The segments that were read. */
+  /** Numbers of the segments that have been read. */
   final Set<Integer> read = ConcurrentHashMap.newKeySet();
 
   volatile long usable = Long.MAX_VALUE;
 
-  /** Size of the disk, on which there is nothing but the segments. */
+  /** Simulated capacity of the disk, which holds only the segments. */
   volatile long capacity = Long.MAX_VALUE;
 
   FaultyFiles(Path folder) {

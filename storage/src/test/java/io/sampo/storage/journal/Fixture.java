@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.slf4j.LoggerFactory;
 
-/** What the journal's tests share. */
+/** Shared helpers for journal tests. */
 final class Fixture {
   private Fixture() {}
 
@@ -32,7 +32,7 @@ final class Fixture {
     return settings(folder, fsync, nativeIndex, 0);
   }
 
-  /** With so many bytes of history. */
+  /** Returns settings that retain the given number of history bytes. */
   static JournalSettings settings(Path folder, long historyBytes) {
     return settings(folder, JournalSettings.Fsync.ALWAYS, true, historyBytes);
   }
@@ -77,7 +77,7 @@ final class Fixture {
     }
   }
 
-  /** One atomic write of one event with a body of this size. */
+  /** Appends one event with a body of the given size, as one atomic write. */
   static CompletableFuture<?> writeLarge(Journal journal, String pid, long number, int bytes) {
     return journal.append(List.of(List.of(TestEvent.of(pid, number, "x".repeat(bytes)))));
   }
@@ -116,7 +116,7 @@ final class Fixture {
     return numbers;
   }
 
-  /** Events whose bodies name them and take about this many bytes. */
+  /** Writes events with self-identifying bodies of about the given size. */
   static void writePadded(Journal journal, String pid, long from, long to, int bytes) {
     for (long n = from; n <= to; n++) {
       get(journal.append(List.of(List.of(TestEvent.of(pid, n, padded(pid, n, bytes))))));
@@ -129,9 +129,10 @@ final class Fixture {
   }
 
   /**
-   * Reads everything that is said to be kept, and sees that nothing of it is missing or wrong.
+   * Reads all events that the journal reports as retained, and asserts that none is missing or
+   * wrong.
    *
-   * @return the first number
+   * @return the first retained sequence number
    */
   static long assertKept(Journal journal, String pid) {
     long first = journal.firstKept(pid);
@@ -147,7 +148,10 @@ final class Fixture {
     return first;
   }
 
-  /** Reads events whose bodies name them, into {@code numbers}. */
+  /**
+   * Reads self-identifying events from the history and adds their sequence numbers to {@code
+   * numbers}.
+   */
   static HistoryRead history(Journal journal, String pid, long from, long to, List<Long> numbers) {
     try {
       return journal.history(
@@ -168,7 +172,10 @@ final class Fixture {
     }
   }
 
-  /** Gives the reclaimer, which has its turn every so many groups, a good many turns. */
+  /**
+   * Runs enough commits to trigger many reclaimer steps; the reclaimer runs once every few group
+   * commits.
+   */
   static void letReclaim(Journal journal) {
     for (int i = 0; i < 32 * CommitLoop.COMMITS_PER_STEP; i++) {
       get(journal.highest("nobody"));
@@ -194,7 +201,7 @@ final class Fixture {
     }
   }
 
-  /** The warnings and errors that the journal logs meanwhile. */
+  /** Returns the warnings and errors that the journal logs during the action. */
   static List<String> warnings(Runnable action) {
     var logger = (Logger) LoggerFactory.getLogger("io.sampo.storage.journal");
     var appender = new ListAppender<ILoggingEvent>();

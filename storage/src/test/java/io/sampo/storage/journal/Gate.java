@@ -3,7 +3,7 @@ package io.sampo.storage.journal;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Holds the commit thread at a force until it is opened, which closing it does too. */
+/** Blocks the commit thread at an fsync until {@code open} or {@code close} is called. */
 final class Gate implements Runnable, AutoCloseable {
   private static final long PATIENCE_SECONDS = 20;
 
@@ -16,7 +16,7 @@ final class Gate implements Runnable, AutoCloseable {
     await(opened);
   }
 
-  /** Waits until the commit thread stands here. */
+  /** Waits until the commit thread is blocked at this gate. */
   void awaitReached() {
     await(reached);
   }

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Prints what 256 MiB of history cost: at the start, for deletions and replays, and to read it;
- * next to the same log without history. Arguments: a folder on the disk to be used, and sizes of
- * events.
+ * Benchmarks the cost of 256 MiB of WAL history for startup, deletions, replays and history reads,
+ * against the same WAL without history. Arguments: a directory on the disk to test, and event
+ * sizes.
  */
 final class HistoryCost {
   private HistoryCost() {}

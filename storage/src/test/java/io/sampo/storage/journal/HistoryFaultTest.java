@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random lives of a log: writers, deletions, removals, full disks, restarts, kills, lost and
- * outdated indexes, torn tails, while somebody reads. Whatever happens, what is said to be kept is
- * there, and right.
+ * Randomized WAL test with writes, deletions, removals, full disks, restarts, kills, lost or stale
+ * indexes and torn tails, under a concurrent reader. Every event reported as retained must be
+ * present and intact.
  */
 @Timeout(120)
 class HistoryFaultTest {
@@ -55,7 +55,7 @@ class HistoryFaultTest {
     }
   }
 
-  /** What has to be true of one persistence id. */
+  /** The expected state of one persistence id. */
   private static final class Model {
     long highest;
     long deletedTo;
@@ -149,7 +149,7 @@ class HistoryFaultTest {
         if (random.nextInt(50) == 0) {
           files.bytesBeforeError = random.nextInt(9000);
           files.nextWrite = new IOException("No space left on device");
-          // Where there is history in the way it goes and the write does not fail.
+          // If history occupies the needed space, it is evicted and the write succeeds.
           try {
             Fixture.writePadded(journal, pid, number, number, bytes);
             model.highest = number;
@@ -168,7 +168,10 @@ class HistoryFaultTest {
       }
     }
 
-    /** Whoever reads meanwhile gets an unbroken row of right events, or is told. */
+    /**
+     * Runs the action with a concurrent reader, which must get contiguous, correct events or be
+     * told that they are gone.
+     */
     private void readWhile(Runnable action) throws InterruptedException {
       var over = new AtomicBoolean();
       var failure = new ArrayList<Throwable>();
@@ -212,7 +215,7 @@ class HistoryFaultTest {
       }
     }
 
-    /** In the middle of a force: the event may be found or not. */
+    /** Simulates a kill during an fsync, after which the event may or may not be present. */
     private void kill(String pid, Model model) throws IOException {
       var image = folder.resolve(String.valueOf(++incarnation));
       files.beforeForce =
@@ -234,7 +237,7 @@ class HistoryFaultTest {
         Files.write(Fixture.segments(home).getLast(), torn, StandardOpenOption.APPEND);
       }
       restart();
-      // The copy of a running index may be older than the log: it then keeps more than it has to.
+      // A copy of a live index may lag behind the WAL, and then retains more than required.
       models.values().forEach(each -> each.removedTo = 0);
       long highest = get(journal.highest(pid));
       assertThat(highest).isBetween(model.highest, model.highest + 1);

@@ -31,12 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What was deleted stays readable while there is space for it. */
+/** Tests that deleted WAL events stay readable as history while there is space for them. */
 @Timeout(60)
 class HistoryTest {
   private static final int EVENT_BYTES = 4000;
 
-  /** Events of {@link #EVENT_BYTES} that about fill a segment. */
+  /** Number of events of {@link #EVENT_BYTES} that roughly fill a segment. */
   private static final int PER_SEGMENT = 16;
 
   @TempDir(factory = MemoryFolder.class)
@@ -46,7 +46,7 @@ class HistoryTest {
     return Fixture.settings(folder, (long) segments * SEGMENT_BYTES);
   }
 
-  /** Writes, and deletes all but the last event, as a shard does that flushes now and then. */
+  /** Writes events and deletes all but the last, like a shard that flushes periodically. */
   private static void churn(Journal journal, String pid, long from, long to) {
     for (long n = from; n <= to; n++) {
       writePadded(journal, pid, n, n, EVENT_BYTES);
@@ -151,7 +151,7 @@ class HistoryTest {
         writePadded(journal, "a", n, n, (int) (n % 37) * 90);
         write(journal, "b", n, n);
         if (n % 50 == 0) {
-          // Larger than a segment, and than what is read at once.
+          // Larger than both a segment and the read buffer.
           get(Fixture.writeLarge(journal, "large", n, 150_000));
           get(journal.deleteTo("a", n - 20));
           get(journal.deleteTo("b", n));
@@ -222,7 +222,7 @@ class HistoryTest {
     }
   }
 
-  /** Removed replicas leave dead segments with a little history of others in each. */
+  /** Removed replicas leave mostly dead segments, each with a little history of other replicas. */
   @Test
   void aLittleHistoryDoesNotHoldMuchSpace() throws IOException {
     try (var journal = open(settings(4))) {
@@ -259,7 +259,7 @@ class HistoryTest {
     }
   }
 
-  /** Events that were moved lie behind younger ones. */
+  /** Relocated events are stored after newer ones. */
   @Test
   void whatMovedAndWasThenDeletedIsHistoryWithItsNeighbours() {
     try (var journal = open(settings(6))) {
@@ -442,7 +442,7 @@ class HistoryTest {
       assertThat(stats.historyBytes()).isGreaterThan(5L * SEGMENT_BYTES);
       files.usable = settings.reserveBytes() - 1;
 
-      // Nobody writes: the journal looks by itself.
+      // No writes occur, so the journal must check the free space by itself.
       long deadline = System.nanoTime() + 20_000_000_000L;
       while (Fixture.segments(folder).size() > 1 && System.nanoTime() < deadline) {
         Thread.onSpinWait();
@@ -467,7 +467,7 @@ class HistoryTest {
         assertThat(assertKept(journal, "a")).isGreaterThan(i * 10L);
       }
       assertThat(numbers(journal, "a")).isEqualTo(range(100, 103));
-      // What is not in closed segments is of no use, and then the disk is really full.
+      // Only history in closed segments can be reclaimed; after that the disk is really full.
       for (int i = 0; i < 10; i++) {
         files.nextWrite = new IOException("No space left on device");
         try {
@@ -481,7 +481,7 @@ class HistoryTest {
     }
   }
 
-  /** Builds before this one wrote deletions without a word of history, and kept none. */
+  /** Older builds retained no history, and their deletion records do not mention it. */
   @Test
   void deletionsOfOlderBuildsLeaveNoHistory() throws IOException {
     try (var journal = open(settings(4))) {
@@ -506,7 +506,7 @@ class HistoryTest {
     }
   }
 
-  /** The index of a build that kept no history is used as it is. */
+  /** An index written by a build without history is used without a rebuild. */
   @Test
   void anIndexOfOlderBuildsIsReadOn() throws IOException {
     try (var journal = open(settings(0))) {

@@ -23,9 +23,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Prints what it costs to log 100,000 points of 384 floats and 400 bytes of payload in batches of
- * 256, next to what a bare copy and checksum of the same bytes cost. Argument: a folder on the disk
- * to be used.
+ * Benchmarks logging 100,000 points (384 floats and 400 payload bytes each) in batches of 256,
+ * against a bare copy and checksum of the same bytes. Argument: a directory on the disk to test.
  */
 final class JournalCost {
   private JournalCost() {}
@@ -83,7 +82,7 @@ final class JournalCost {
     return batches;
   }
 
-  /** One encode into a reused buffer and one checksum over it, on this thread. */
+  /** Measures the baseline: one encode into a reused buffer and one checksum, on this thread. */
   private static void reference(List<Batch> batches) {
     var buffer = ByteBuffer.allocateDirect(4 << 20);
     var crc = new java.util.zip.CRC32C();

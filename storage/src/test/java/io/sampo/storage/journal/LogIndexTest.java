@@ -16,12 +16,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LogIndexTest {
-  /** LevelDB begins a new log file after so much. */
+  /** Data size after which LevelDB starts a new log file. */
   private static final int MORE_THAN_ONE_FILE = 1 << 20;
 
   @TempDir Path temp;
 
-  /** What was forced of each file, as it was then. */
+  /** The content of each file at its last fsync. */
   private final Map<String, byte[]> forced = new HashMap<>();
 
   @ParameterizedTest

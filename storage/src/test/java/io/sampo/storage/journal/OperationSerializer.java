@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.apache.pekko.serialization.ByteBufferSerializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
-/** Puts {@link OperationCodec} behind Pekko's interface, as the shards do. */
+/** Adapts {@link OperationCodec} to Pekko's serializer interface, as the shards do. */
 public final class OperationSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer {
   @Override
@@ -42,7 +42,7 @@ public final class OperationSerializer extends SerializerWithStringManifest
     return OperationCodec.read(ByteBuffer.wrap(bytes));
   }
 
-  /** A serializer of the old kind, from and to arrays only. */
+  /** A serializer that supports only byte arrays, not byte buffers. */
   public static final class OfNotes extends SerializerWithStringManifest {
     @Override
     public int identifier() {
@@ -68,6 +68,6 @@ public final class OperationSerializer extends SerializerWithStringManifest
     }
   }
 
-  /** An event of some size. */
+  /** A test event of a given serialized size. */
   public record Note(int bytes) {}
 }

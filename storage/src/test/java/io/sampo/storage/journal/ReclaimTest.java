@@ -26,7 +26,8 @@ class ReclaimTest {
   Path folder;
 
   /**
-   * Writes about this many segments of one persistence id, all of it deleted but the last event.
+   * Writes about {@code segments} segments for one persistence id and deletes all but the last
+   * event.
    */
   private static void churn(Journal journal, String pid, long from, int segments) {
     long to = from + segments * 16L;
@@ -106,7 +107,7 @@ class ReclaimTest {
     }
   }
 
-  /** A deletion record may be younger than events it deletes that an older segment still holds. */
+  /** A deletion record can be in a newer segment than the events that it deletes. */
   @Test
   void whatIsDeletedStaysDeletedWhenTheRecordThatSaysSoMoves() throws IOException {
     try (var journal = open(folder)) {

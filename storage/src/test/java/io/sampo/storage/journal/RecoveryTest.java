@@ -33,12 +33,12 @@ class RecoveryTest {
   @TempDir(factory = MemoryFolder.class)
   Path temp;
 
-  /** Starts on the folder, does nothing, and tells what it warned of. */
+  /** Opens and closes the journal, and returns the warnings that it logged. */
   private static List<String> warningsOfStart(Path folder) {
     return Fixture.warnings(() -> open(folder).close());
   }
 
-  /** A folder as a crash of the machine leaves it: the index is older than the log. */
+  /** Builds a journal directory as a power loss leaves it: the index lags behind the WAL. */
   private Path crashed(String name, Path index, Path log) throws IOException {
     var folder = temp.resolve(name);
     Fixture.copy(log, folder);
@@ -258,7 +258,7 @@ class RecoveryTest {
     }
   }
 
-  /** The pages of a group that was never forced may reach the disk in any order. */
+  /** The pages of a group commit that was never fsynced may reach the disk in any order. */
   @Test
   void aHoleInAGroupThatWasNeverForcedIsATornTail() throws IOException {
     var home = temp.resolve("home");
@@ -284,7 +284,7 @@ class RecoveryTest {
     }
     long record = LogRecord.HEADER_BYTES;
     var folder = crashed("hole", old, home);
-    // The second record of the group of three is bad, the third is not.
+    // The second of the group's three records is corrupt; the third is intact.
     long sixth = whole;
     long sixthEnd = sixth + lengthAt(last(folder), sixth);
     long b = sixthEnd;
@@ -301,12 +301,13 @@ class RecoveryTest {
       assertThat(numbers(journal, "d")).isEmpty();
     }
 
-    // The record before was forced before the group was written, which the group says.
+    // The group states that the preceding record was durable, so damage there is corruption, not a
+    // torn tail.
     var damaged = crashed("damaged", old, home);
     flip(last(damaged), sixth + record, 0);
     assertThatExceptionOfType(StorageException.class).isThrownBy(() -> open(damaged));
 
-    // And an index that has seen the group says so of the group itself.
+    // Likewise, an index that covers the group proves that the group itself was durable.
     var known = temp.resolve("known");
     Fixture.copy(home, known);
     flip(last(known), c + record, 0);
@@ -452,7 +453,7 @@ class RecoveryTest {
     }
   }
 
-  /** LevelDB, which is not synced, may lose a batch and keep a later one. */
+  /** LevelDB is not synced, so it may lose one batch and keep a later one. */
   @ParameterizedTest
   @ValueSource(longs = {0, 1 << 20})
   void whatTheIndexLostBehindItsDurablePointIsFoundAgain(long historyBytes) throws IOException {

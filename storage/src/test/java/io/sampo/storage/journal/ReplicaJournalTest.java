@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** The journal behind a real actor system. */
+/** Tests the journal plugin in a real actor system. */
 @Timeout(60)
 class ReplicaJournalTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -91,7 +91,7 @@ class ReplicaJournalTest {
     }
   }
 
-  /** A shard replica's log, reduced to what it says to the journal. */
+  /** A minimal persistent actor that uses the journal as a shard replica does. */
   private static final class Keeper
       extends EventSourcedBehavior<Keeper.Command, LoggedOperation, List<LoggedOperation>> {
     private sealed interface Command {
@@ -244,7 +244,7 @@ class ReplicaJournalTest {
         });
   }
 
-  /** What a persistent actor says to the journal, said by hand. */
+  /** Sends the journal protocol's messages directly, in place of a persistent actor. */
   private record Talk(ActorRef journal, TestKit probe) {
     static Talk with(ActorSystem system) {
       return new Talk(

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** An event whose body is a text, or one that cannot be serialized. */
+/** A test event with a text body. If {@code broken}, it fails to serialize. */
 record TestEvent(String persistenceId, long sequenceNumber, String text, boolean broken)
     implements Storable {
 
@@ -14,7 +14,7 @@ record TestEvent(String persistenceId, long sequenceNumber, String text, boolean
     return new TestEvent(persistenceId, sequenceNumber, text, false);
   }
 
-  /** Atomic writes of one event each, with texts that name them. */
+  /** Returns one single-event atomic write per sequence number, with self-identifying texts. */
   static List<List<Storable>> singles(String persistenceId, long from, long to) {
     return LongStream.rangeClosed(from, to)
         .mapToObj(n -> List.<Storable>of(of(persistenceId, n, text(persistenceId, n))))

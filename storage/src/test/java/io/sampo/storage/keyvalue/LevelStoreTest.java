@@ -83,8 +83,8 @@ class LevelStoreTest {
   }
 
   /**
-   * LevelDB begins a new log file when the old one holds enough, and syncs only the new one; until
-   * a table holds the same, a power cut takes the end of the old one.
+   * When LevelDB rotates its log file, it syncs only the new one. Until the old one is flushed to a
+   * table, a power loss can truncate it.
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
@@ -121,7 +121,7 @@ class LevelStoreTest {
       }
       store.write(many, true);
     }
-    open(nativeWorks).close(); // makes a table of the log
+    open(nativeWorks).close(); // flushes the log into an SST file
     var folder = temp.resolve("store").resolve(nativeWorks ? "native" : "java");
     try (var files = Files.list(folder)) {
       var table =

@@ -5,14 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** What a power cut leaves of a LevelDB whose last write was synced. */
+/** Simulates a power loss on a LevelDB whose last write was synced. */
 public final class PowerCut {
   private PowerCut() {}
 
   /**
-   * Copies the folder without what only the system had.
+   * Copies the directory without the data that was only in the page cache.
    *
-   * @param forced of log files, what else was made durable of them; the newest one is complete
+   * @param forced the separately synced content of log files; the newest log file is complete
    */
   public static void copy(Path folder, Path to, Map<String, byte[]> forced) throws IOException {
     Files.createDirectories(to);

@@ -15,16 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * What a killed process leaves in the logs of the native LevelDB, and that it opens all the same.
- */
+/** Tests that the native LevelDB opens despite the torn log that a killed process leaves. */
 class TornLogTest {
   private static final int BLOCK = 32 << 10;
 
-  /** As far as LevelDB extends its log at once. */
+  /** The step by which LevelDB extends its log file. */
   private static final int MAPPED = 64 << 10;
 
-  /** Fills the first block but for less than the next batch. */
+  /** Value size that leaves less room in the first block than the next batch needs. */
   private static final int FIRST_VALUE = BLOCK - 1000;
 
   private static final int SECOND_VALUE = 40_000;
@@ -35,7 +33,7 @@ class TornLogTest {
     return temp.resolve("store");
   }
 
-  /** The log of a store that holds "a" and then "b", which lies in three blocks. */
+  /** Returns the log of a store that holds "a" and then "b", which spans three blocks. */
   private Path logOfTwo() throws IOException {
     return logOfTwo(true);
   }
@@ -64,7 +62,7 @@ class TornLogTest {
     }
   }
 
-  /** What a process leaves that was killed when it had written so many bytes. */
+  /** Rewrites the log as if the process had been killed after writing the given number of bytes. */
   private static void killedAt(Path log, int bytes) throws IOException {
     var content = Files.readAllBytes(log);
     Files.write(log, Arrays.copyOf(Arrays.copyOf(content, bytes), content.length + MAPPED));
@@ -139,7 +137,7 @@ class TornLogTest {
       end--;
     }
     var torn = Arrays.copyOf(content, Math.max(content.length, end + 100));
-    // The head of a piece of 20 bytes, of which only three came to be written.
+    // The header of a 20-byte fragment, of which only three bytes were written.
     torn[end + 4] = 20;
     torn[end + 6] = 1;
     torn[end + 7] = 9;

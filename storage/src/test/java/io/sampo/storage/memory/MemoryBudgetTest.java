@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class MemoryBudgetTest {
   private static final long MIB = 1 << 20;
 
-  /** Large requests share 150 MiB of it. */
+  /** A budget of which large requests can use 150 MiB. */
   private final MemoryBudget budget = new MemoryBudget(160 * MIB, Duration.ofDays(1));
 
   @Test

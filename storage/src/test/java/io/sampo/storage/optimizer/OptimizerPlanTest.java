@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class OptimizerPlanTest {
   private static final long MB = 1 << 20;
 
-  /** Target 2 segments, at most 500 MB. */
+  /** Thresholds with a target of 2 segments and a maximum segment size of 500 MB. */
   private static final Thresholds TWO = Thresholds.of(OptimizersConfig.DEFAULTS, 2);
 
   private static SegmentFacts sealed(int number, int rows, int dead, long bytes) {

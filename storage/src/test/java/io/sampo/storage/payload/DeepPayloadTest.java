@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class DeepPayloadTest {
-  /** Far more than a thread's stack holds frames of a recursive reader. */
+  /** Nesting depth far beyond what a recursive reader's stack could handle. */
   private static final int STORED_DEPTH = 50_000;
 
   private static JsonPath path(int steps) {

@@ -41,7 +41,7 @@ class CompactRowsTest {
     return new CompactRows(memory, space, bits);
   }
 
-  /** Errors that the best levels leave of normally distributed numbers, and a little. */
+  /** The error bounds are those of optimal quantization levels on Gaussian data, plus a margin. */
   @ParameterizedTest
   @CsvSource({
     "DOT, 384, 8, 0.02", "DOT, 100, 4, 0.12", "COSINE, 384, 2, 0.4", "DOT, 384, 1, 0.8",
@@ -68,14 +68,14 @@ class CompactRowsTest {
           squares += error * error;
         }
       }
-      // Of vectors at a distance of √dimension each from the middle.
+      // Error scale for vectors that are each √dimension away from the center.
       double scale = Math.sqrt(dimension) * (distance == Distance.EUCLID ? 2 : 1);
       assertThat(Math.sqrt(squares / (20 * ROWS)) / scale).isBetween(most / 3, most);
       assertThat(sum / (20 * ROWS) / scale).isCloseTo(0, within(most / 10));
     }
   }
 
-  /** Of normally distributed errors 93 % are less than one and a half standard errors. */
+  /** 93 % of normally distributed errors are below 1.5 standard errors. */
   @ParameterizedTest
   @CsvSource({"DOT, 384", "EUCLID, 128", "COSINE, 768"})
   void fewAreMoreSimilarThanTheirBound(Distance distance, int dimension) {
@@ -118,7 +118,7 @@ class CompactRowsTest {
       }
       double slack = 0;
       for (int round = 0; round < 40; round++) {
-        // What lies in the direction of an error is as far off as anything can be.
+        // A query aligned with a row's quantization error is the worst case.
         var asked = round % 2 == 0 ? vectors[round] : vector(dimension, 1);
         var rotated = new SignQuery(space);
         rotated.set(asked);
@@ -193,7 +193,7 @@ class CompactRowsTest {
     }
   }
 
-  /** What there is nothing to tell from the middle has no direction to be off by. */
+  /** A vector at the center has a zero residual, and thus no quantization error. */
   @ParameterizedTest
   @CsvSource({"DOT, 1", "EUCLID, 2", "COSINE, 8"})
   void theMiddleItselfIsExact(Distance distance, int bits) {

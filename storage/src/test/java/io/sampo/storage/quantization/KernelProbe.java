@@ -16,7 +16,7 @@ import java.util.function.DoubleSupplier;
 
 /** Runs every kernel in a JVM with other processor flags, for {@link ProcessorFlagsTest}. */
 final class KernelProbe {
-  /** Not a multiple of any register width, so that the tail is read too. */
+  /** A dimension that is not a multiple of any register width, so that the tail loop runs too. */
   private static final int DIMENSION = 39;
 
   private static final int SIZE = 64;
@@ -134,7 +134,10 @@ final class KernelProbe {
     probe(name, expected, 0, kernel);
   }
 
-  /** An emulated vector operation or a {@code BigDecimal} allocates on every call. */
+  /**
+   * Checks a kernel's result and allocation; an emulated vector operation or a {@code BigDecimal}
+   * allocates on every call.
+   */
   private static void probe(String name, double expected, int maxBytes, DoubleSupplier kernel) {
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long bytesPerCall = Long.MAX_VALUE;

@@ -11,11 +11,13 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** JVM flags stand in for other processors. The kernels run with the launcher's options. */
+/**
+ * Tests the kernels on other CPU types, simulated by JVM flags, with the launcher's JVM options.
+ */
 class ProcessorFlagsTest {
   private static final String JDK = System.getProperty("java.home");
 
-  /** As on Graviton, Ampere and Apple processors. */
+  /** 128-bit vectors, as on Graviton, Ampere and Apple processors. */
   @Test
   void simdKernelsServeWith128BitsAndAllocateNothing() throws Exception {
     assertThat(probe("-XX:MaxVectorSize=16"))

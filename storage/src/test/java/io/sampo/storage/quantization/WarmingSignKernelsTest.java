@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** That both kinds of kernels come to the same bits is in {@link SignCodesTest}. */
+/**
+ * Tests the switch from scalar to SIMD sign kernels. {@link SignCodesTest} checks that both give
+ * identical bits.
+ */
 class WarmingSignKernelsTest {
   private static final int BLOCKS = 2 * BLOCKS_PER_PROBE;
   private static final Duration SLOW = Duration.ofMillis(1);
@@ -45,7 +48,7 @@ class WarmingSignKernelsTest {
     assertThat(scan()).as("after a pause of the thread").containsEntry("estimate", BLOCKS);
   }
 
-  /** How many blocks each SIMD kernel got. */
+  /** Runs a scan and returns the number of blocks that each SIMD kernel processed. */
   private Map<String, Integer> scan() {
     calls.clear();
     for (int i = 0; i < BLOCKS; i++) {

@@ -15,7 +15,7 @@ class ConfigWarningsTest {
     return new HnswConfig(null, null, null, null, null, null, inline, null);
   }
 
-  /** Of a collection with {@code inline_storage: true} and one vector. */
+  /** Returns the warnings for a collection with {@code inline_storage: true} and one vector. */
   private static List<String> warnings(
       Distance distance,
       boolean multivector,

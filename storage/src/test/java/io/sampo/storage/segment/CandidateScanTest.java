@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A filter that leaves one in twenty rows of a segment with a graph. */
+/** Tests searching an indexed segment with a filter that matches one row in twenty. */
 class CandidateScanTest {
   private static final int DIMENSIONS = 384;
   private static final int POINTS = 6_000;
@@ -93,7 +93,8 @@ class CandidateScanTest {
           new UpdateOperation.DeletePoints(
               LongStream.range(0, 500).mapToObj(PointId::num).toList()));
       var kind = Condition.Field.match("kind", new Condition.Match.Int(3));
-      var odd = Condition.Field.match("odd", new Condition.Match.Int(1)); // has no index
+      // field without a payload index
+      var odd = Condition.Field.match("odd", new Condition.Match.Int(1));
       long found = 0;
       for (int i = 0; i < 50; i++) {
         var query = new VectorValue.Dense(vector());

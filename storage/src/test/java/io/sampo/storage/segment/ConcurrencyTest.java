@@ -41,7 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Readers beside a writer, flushes and rewrites, on threads of their own. */
+/** Tests readers running concurrently with a writer, flushes and merges. */
 class ConcurrencyTest {
   private static final int POINTS = 60;
   private static final int OPERATIONS = 600;
@@ -57,7 +57,7 @@ class ConcurrencyTest {
     assertThat(threads.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
   }
 
-  /** All points anew, each with the number of the operation in vector and payload. */
+  /** Returns an upsert of all points, with the operation number in each vector and payload. */
   private static UpdateOperation everything(long operation) {
     var points = new ArrayList<Point>();
     for (long id = 0; id < POINTS; id++) {

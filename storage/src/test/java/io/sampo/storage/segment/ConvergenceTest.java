@@ -50,20 +50,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Replicas that took the same operations, each in an order of its own and with a fate of its own,
- * hold the same: what the registers say. A failure names its seed; {@code -Dseed=N} runs only that
- * one.
+ * Tests that replicas which apply the same operations, in different orders and with different
+ * flushes and crashes, converge to the state of the last-write-wins model. A failure prints its
+ * seed; {@code -Dseed=N} runs only that seed.
  */
 class ConvergenceTest {
   private static final int SEEDS = 300;
   private static final int REPLICAS = 2;
 
-  /** In each of the two times between which deletions may be forgotten. */
+  /** Operations in each of the two phases. Tombstones may be purged between the phases. */
   private static final int OPERATIONS = 20;
 
   private static final long SECOND_TIME = 1_000;
 
-  /** Of operations whose stamps decide nothing. */
+  /** The stamp for operations whose stamp does not affect the result. */
   private static final Stamp ANY = new Stamp(new PeerId(9), 0, 1, SECOND_TIME / 2);
 
   private static final List<PointId> IDS =
@@ -86,13 +86,13 @@ class ConvergenceTest {
     return one == null ? LongStream.range(0, SEEDS) : LongStream.of(one);
   }
 
-  /** An operation as replicas give it to each other. */
+  /** An operation with its stamp, as it is replicated. */
   private record Stamped(Stamp stamp, UpdateOperation update) {}
 
-  /** What a replica knows of a point. */
+  /** A replica's stamps and values for one point. */
   private record Known(PointStamps stamps, RegisterModel.Content values) {}
 
-  /** Makes operations that all replicas take. */
+  /** Generates the operations that all replicas apply. */
   private static final class Source {
     private final Random random;
 
@@ -100,7 +100,9 @@ class ConvergenceTest {
       this.random = random;
     }
 
-    /** Stamps of three peers, often at the same time but never twice the same. */
+    /**
+     * Returns operations from three peers. Their timestamps often tie, but each stamp is unique.
+     */
     List<Stamped> operations(long from) {
       var stamps = new ArrayList<Stamp>();
       for (int i = 0; i < OPERATIONS; i++) {
@@ -163,7 +165,7 @@ class ConvergenceTest {
       return Payloads.encode(members);
     }
 
-    /** Nulls remove. */
+    /** Returns a random payload update, in which a null value removes the key. */
     private Payload changes() {
       var members = new LinkedHashMap<String, @Nullable Object>();
       for (int i = random.nextInt(3); i >= 0; i--) {
@@ -195,7 +197,7 @@ class ConvergenceTest {
     }
   }
 
-  /** One replica: its shard, and the journal since the last flush. */
+  /** One replica: its shard, and its WAL since the last flush. */
   private static final class Replica implements AutoCloseable {
     private final Random random;
     private final EngineRig rig;
@@ -236,7 +238,7 @@ class ConvergenceTest {
       }
     }
 
-    /** Rows of points and tombstones, ended ones too. */
+    /** Counts the rows of points and tombstones, including dead rows. */
     long rows() {
       var view = rig.engine().view();
       return Stream.concat(view.segments().stream(), view.tombstones().stream())
@@ -254,7 +256,7 @@ class ConvergenceTest {
       journal.forEach(operation -> rig.apply(operation.stamp(), operation.update()));
     }
 
-    /** All that this replica knows, as operations for another one. */
+    /** Exports this replica's full state as operations for another replica. */
     List<Stamped> states() {
       var merges = new ArrayList<Stamped>();
       PointId after = null;
@@ -270,7 +272,7 @@ class ConvergenceTest {
       }
     }
 
-    /** The same in a form that is easy to compare. */
+    /** Returns this replica's full state as a map, for comparison. */
     Map<PointId, Known> known() {
       var known = new LinkedHashMap<PointId, Known>();
       for (var state : rig.engine().view().states(null, Integer.MAX_VALUE, EngineRig.LATE)) {
@@ -299,7 +301,7 @@ class ConvergenceTest {
 
     private static Digest digest(Map<PointId, RegisterModel.Content> content) {
       var builder = new DigestBuilder();
-      // Keys in another order than they are stored in.
+      // Use a key order that differs from the stored one.
       content.forEach(
           (id, point) ->
               builder.add(id, Payloads.encode(new TreeMap<>(point.payload())), point.vectors()));
@@ -316,7 +318,7 @@ class ConvergenceTest {
 
     @Override
     public void close() {
-      // Whatever a history leaves behind must pass the validation of snapshots and shard copies.
+      // The resulting shard must pass the validation applied to snapshots and shard copies.
       var frozen = rig.folder().resolve("frozen");
       rig.engine().freeze(frozen, new byte[0]).toCompletableFuture().join();
       rig.close();
@@ -421,7 +423,7 @@ class ConvergenceTest {
     }
   }
 
-  /** The other shard has dropped the stamp of the key by then, as it does after some minutes. */
+  /** By then the other shard has dropped the key's stamp, as it does after a few minutes. */
   @Test
   void aPointThatComesBackFromAnotherShardHasTheValuesThatItGotThere() {
     var id = PointId.num(1);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Disks that lose, damage or refuse bytes. */
+/** Tests a shard on a disk that loses data, corrupts it or rejects writes. */
 class DamageTest {
   @TempDir Path folder;
 

@@ -30,12 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Vectors that are kept in fewer bytes. */
+/** Tests vector datatypes that use fewer bytes than float32. */
 class DatatypeTest {
   private static final int DIMENSIONS = 64;
   private static final int POINTS = 2_500;
 
-  /** KB: less than there are of any datatype. */
+  /** An indexing threshold (in KB) below the data size for every datatype. */
   private static final OptimizersConfig SOON =
       new OptimizersConfig(null, null, null, null, null, 80L, null, null, null);
 
@@ -43,7 +43,9 @@ class DatatypeTest {
 
   private final Random random = new Random(3);
 
-  /** Around one of ten points, and nearly always a byte. */
+  /**
+   * Returns a vector near one of ten cluster centers, with nearly all components in the byte range.
+   */
   private float[] vector() {
     var centre = new Random(random.nextInt(10));
     var vector = new float[DIMENSIONS];
@@ -104,7 +106,7 @@ class DatatypeTest {
 
   private void check(
       EngineRig rig, Map<PointId, VectorValue> kept, Datatype datatype, Distance distance) {
-    // Of a vector of length one its few bits leave one that is a little longer or shorter.
+    // With so few bits, a stored unit vector comes back slightly longer or shorter.
     double share = datatype == Datatype.TURBO4 ? 0.1 : 0.001;
     int found = 0;
     for (int i = 0; i < 30; i++) {

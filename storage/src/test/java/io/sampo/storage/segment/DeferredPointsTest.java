@@ -33,9 +33,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Points beyond the indexing threshold, where unindexed ones are not to be searched. */
+/**
+ * Tests deferred points: with {@code prevent_unoptimized}, points beyond the indexing threshold
+ * stay invisible until they are indexed.
+ */
 class DeferredPointsTest {
-  /** Vectors of 64 bytes that are 4 KB. */
+  /** Number of 64-byte vectors that fit in the 4 KB indexing threshold. */
   private static final int SEEN = 64;
 
   @TempDir Path folder;
@@ -59,7 +62,9 @@ class DeferredPointsTest {
     return new EngineRig(folder, config, disk, 1 << 20);
   }
 
-  /** Points of one version; the larger the id, the larger the score of {@link #found}. */
+  /**
+   * Returns an upsert of points tagged with a version. A larger id scores higher in {@link #found}.
+   */
   private static UpdateOperation upsert(long from, long to, String version) {
     var points = new ArrayList<Point>();
     for (long id = from; id < to; id++) {
@@ -84,7 +89,7 @@ class DeferredPointsTest {
     return rig.search("", query, limit).stream().map(ScoredPoint::id).toList();
   }
 
-  /** What clients see of a point, or nothing. */
+  /** Returns a point's payload as clients see it, or an empty map if it is not visible. */
   private static Map<String, @Nullable Object> payload(Snapshot view, long id) {
     return view.retrieve(ids(id), PayloadSelector.ALL, VectorSelector.NONE, EngineRig.LATE).stream()
         .map(found -> Payloads.decode(requireNonNull(found.payload())))
@@ -236,8 +241,8 @@ class DeferredPointsTest {
     try (var rig = rig(true)) {
       rig.apply(upsert(0, 200, "a"));
       rig.runBackground();
-      // More changes than the threshold allows, and as many deletions as have the old segment
-      // rewritten before the new one.
+      // More updates than the threshold allows, and enough deletions for the old segment to be
+      // merged before the new one.
       rig.apply(upsert(0, 120, "b"));
       rig.apply(new UpdateOperation.DeletePoints(ids(range(130, 200))));
       rig.apply(upsert(300, 301, "b"));

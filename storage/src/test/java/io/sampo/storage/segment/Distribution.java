@@ -2,10 +2,13 @@ package io.sampo.storage.segment;
 
 import java.util.Random;
 
-/** Vectors that are awkward for codes and graphs. Each changes those of an ordinary embedding. */
+/**
+ * Vector distributions that are hard for quantization and HNSW. Each transforms an ordinary
+ * embedding.
+ */
 enum Distribution {
   ORDINARY,
-  /** Far from the origin, like the readings of a barometer. */
+  /** Vectors far from the origin, like barometer readings. */
   SHIFTED,
   TINY,
   HUGE,
@@ -17,14 +20,14 @@ enum Distribution {
   DUPLICATES,
   /** A tenth of the rows are zero. */
   ZEROS,
-  /** The same among shifted vectors, like readings of a sensor that fails. */
+  /** Shifted vectors of which a tenth are zero, like readings of a failing sensor. */
   SHIFTED_WITH_ZEROS,
   /** Lengths are log-normal and far above the query's, like those of a recommender. */
   UNEQUAL_LENGTHS,
   /** One row in 200 is a thousand times longer than the others. */
   OUTLIERS;
 
-  /** Embeddings vary in fewer directions than they have dimensions. */
+  /** Number of latent factors: embeddings vary in fewer directions than they have dimensions. */
   private static final int FACTORS = 16;
 
   private static final int MAX_DIMENSION = 256;

@@ -37,7 +37,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** A shard engine in a test: everything runs on the test's thread, background work when asked. */
+/**
+ * A test harness for a shard engine. Everything runs on the test thread, and background work runs
+ * only on request.
+ */
 final class EngineRig implements AutoCloseable {
   static final Deadline LATE = Deadline.in("test", Duration.ofDays(1));
   static final Instant NOW = Instant.ofEpochSecond(1_000_000);
@@ -113,17 +116,20 @@ final class EngineRig implements AutoCloseable {
     return config(VectorsConfig.unnamed(VectorParams.of(size, distance)));
   }
 
-  /** What is searched from now on is searched there. */
+  /** Sets the executor for later searches. */
   void searchOn(Executor executor) {
     searches = executor;
   }
 
-  /** Is run at each step of a rewrite: before its rows are copied, and before graphs are built. */
+  /**
+   * Sets a hook that runs at each step of a merge: before rows are copied and before graphs are
+   * built.
+   */
   void duringRewrites(Runnable action) {
     duringRewrite = action;
   }
 
-  /** The clock stands still but for this. */
+  /** Advances the test clock, which otherwise stands still. */
   void pass(Duration time) {
     now = now.plus(time);
   }
@@ -148,7 +154,7 @@ final class EngineRig implements AutoCloseable {
     return apply(stamp(operation + 1), update);
   }
 
-  /** Of an operation that comes after all with lower numbers. */
+  /** Returns a stamp that orders operations by their number. */
   static Stamp stamp(long operation) {
     return new Stamp(new PeerId(7), 1, operation, operation << 16);
   }
@@ -165,7 +171,7 @@ final class EngineRig implements AutoCloseable {
         .join();
   }
 
-  /** Loses what is not flushed, as a crash of the process does; the files stay as they are. */
+  /** Simulates a process crash: drops unflushed state and reopens the files as they are. */
   void reopen() {
     background.clear();
     engine.close();
@@ -173,7 +179,7 @@ final class EngineRig implements AutoCloseable {
     operation = engine.flushedOperation();
   }
 
-  /** Runs waiting background work, and what it brings about. */
+  /** Runs queued background tasks, including those that they schedule. */
   void runBackground() {
     for (var task = background.poll(); task != null; task = background.poll()) {
       task.run();
@@ -211,7 +217,7 @@ final class EngineRig implements AutoCloseable {
         .join();
   }
 
-  /** An exact search of the unnamed vector. */
+  /** Runs an exact search on the unnamed vector. */
   CompletableFuture<List<ScoredPoint>> comparing(float[] query, int limit) {
     var exact = new SearchParams(null, true, false, null, null, null);
     return searching(

@@ -10,7 +10,9 @@ import io.sampo.storage.shard.Examples.Rated;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The expected numbers follow from the formulas alone. */
+/**
+ * Tests the scoring of example-based queries. The expected values are derived from the formulas.
+ */
 class ExampleScoreTest {
   private static final VectorValue ANY = new VectorValue.Dense(new float[] {1});
   private static final List<VectorValue> ONE = List.of(ANY);
@@ -63,7 +65,7 @@ class ExampleScoreTest {
     var examples =
         new Examples.Feedback(ANY, List.of(new Rated(ANY, 0.1f), new Rated(ANY, 0.9f)), 1, 2, 3);
 
-    // The better one is first: 0.8² · 3 · (0.5 − 0.2) + 1 · 0.7.
+    // The higher-rated example comes first: 0.8² · 3 · (0.5 − 0.2) + 1 · 0.7.
     assertScore(examples, 1.276, 0.5, 0.2, 0.7);
   }
 }

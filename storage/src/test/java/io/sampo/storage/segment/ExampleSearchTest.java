@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Searches by several examples where there is a graph, beside a look at every point. */
+/** Compares multi-example searches on an HNSW graph with exact search. */
 class ExampleSearchTest {
   private static final int DIMENSIONS = 64;
   private static final int POINTS = 8_000;
@@ -77,7 +77,7 @@ class ExampleSearchTest {
     rig.close();
   }
 
-  /** Around one of twenty points. */
+  /** Returns a vector near one of twenty cluster centers. */
   private float[] vector() {
     var centre = new Random(random.nextInt(20));
     var vector = new float[DIMENSIONS];
@@ -102,7 +102,7 @@ class ExampleSearchTest {
         .join();
   }
 
-  /** The share of the best that is found; each has the score that it has when all are compared. */
+  /** Returns the recall, and checks that each hit has its exact score. */
   private double recall(Examples examples, Filter filter) {
     var exact =
         search(examples, filter, EXACT).stream()
@@ -118,7 +118,9 @@ class ExampleSearchTest {
     return hits / 10.0;
   }
 
-  /** How many times fewer bytes of vectors are compared than for an exact answer. */
+  /**
+   * Returns the ratio of vector bytes compared by exact search to those compared by graph search.
+   */
   private double saving(Examples examples) {
     long before = compared();
     search(examples, Filter.ALL, SearchParams.DEFAULT);

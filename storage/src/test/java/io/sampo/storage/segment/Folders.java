@@ -5,11 +5,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Folders of shards in tests. */
+/** File helpers for shard directories in tests. */
 final class Folders {
   private Folders() {}
 
-  /** What a process leaves that is killed now. */
+  /** Copies a shard directory, which is the state that a kill at this moment would leave. */
   static void copy(Path from, Path to) {
     try (var files = Files.walk(from)) {
       Files.createDirectories(to.toAbsolutePath().getParent());

@@ -47,7 +47,7 @@ class FrozenShardTest {
     return rig.engine().view().readHere(new ShardRead.Sum(), EngineRig.LATE);
   }
 
-  /** Opens a copy: the files themselves are still the shard's. */
+  /** Opens a copy of the frozen files, because the originals still belong to the shard. */
   private EngineRig thawed(FrozenFiles frozen) throws Exception {
     var archive = folder.resolve("archive");
     try (var writer = new SnapshotWriter(archive)) {

@@ -31,13 +31,13 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A shard whose vectors get a graph in the background. */
+/** Tests searches on a shard whose HNSW graph is built in the background. */
 class GraphSearchTest {
   private static final int DIMENSIONS = 64;
   private static final int POINTS = 6_000;
   private static final SearchParams EXACT = new SearchParams(null, true, false, null, null, null);
 
-  /** KB: a twentieth of all points. */
+  /** An indexing threshold (in KB) of a twentieth of all points. */
   private static final OptimizersConfig SOON =
       new OptimizersConfig(null, null, null, null, null, 80L, null, null, null);
 
@@ -50,7 +50,7 @@ class GraphSearchTest {
     return new EngineRig(folder, EngineRig.config(vectors, SOON), LocalDisk.INSTANCE, 1 << 20);
   }
 
-  /** Around one of twenty points. */
+  /** Returns a vector near one of twenty cluster centers. */
   private float[] vector() {
     var centre = new Random(random.nextInt(20));
     var vector = new float[DIMENSIONS];
@@ -133,7 +133,9 @@ class GraphSearchTest {
     }
   }
 
-  /** One graph of several is searched less widely than if it had all points. */
+  /**
+   * When there are several graphs, each is searched with a smaller ef than a single graph would be.
+   */
   @Test
   void aSegmentThatHasMostOfTheBestIsSearchedOnceMoreAndWider() {
     try (var rig = rig()) {
@@ -152,7 +154,7 @@ class GraphSearchTest {
     }
   }
 
-  /** A search of a graph that is taken for a tenth of all. */
+  /** A graph search with a reduced ef, as if the graph held only a small share of all points. */
   private static final class NarrowLook {
     private final TopHits best;
     private final Set<PointId> expected;

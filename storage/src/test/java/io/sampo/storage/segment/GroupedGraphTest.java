@@ -37,13 +37,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Links among the points of a tenant, where tenants are of very different sizes. */
+/** Tests per-tenant HNSW links with tenants of very different sizes. */
 class GroupedGraphTest {
   private static final int DIMENSIONS = 64;
   private static final int POINTS = 12_000;
   private static final SearchParams EXACT = new SearchParams(null, true, false, null, null, null);
 
-  /** A narrow one, to which a graph is cheaper than all rows of a tenant. */
+  /** A small ef, at which the graph is cheaper than scanning a tenant's rows. */
   private static final SearchParams NARROW = new SearchParams(24L, false, false, null, null, null);
 
   private static final OptimizersConfig SOON =
@@ -57,7 +57,7 @@ class GroupedGraphTest {
   }
 
   /**
-   * @param m links in a graph of all points; 0 = there is none
+   * @param m links per node in the global graph; 0 disables that graph
    */
   private EngineRig rig(long m) {
     var config =
@@ -80,7 +80,9 @@ class GroupedGraphTest {
     return vector;
   }
 
-  /** Half of all points are of the first one, a quarter of the second, and so on. */
+  /**
+   * Returns a point's tenant: the first has half of all points, the second a quarter, and so on.
+   */
   private static String tenant(long id) {
     return "t" + Math.min(9, Long.numberOfTrailingZeros(id + 1));
   }

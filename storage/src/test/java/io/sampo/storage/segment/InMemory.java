@@ -8,7 +8,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /**
- * Folders of tests that make thousands of small files: in memory, where the machine offers that.
+ * Creates temporary directories on tmpfs if available, for tests that write thousands of small
+ * files.
  */
 final class InMemory implements TempDirFactory {
   private static final Path MEMORY = Path.of("/dev/shm");

@@ -89,7 +89,7 @@ class IncomingShardTest {
         all, (int) piece.offsetBytes(), (int) piece.offsetBytes() + piece.lengthBytes());
   }
 
-  /** Gets all that lacks. */
+  /** Fetches all missing chunks. */
   private List<String> receive() {
     var asked = new ArrayList<String>();
     try (var incoming = incoming()) {

@@ -170,7 +170,7 @@ class IndexBudgetTest {
     return new EngineRig(folder, CONFIG, LocalDisk.INSTANCE, 1 << 20, budget);
   }
 
-  /** Other indexes take all but so many bytes. */
+  /** Simulates other indexes that use all but {@code bytes} of the index budget. */
   private void leave(long bytes) {
     others.force(LIMIT_BYTES / 4 * 3 - budget.usedBytes(Use.INDEX) - bytes);
   }
@@ -195,7 +195,7 @@ class IndexBudgetTest {
             IntStream.range(from, to).mapToObj(IndexBudgetTest::point).toList()));
   }
 
-  /** With one field for each type of index, named like it. */
+  /** Returns a point with one payload field per index type, named after the type. */
   private static Point point(int id) {
     var payload = new HashMap<String, @Nullable Object>();
     payload.put("KEYWORD", keyword(id));

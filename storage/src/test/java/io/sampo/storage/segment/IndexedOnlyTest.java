@@ -23,9 +23,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Searches that are to pass over what has no graph, and how much that is. */
+/**
+ * Tests {@code indexed_only} searches, which skip unindexed vectors, and the count of skipped
+ * vectors.
+ */
 class IndexedOnlyTest {
-  /** Vectors of 64 bytes that are 10 KB, the least that a threshold can be. */
+  /** Number of 64-byte vectors in 10 KB, the minimum threshold. */
   private static final int FEW = 160;
 
   @TempDir Path folder;

@@ -40,9 +40,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random operations against a model while graphs are built, dropped and built anew, with changed
- * settings, restarts and kills in between. A failure names its seed: {@code -Dseed=N} runs only
- * that one, {@code -Dseeds=N} more than the usual ones.
+ * Model-based random test in which graphs are built, dropped and rebuilt across configuration
+ * changes, restarts and kills. A failure prints its seed; {@code -Dseed=N} runs only that seed, and
+ * {@code -Dseeds=N} runs more seeds.
  */
 class IndexedWalkTest {
   private static final int STEPS = 80;
@@ -50,7 +50,7 @@ class IndexedWalkTest {
   private static final int LIMIT = 10;
   private static final double LEAST_RECALL = 0.9;
 
-  /** Vectors from which on a graph is built. */
+  /** Number of vectors at which a graph is built. */
   private static final int FEW = 300;
 
   @TempDir Path folder;
@@ -60,11 +60,13 @@ class IndexedWalkTest {
     return one == null ? LongStream.range(0, Long.getLong("seeds", 6)) : LongStream.of(one);
   }
 
-  /** One walk: the shard, its model, and all that was ever applied. */
+  /** One random run: the shard, its model and all applied operations. */
   private final class Walk implements AutoCloseable {
     private final Random random;
 
-    /** Graphs of the longer ones have codes beside their links. */
+    /**
+     * Vector dimension. Graphs of the larger dimension store quantized codes next to their links.
+     */
     private final int size;
 
     private final Path home;
@@ -147,7 +149,7 @@ class IndexedWalkTest {
       rig.duringRewrites(() -> {});
     }
 
-    /** The process dies at any moment of a flush or a rewrite, and another one begins. */
+    /** Simulates a kill at a random moment of a flush or merge, then restarts. */
     private void kill() {
       var copy = home.resolve(Integer.toString(++lives));
       int[] left = {random.nextInt(20)};
@@ -165,11 +167,13 @@ class IndexedWalkTest {
       become(left[0] < 0 ? copy : null);
     }
 
-    /** Goes on with what a folder holds, {@code null} = that of now. */
+    /**
+     * Reopens the shard from a directory ({@code null} for the current one) and replays the WAL.
+     */
     private void become(@Nullable Path shard) {
       rig.close();
       rig = open(shard == null ? rig.folder() : shard);
-      seen.clear(); // what was indexed and not flushed may be deferred again
+      seen.clear(); // points that were indexed but not flushed may be deferred again
       for (var operation : journal.subList((int) rig.operation(), journal.size())) {
         assertThat(rig.apply(operation)).isEmpty();
       }
@@ -222,7 +226,7 @@ class IndexedWalkTest {
           .toList();
     }
 
-    /** Whole numbers, so that scores are exact. */
+    /** Returns a vector of integers, so that scores are exact. */
     private VectorValue.Dense vector() {
       var values = new float[size];
       for (int i = 0; i < size; i++) {
@@ -334,7 +338,7 @@ class IndexedWalkTest {
       return new ScoredPoint(point.id(), 0, score, null, null, null, null);
     }
 
-    /** Follows each graph, although it would be cheaper here to compare all rows. */
+    /** Searches every graph, even though a scan would be cheaper at this size. */
     private static TopHits byGraphs(Snapshot view, VectorSearch search) {
       var query = NearestQuery.of(view.schema().require(""), search, EngineRig.LATE);
       var hits = new TopHits(view.segments(), LIMIT, true, Float.NEGATIVE_INFINITY);
@@ -368,7 +372,7 @@ class IndexedWalkTest {
       return hits;
     }
 
-    /** What clients see may be older than what is stored, and never goes back. */
+    /** Checks that visible versions, which may lag behind stored ones, never go backwards. */
     private void checkSeen() {
       var view = rig.engine().view();
       var now = new HashMap<PointId, Long>();
@@ -385,7 +389,10 @@ class IndexedWalkTest {
       seen.putAll(now);
     }
 
-    /** When all is done nothing is kept from clients any more, and the graphs were good. */
+    /**
+     * Finishes background work, then checks that no point is deferred and that recall was high
+     * enough.
+     */
     void end() {
       rig.runBackground();
       check(true);

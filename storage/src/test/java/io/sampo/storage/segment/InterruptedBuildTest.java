@@ -29,7 +29,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A graph is being built when the shard is closed, or its process dies. */
+/** Tests closing a shard, or killing its process, during an HNSW build. */
 class InterruptedBuildTest {
   private static final int POINTS = 4_000;
 
@@ -66,7 +66,7 @@ class InterruptedBuildTest {
   private EngineRig filled() {
     var rig = new EngineRig(folder.resolve("shard"), config(0), disk, 1 << 20);
     rig.apply(points());
-    // Its file is written right before a graph is built.
+    // The payload index file is written just before the graph build starts.
     rig.apply(
         new UpdateOperation.CreateFieldIndex(
             JsonPath.of("k"), FieldSchema.of(FieldSchema.FieldType.KEYWORD)));
@@ -176,7 +176,7 @@ class InterruptedBuildTest {
     }
   }
 
-  /** How many threads a build asks for beside its own, each time that it shares out work. */
+  /** Returns the number of additional threads that a graph build requests per parallel step. */
   private int helpers(long threads) {
     Queue<Runnable> background = new ArrayDeque<>();
     var settings = settings(background, () -> false);

@@ -24,7 +24,7 @@ class LegacyGraphTest {
   private static final int POINTS = 1_000;
   private static final int DIMENSION = 4;
 
-  /** So narrow that the planner would choose the graph. */
+  /** An ef small enough that the planner would choose the graph. */
   private static final SearchParams NARROW = new SearchParams(1L, false, false, null, null, null);
 
   @TempDir Path folder;

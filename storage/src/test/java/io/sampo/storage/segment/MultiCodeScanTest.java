@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Multivectors found by their codes, beside a comparison of all. */
+/** Compares multivector search over quantized codes with exact search. */
 class MultiCodeScanTest {
   private static final int DIMENSIONS = 96;
   private static final int POINTS = 3_000;
@@ -46,7 +46,7 @@ class MultiCodeScanTest {
 
   private final Random random = new Random(4);
 
-  /** One to six vectors, each around one of thirty points. */
+  /** Returns one to six vectors, each near one of thirty cluster centers. */
   private VectorValue multi() {
     var flat = new float[(1 + random.nextInt(6)) * DIMENSIONS];
     for (int from = 0; from < flat.length; from += DIMENSIONS) {
@@ -79,7 +79,7 @@ class MultiCodeScanTest {
         .join();
   }
 
-  /** The share of the best that is found, each with its true score. */
+  /** Returns the recall, and checks that each hit has its exact score. */
   private double recall(EngineRig rig, Filter filter) {
     int hits = 0;
     for (int i = 0; i < QUERIES; i++) {

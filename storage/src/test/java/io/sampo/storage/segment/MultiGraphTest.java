@@ -31,14 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Multivectors found along their graph, beside a comparison of all. */
+/** Compares multivector search on an HNSW graph with exact search. */
 class MultiGraphTest {
   private static final int DIMENSIONS = 24;
   private static final int POINTS = 16_000;
   private static final int QUERIES = 30;
   private static final SearchParams EXACT = new SearchParams(null, true, false, null, null, null);
 
-  /** So narrow that a graph of these few points is cheaper than their codes. */
+  /** An ef small enough that the graph is cheaper than a code scan even for so few points. */
   private static final SearchParams NARROW = new SearchParams(16L, false, false, null, null, null);
 
   @TempDir Path folder;
@@ -52,7 +52,7 @@ class MultiGraphTest {
         folder, EngineRig.config(VectorsConfig.unnamed(params), soon), LocalDisk.INSTANCE, 1 << 26);
   }
 
-  /** Two to six words of one of a hundred topics. */
+  /** Returns two to six token vectors from one of a hundred topics. */
   private VectorValue multi() {
     var flat = new float[(2 + random.nextInt(5)) * DIMENSIONS];
     int number = random.nextInt(100);
@@ -68,7 +68,7 @@ class MultiGraphTest {
     return new VectorValue.Multi(flat, DIMENSIONS);
   }
 
-  /** One in a hundred lacks its vector. */
+  /** Upserts points, of which one in a hundred has no vector. */
   private void put(EngineRig rig, int from, int to) {
     rig.apply(
         new UpdateOperation.Upsert(
@@ -87,7 +87,7 @@ class MultiGraphTest {
     return rig.searching(new VectorSearch("", query, filter, params, null, 10)).join();
   }
 
-  /** The share of the best that the graph finds, each with its true score. */
+  /** Returns the recall of graph search, and checks that each hit has its exact score. */
   private double recall(EngineRig rig, Filter filter) {
     var view = rig.engine().view();
     long hits = 0;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is told of the optimizer, and what changed settings make it do. */
+/** Tests the optimizer's status reports and its reaction to configuration changes. */
 class OptimizerReportTest {
   private static final int POINTS = 1_000;
   private static final OptimizationThreads OFF = new OptimizationThreads.Fixed(0);
@@ -42,7 +42,7 @@ class OptimizerReportTest {
 
   private final ScriptedDisk disk = new ScriptedDisk();
 
-  /** A graph is due from a hundred vectors on. */
+  /** Returns a configuration whose indexing threshold is about a hundred vectors. */
   private static CollectionConfig config(@Nullable OptimizationThreads threads, long m) {
     var optimizers = new OptimizersConfig(null, null, null, null, null, 3L, null, threads, null);
     var plain =

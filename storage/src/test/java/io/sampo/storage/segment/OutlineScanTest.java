@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Exact searches of a segment with a graph, held against a comparison with all rows. */
+/** Compares exact search on an indexed segment with a full scan of all rows. */
 class OutlineScanTest {
   private static final int POINTS = 6_000;
   private static final int DIMENSIONS = 192;
@@ -43,7 +43,10 @@ class OutlineScanTest {
   @TempDir Path folder;
   private final Random random = new Random(11);
 
-  /** Around one of ten centres, of any length; every fifth is a copy of one of a few. */
+  /**
+   * Returns a vector of random length near one of ten cluster centers. Every fifth duplicates one
+   * of a few vectors.
+   */
   private float[] vector() {
     var centre = new Random(random.nextInt(10));
     var own = random.nextInt(5) == 0 ? new Random(random.nextInt(20)) : random;
@@ -75,7 +78,7 @@ class OutlineScanTest {
         new UpdateOperation.DeletePoints(LongStream.range(0, 500).mapToObj(PointId::num).toList()));
   }
 
-  /** Rows and scores, the best first. */
+  /** Returns the matching rows and their scores, best first. */
   private static List<Map.Entry<Integer, Float>> found(
       Searcher searcher, SegmentView view, NearestQuery query) {
     var hits =
@@ -111,7 +114,8 @@ class OutlineScanTest {
           snapshot.seen().stream().max(Comparator.comparingInt(SegmentView::bound)).orElseThrow();
       var dense = (DenseSlot) view.segment().vectors(view.slot(snapshot.schema().require("")));
       var kind = Condition.Field.match("kind", new Condition.Match.Int(1));
-      var odd = Condition.Field.match("odd", new Condition.Match.Int(1)); // has no index
+      // field without a payload index
+      var odd = Condition.Field.match("odd", new Condition.Match.Int(1));
       var filters =
           List.of(Filter.ALL, Filter.must(kind), Filter.must(odd), Filter.must(kind, odd));
       for (int i = 0; i < 100; i++) {

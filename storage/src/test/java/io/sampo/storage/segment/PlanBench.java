@@ -38,9 +38,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code ./dev bench plan --data DIR}: whether the way that is chosen for a search is the cheapest
- * of all. For vectors of three lengths and filters that let more or fewer through, what a search
- * takes as it is planned, and by each way.
+ * {@code ./dev bench plan --data DIR}: checks that the query planner picks the cheapest strategy.
+ * Times the planned search and every strategy, for three vector dimensions and filters of varying
+ * selectivity.
  */
 final class PlanBench {
   private static final int POINTS = 50_000;
@@ -51,14 +51,14 @@ final class PlanBench {
   private static final int EF = 128;
   private static final int CENTRES = 10;
 
-  /** Graphs are built once there are a few points. */
+  /** A low indexing threshold, so that graphs are built early. */
   private static final OptimizersConfig INDEXED =
       new OptimizersConfig(null, null, 1L, null, null, 1_000L, null, null, null);
 
   private static final SearchParams PARAMS =
       new SearchParams((long) EF, false, false, null, null, null);
 
-  /** One in how many points a field lets through with its value 0. */
+  /** Filter selectivities: the value 0 of each field matches one point in N. */
   private static final SortedMap<String, Integer> SHARES =
       new TreeMap<>(Map.of("1 in 2", 2, "1 in 10", 10, "1 in 100", 100, "1 in 1000", 1_000));
 
@@ -84,11 +84,11 @@ final class PlanBench {
     }
   }
 
-  /** Rows of a NumPy array of float16, behind a header that ends with its first line. */
+  /** Reads the rows of a float16 NumPy file, whose header ends at the first newline. */
   private static float[][] read(Path file, int most) throws IOException {
     var bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
     while (bytes.get() != '\n') {
-      // The shape is known.
+      // Skip the header; the shape is known.
     }
     var rows = new float[Math.min(most, bytes.remaining() / Short.BYTES / 384)][384];
     for (var row : rows) {
@@ -99,7 +99,7 @@ final class PlanBench {
     return rows;
   }
 
-  /** The first dimensions, or with those of another row behind them. */
+  /** Resizes rows to the dimension, by truncating them or appending components of another row. */
   private static float[][] changed(float[][] rows, int dimension) {
     var changed = new float[rows.length][dimension];
     for (int i = 0; i < rows.length; i++) {
@@ -158,7 +158,7 @@ final class PlanBench {
     }
   }
 
-  /** The number of the centre that a vector is nearest to. */
+  /** Returns the index of the cluster center nearest to the vector. */
   private int nearest(float[] vector) {
     int best = 0;
     double most = Double.NEGATIVE_INFINITY;
@@ -180,7 +180,7 @@ final class PlanBench {
     return Filter.must(Condition.Field.match("\"" + field + "\"", new Condition.Match.Int(value)));
   }
 
-  /** Makes what searches a segment. */
+  /** A search strategy: creates the searcher for a segment. */
   private interface Way {
     Searcher of(NearestQuery query, SegmentView view);
   }
@@ -256,7 +256,7 @@ final class PlanBench {
         recall.getOrDefault("graph", 0.0));
   }
 
-  /** Whether a way took so long that it need not be timed again. */
+  /** Returns whether a strategy was so slow that it need not be timed again. */
   private static boolean isHopeless(String way, Map<String, Double> best) {
     double least = best.values().stream().min(Double::compare).orElse(Double.MAX_VALUE);
     return best.getOrDefault(way, 0.0) > 10 * least;

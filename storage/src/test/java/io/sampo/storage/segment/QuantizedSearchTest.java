@@ -45,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What users see of quantization: how much is found, and with which scores. */
+/** Tests the recall and the scores of searches with quantization. */
 class QuantizedSearchTest {
   private static final int DIMENSIONS = 128;
   private static final int POINTS = 6_000;
@@ -101,7 +101,7 @@ class QuantizedSearchTest {
     rig.runBackground();
   }
 
-  /** Around one of twenty points. */
+  /** Returns a vector near one of twenty cluster centers. */
   private VectorValue.Dense vector() {
     var centre = new Random(random.nextInt(20));
     var vector = new float[DIMENSIONS];
@@ -147,7 +147,7 @@ class QuantizedSearchTest {
     }
   }
 
-  /** The share of the nearest that is found, and how far the scores are off at most. */
+  /** The recall and the maximum score error of a set of searches. */
   private record Found(double recall, double error) {}
 
   private Found found(Filter filter, SearchParams params) {

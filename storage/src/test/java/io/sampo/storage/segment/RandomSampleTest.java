@@ -74,7 +74,7 @@ class RandomSampleTest {
     }
   }
 
-  /** Each point is in a sample of a tenth about every tenth time. */
+  /** Each point should appear in about a tenth of the 10 % samples. */
   @Test
   void prefersNoPoint() {
     try (var rig = filled()) {

@@ -20,7 +20,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Recall on awkward data, for every metric, every code width and every way to search. */
+/**
+ * Tests recall on difficult distributions, for every metric, quantization width and search
+ * strategy.
+ */
 class RecallGateTest {
   private static final int POINTS = 1_200;
   private static final int EF = 32;
@@ -29,9 +32,9 @@ class RecallGateTest {
   private static final SearchParams EXACT = new SearchParams(null, true, false, null, null, null);
 
   /**
-   * All quantizations are stored in 8, 4, 2 or 1 bits.
+   * A quantization setting; all are stored in 8, 4, 2 or 1 bits.
    *
-   * @param oversampling what a user needs on ordinary data; {@code null} for no rescoring
+   * @param oversampling the oversampling needed on ordinary data; {@code null} for no rescoring
    */
   private record Quantization(QuantizationConfig config, @Nullable Double oversampling) {
     SearchParams params() {
@@ -80,7 +83,7 @@ class RecallGateTest {
   void denseVectorsAreFound(Distribution data, Distance metric) {
     try (var rig = new RecallRig(folder, data, VectorParams.of(64, metric), POINTS)) {
       checkWithoutQuantization(rig);
-      // Manhattan has no codes, so one kind shows that the setting does no harm.
+      // Manhattan distance is never quantized, so one setting suffices to show that it is harmless.
       for (var kind : metric == Distance.MANHATTAN ? QUANTIZATIONS.subList(0, 1) : QUANTIZATIONS) {
         rig.index(kind.config());
         var name = kind.config().getClass().getSimpleName();
@@ -90,7 +93,10 @@ class RecallGateTest {
     }
   }
 
-  /** Graphs have no codes below 64 dimensions. From 192 on they have outlines too. */
+  /**
+   * Graphs have no quantized codes below 64 dimensions. From 192 dimensions they also have
+   * outlines.
+   */
   @ParameterizedTest
   @CsvSource({
     "SHIFTED, EUCLID, 2",
@@ -139,7 +145,7 @@ class RecallGateTest {
   void multivectorsAreFound(Distribution data, Distance metric) {
     var params = new VectorParams(64, metric, null, null, null, null, null, true);
     try (var rig = new RecallRig(folder, data, params, POINTS)) {
-      // Links by means lead less directly to the best points, on ordinary data too.
+      // Links built from mean vectors lead less directly to the best points, even on ordinary data.
       checkWithoutQuantization(rig, 3 * EF, MIN_QUANTIZED_RECALL);
     }
   }

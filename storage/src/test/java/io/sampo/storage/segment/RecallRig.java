@@ -33,12 +33,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A shard of seeded vectors, and the recall of its searches by brute force in double precision. */
+/**
+ * A test shard of seeded vectors that measures search recall against double-precision brute force.
+ */
 final class RecallRig implements AutoCloseable {
   static final int LIMIT = 10;
   private static final int QUERIES = 20;
 
-  /** Scores that differ by less than this share are equal in float32. */
+  /** Relative score difference below which two scores are equal in float32. */
   private static final double PRECISION = 3e-7;
 
   /** Below this squared length a vector is not normalised, as in Qdrant. */
@@ -52,7 +54,7 @@ final class RecallRig implements AutoCloseable {
 
   private final List<float[][]> queries;
 
-  /** By query and point. */
+  /** Exact scores, indexed by query and point. */
   private final double[][] truth;
 
   /** Opens the shard in a folder, which may already hold these points. */
@@ -118,7 +120,7 @@ final class RecallRig implements AutoCloseable {
     rig.runBackground();
   }
 
-  /** The segment with the points. */
+  /** Returns the segment that holds the points. */
   SegmentView segment() {
     return rig.engine().view().seen().stream()
         .filter(view -> view.live() == points.size())
@@ -126,7 +128,10 @@ final class RecallRig implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** Recall of the way that the planner chooses, among every {@code step}th point. */
+  /**
+   * Returns the recall of the planner's chosen strategy, with a filter that matches every {@code
+   * step}th point.
+   */
   double recall(SearchParams search, int step) {
     IntPredicate matches = id -> id % step == 0;
     var ids =
@@ -143,7 +148,7 @@ final class RecallRig implements AutoCloseable {
                 .toList());
   }
 
-  /** The same along the graph: for so few points the planner prefers a scan. */
+  /** Returns the recall of a forced graph search; for so few points the planner would scan. */
   double graphRecall(int ef, int step) {
     var view = segment();
     var field = rig.engine().view().schema().require("");

@@ -15,8 +15,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a shard should hold, as plain registers: for each point one for its existence, one for every
- * payload key and one for every vector that there may ever be, each with the last write by stamp.
+ * A reference model of a shard as last-write-wins registers: per point, one for its existence, one
+ * per payload key and one per vector name.
  */
 final class RegisterModel {
   private final List<String> keys;
@@ -26,14 +26,14 @@ final class RegisterModel {
   /** The last write of a register. */
   private record Write(Stamp stamp, @Nullable Object value) {}
 
-  /** What a point holds, in a form that is easy to compare. */
+  /** A point's payload and vectors, as comparable maps. */
   record Content(Map<String, @Nullable Object> payload, Map<String, VectorValue> vectors) {}
 
   /**
-   * A model of empty registers.
+   * Creates an empty model.
    *
-   * @param keys all that there may be
-   * @param vectors likewise, each with how its values are kept
+   * @param keys all possible payload keys
+   * @param vectors all possible vector names, each with the conversion applied on storage
    */
   RegisterModel(List<String> keys, Map<String, Function<VectorValue, VectorValue>> vectors) {
     this.keys = keys;
@@ -106,7 +106,10 @@ final class RegisterModel {
     write(id, "vector " + name, stamp, value == null ? null : kept.apply(value));
   }
 
-  /** Of two writes with the same stamp, which an operation with an id twice has, the later wins. */
+  /**
+   * Writes a register. On equal stamps, which occur when an operation repeats an id, the later
+   * write wins.
+   */
   private void write(PointId id, String register, Stamp stamp, @Nullable Object value) {
     var registers = points.computeIfAbsent(id, _ -> new HashMap<>());
     var last = registers.get(register);
@@ -115,7 +118,7 @@ final class RegisterModel {
     }
   }
 
-  /** The points that are there. */
+  /** Returns the points that exist. */
   Map<PointId, Content> content() {
     var content = new TreeMap<PointId, Content>();
     points.forEach(

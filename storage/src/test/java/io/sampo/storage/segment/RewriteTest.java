@@ -55,7 +55,7 @@ class RewriteTest {
     return LocalDisk.INSTANCE.list(folder).stream().filter(SegmentFiles::isSegment).toList();
   }
 
-  /** Of points and of tombstones. */
+  /** Counts point segments and tombstone segments. */
   private static int segments(EngineRig rig) {
     var view = rig.engine().view();
     return view.segments().size() + view.tombstones().size();

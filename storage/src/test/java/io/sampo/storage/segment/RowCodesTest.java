@@ -71,7 +71,7 @@ class RowCodesTest {
     }
   }
 
-  /** A small segment with a graph, and a larger one without. */
+  /** Creates a shard with a small indexed segment and a larger unindexed one. */
   private static EngineRig filled(Path folder) {
     var soon = new OptimizersConfig(null, null, null, null, null, 10L, null, null, null);
     var vectors = VectorsConfig.unnamed(VectorParams.of(DIMENSIONS, Distance.DOT));

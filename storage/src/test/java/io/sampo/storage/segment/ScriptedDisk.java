@@ -12,15 +12,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * The local disk, with room for so many bytes, and with something to do before files are forced.
- */
+/** A wrapper of the local disk with a space limit and a hook before each fsync. */
 final class ScriptedDisk implements Disk {
   private long roomBytes = Long.MAX_VALUE;
   private Consumer<Path> beforeForce = _ -> {};
   private Consumer<Path> onCreate = _ -> {};
 
-  /** How many bytes can still be written. */
+  /** Sets how many more bytes can be written. */
   void room(long bytes) {
     roomBytes = bytes;
   }
@@ -29,7 +27,7 @@ final class ScriptedDisk implements Disk {
     beforeForce = action;
   }
 
-  /** Is told every file that is created. */
+  /** Sets a callback that receives each created file. */
   void onCreate(Consumer<Path> action) {
     onCreate = action;
   }
@@ -118,7 +116,7 @@ final class ScriptedDisk implements Disk {
       return file.size();
     }
 
-    /** Writes what there is room for, as a disk does. */
+    /** Writes only the bytes that fit, as a full disk does. */
     @Override
     public void write(ByteBuffer from, long offsetBytes) {
       var fits = (int) Math.min(from.remaining(), roomBytes);

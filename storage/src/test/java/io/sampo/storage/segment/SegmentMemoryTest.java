@@ -30,14 +30,14 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where files of segments are, as the kernel tells it. */
+/** Tests the memory residency of segment files, as reported by the kernel. */
 @EnabledOnOs(OS.LINUX)
 class SegmentMemoryTest {
   private static final int POINTS = 2_000;
   private static final int DIMENSIONS = 64;
   private static final long VECTORS_KB = POINTS * DIMENSIONS * 4 / 1024;
 
-  /** Flags of a mapping. */
+  /** {@code VmFlags} values of a memory mapping. */
   private static final String READ_AT_RANDOM = "rr";
 
   private static final String LOCKED = "lo";
@@ -54,7 +54,7 @@ class SegmentMemoryTest {
     var plain = EngineRig.config(VectorsConfig.unnamed(params), soon);
     return new CollectionConfig(
         plain.params(),
-        // With codes or without: the same graph, wherever it is.
+        // No inline storage, so the graph is the same in every memory tier.
         new HnswConfig(4L, 10L, null, null, null, null, false, graph).over(HnswConfig.DEFAULTS),
         soon,
         plain.wal(),
@@ -64,9 +64,9 @@ class SegmentMemoryTest {
   }
 
   /**
-   * A mapping of a file.
+   * A memory mapping of a file.
    *
-   * @param resident KB that are in memory and in the process's table of pages
+   * @param resident resident set size in KB
    */
   private record Mapping(long resident, List<String> flags) {}
 
@@ -85,7 +85,10 @@ class SegmentMemoryTest {
     return mapping(requireNonNull(largest(rig).vectors(0).graph()).file());
   }
 
-  /** By its address: older mappings of the same file are there until they are collected. */
+  /**
+   * Finds a file's mapping by address, because older mappings of the file remain until garbage
+   * collection.
+   */
   private static Mapping mapping(AppendFile file) throws IOException {
     long address = file.whole().address();
     boolean isIt = false;
@@ -151,7 +154,7 @@ class SegmentMemoryTest {
   void filesGoWhereChangedSettingsWantThem() throws IOException {
     try (var rig = indexed(config(Memory.CACHED, true, Memory.PINNED))) {
       assertThat(vectors(rig).flags()).doesNotContain(READ_AT_RANDOM);
-      // 600 KB: less than any system allows to lock.
+      // 600 KB is below the mlock limit of any system.
       assertThat(graph(rig).flags()).contains(LOCKED);
 
       rig.engine().configure(config(Memory.COLD, false, Memory.COLD));

@@ -356,7 +356,7 @@ class SegmentedShardTest {
       rig.apply(
           new UpdateOperation.Upsert(
               LongStream.range(0, 2_000).mapToObj(id -> point(id, (float) id, 0)).toList()));
-      // A stretch that begins and ends within a block of rows, and a single row far from it.
+      // A range that starts and ends inside a row block, plus one distant row.
       var accepted =
           LongStream.concat(LongStream.rangeClosed(300, 1_500), LongStream.of(1_990))
               .mapToObj(PointId::num)

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Copies of a shard whose checksums are right and whose content is not. */
+/** Tests the validation of shard copies that have valid checksums but invalid content. */
 class ShardCheckTest {
   private static final LocalDisk DISK = LocalDisk.INSTANCE;
   private static final int POINTS = 200;
@@ -215,7 +215,7 @@ class ShardCheckTest {
     return ManifestCodec.decode(file, DISK.read(file));
   }
 
-  /** Changes a file of the indexed segment, and its checksum with it. */
+  /** Modifies a file of the indexed segment and updates its checksum. */
   private void rewrite(String name, UnaryOperator<byte[]> change) {
     int number = manifest(copy).segments().getFirst().number();
     var file = SegmentFiles.folder(copy, number).resolve(name);
@@ -224,7 +224,7 @@ class ShardCheckTest {
     list(files -> files.put(name, new Extent(content.length, List.of(crc(content)))));
   }
 
-  /** Changes the files that the manifest lists for the indexed segment, whose ids ascend. */
+  /** Modifies the manifest's file list for the indexed segment, whose ids are sorted. */
   private void list(Consumer<Map<String, Extent>> change) {
     var old = manifest(copy);
     var first = old.segments().getFirst();

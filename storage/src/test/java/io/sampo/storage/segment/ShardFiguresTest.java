@@ -42,13 +42,13 @@ class ShardFiguresTest {
   private static final long A_BYTES = 2 * Float.BYTES;
   private static final long B_BYTES = 3 * Float.BYTES;
 
-  /** Of a row with few vectors, see {@link RowFile}. */
+  /** Size of a row with few vectors; see {@link RowFile}. */
   private static final long ROW_BYTES = 72;
 
-  /** Of the row and the operation that ended it. */
+  /** Size of a deletion record: the row and the operation that deleted it. */
   private static final long DELETED_BYTES = 16;
 
-  /** Length and checksum before each payload. */
+  /** Size of the length and checksum before each payload. */
   private static final long HEADER_BYTES = 8;
 
   private static final Payload PAYLOAD = Payloads.encode(Map.of("n", 1L));
@@ -68,7 +68,7 @@ class ShardFiguresTest {
         folder, EngineRig.config(new VectorsConfig(false, vectors), optimizers), disk, sealBytes);
   }
 
-  /** Points 1, 2, 3 with both vectors, 4 without the second one. */
+  /** Creates a shard in which points 1 to 3 have both vectors and point 4 has only the first. */
   private EngineRig four() {
     var rig = rig(1 << 20);
     rig.apply(new UpdateOperation.Upsert(List.of(both(1), both(2), both(3), onlyA(4))));
@@ -87,7 +87,7 @@ class ShardFiguresTest {
         PointId.num(id), Map.of("a", new VectorValue.Dense(new float[2])), Payload.EMPTY);
   }
 
-  /** Points 0 to 999, of which each fifth lacks a vector and the payload, in many segments. */
+  /** Writes points 0 to 999 into many segments. Every fifth lacks one vector and the payload. */
   private static void fill(EngineRig rig) {
     for (long from = 0; from < 1000; from += 50) {
       var points = new ArrayList<Point>();
@@ -235,7 +235,7 @@ class ShardFiguresTest {
           .isEqualTo(rewritten.payloadBytesWritten() - written.payloadBytesWritten())
           .isPositive();
       assertThat(rewritten.vectorBytesRead()).isPositive();
-      // Zeros in the place of a missing vector are written, and never read.
+      // Zeros are written in place of a missing vector, but never read.
       assertThat(rewritten.vectorBytesWritten() - written.vectorBytesWritten())
           .isGreaterThan(rewritten.vectorBytesRead());
       assertThat(rewritten.indexBytesWritten()).isPositive();

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What a shard should hold, the slow and obvious way. */
+/** A naive reference model of a shard's content. */
 final class ShardModel {
   private final NavigableMap<PointId, Point> points = new TreeMap<>();
 
@@ -97,7 +97,7 @@ final class ShardModel {
     }
   }
 
-  /** Empty where there is none. */
+  /** Returns the named dense vector, or an empty array if there is none. */
   static float[] dense(Map<String, VectorValue> vectors, String name) {
     return vectors.get(name) instanceof VectorValue.Dense(var values) ? values : new float[0];
   }
@@ -108,7 +108,7 @@ final class ShardModel {
         : new VectorValue.Sparse(new int[0], new float[0]);
   }
 
-  /** The rows of a multivector, or the one that another vector is. */
+  /** Returns the rows of a multivector, or a dense vector as a single row. */
   static List<float[]> rows(VectorValue vector) {
     return switch (vector) {
       case VectorValue.Dense(var values) -> List.of(values);

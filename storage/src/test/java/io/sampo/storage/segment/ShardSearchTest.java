@@ -16,7 +16,7 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The threads of a search. */
+/** Tests multi-threaded search within a shard. */
 class ShardSearchTest {
   private static final int DIMENSIONS = 384;
   private static final int ROWS = 9_000;
@@ -75,7 +75,7 @@ class ShardSearchTest {
   private static float[] vector(Random random) {
     var vector = new float[DIMENSIONS];
     for (int i = 0; i < vector.length; i++) {
-      vector[i] = random.nextInt(9) - 4; // equal scores, and sums without rounding
+      vector[i] = random.nextInt(9) - 4; // gives tied scores and exact sums
     }
     return vector;
   }

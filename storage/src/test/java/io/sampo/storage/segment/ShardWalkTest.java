@@ -41,8 +41,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random operations against a model, with flushes, crashes, replays and rewrites in between. A
- * failure names its seed; {@code -Dseed=N} runs only that one.
+ * Model-based random test with interleaved flushes, crashes, replays and merges. A failure prints
+ * its seed; {@code -Dseed=N} runs only that seed.
  */
 class ShardWalkTest {
   private static final int SEEDS = 24;
@@ -55,7 +55,7 @@ class ShardWalkTest {
     return one == null ? LongStream.range(0, SEEDS) : LongStream.of(one);
   }
 
-  /** One walk: the shard, its model, and the journal since the last flush. */
+  /** One random run: the shard, its model and the WAL since the last flush. */
   private final class Walk implements AutoCloseable {
     private final Random random;
     private final EngineRig rig;
@@ -100,7 +100,10 @@ class ShardWalkTest {
       journal.add(operation);
     }
 
-    /** Background work in whose midst, before its files are forced, operations are applied. */
+    /**
+     * Runs background work and applies operations in the middle of it, before its files are
+     * fsynced.
+     */
     private void rewriteWhileOperationsCome() {
       disk.beforeForce(
           _ -> {
@@ -122,7 +125,7 @@ class ShardWalkTest {
       journal.clear();
     }
 
-    /** The process dies; the journal is replayed. */
+    /** Simulates a process crash and replays the WAL. */
     private void crash() {
       rig.reopen();
       for (var operation : journal) {
@@ -217,7 +220,7 @@ class ShardWalkTest {
       return vectors;
     }
 
-    /** Few different values, so that scores are exact and ties are common. */
+    /** Returns a vector with few distinct values, so that scores are exact and ties are common. */
     private VectorValue vector(int size) {
       var values = new float[size];
       for (int i = 0; i < size; i++) {
@@ -231,7 +234,10 @@ class ShardWalkTest {
       return new VectorValue.Multi(rows, 2);
     }
 
-    /** Ascending indices, the highest of which are negative as Java sees them. */
+    /**
+     * Returns a sparse vector with ascending unsigned indices, the highest of which are negative as
+     * Java ints.
+     */
     private VectorValue.Sparse sparse(int size) {
       var indices = new int[size];
       int index = random.nextInt(3);
@@ -373,7 +379,7 @@ class ShardWalkTest {
           .isEqualTo(expected.stream().map(ScoredPoint::score).toList());
     }
 
-    /** Exact, with and without the modifier IDF. */
+    /** Checks exact sparse search, with or without the IDF modifier. */
     private void checkSparse(String name, boolean hasModifier) {
       var query = sparse(random.nextInt(6));
       var filtered = random.nextBoolean();

@@ -53,7 +53,7 @@ class SnapshotTest {
     }
   }
 
-  /** Those that waited longer than their clients do not keep others waiting. */
+  /** Reads whose deadline passed in the queue must not delay other reads. */
   @ParameterizedTest
   @MethodSource("reads")
   void noReadBeginsAfterItsDeadline(ShardRead.Direct<?> request) {

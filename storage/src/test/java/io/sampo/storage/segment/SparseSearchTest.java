@@ -32,13 +32,16 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sparse vectors in so many rows that a search takes several blocks, in memory and in a file. */
+/**
+ * Tests sparse search over enough rows to span several blocks, with the index in memory and on
+ * disk.
+ */
 class SparseSearchTest {
   private static final int POINTS = 20_000;
   private static final int INDICES = 3_000;
   private static final int KINDS = 8;
 
-  /** KB: less than there are, so that the index gets into a file. */
+  /** An indexing threshold (in KB) below the data size, so that the index is written to disk. */
   private static final OptimizersConfig SOON =
       new OptimizersConfig(null, null, null, null, null, 500L, null, null, null);
 
@@ -47,7 +50,7 @@ class SparseSearchTest {
   private final Random random = new Random(11);
   private final Map<Integer, VectorValue.Sparse> vectors = new HashMap<>();
 
-  /** A few indices are in most vectors, most are rare; some weights are below zero. */
+  /** Returns a sparse vector with skewed index frequencies and some negative weights. */
   private VectorValue.Sparse vector(int size) {
     var weights = new TreeMap<Integer, Float>();
     while (weights.size() < size) {
@@ -93,7 +96,7 @@ class SparseSearchTest {
     gone.forEach(vectors::remove);
   }
 
-  /** The scores of the best points, in the engine's order of adding up. */
+  /** Returns the expected top scores, summed in the same order as the engine. */
   private List<Float> best(VectorValue.Sparse query, boolean filtered, int limit) {
     var scores = new ArrayList<Float>();
     vectors.forEach(
@@ -171,7 +174,7 @@ class SparseSearchTest {
     }
   }
 
-  /** As earlier builds wrote the manifest of such a collection. */
+  /** Rewrites the manifest without sparse vector slots, as older builds wrote it. */
   private void withoutSlotsOfSparseVectors() {
     var disk = LocalDisk.INSTANCE;
     var file = folder.resolve(Manifest.NAME);

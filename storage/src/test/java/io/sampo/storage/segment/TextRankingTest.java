@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The figures are those that the reference gives for the same texts. */
+/** Tests BM25 ranking. The expected scores are Qdrant's for the same texts. */
 class TextRankingTest {
   private static final JsonPath T = JsonPath.of("t");
 

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Space comes back from segments with few but large rows. Endless merging times a test out. */
+/**
+ * Tests that space is reclaimed from segments with few but large rows. The timeout catches endless
+ * merging.
+ */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class VacuumTest {
   private static final int MB = 1 << 20;

@@ -93,7 +93,9 @@ class SnapshotReaderTest {
     assertThat(extracted.resolve("b/c")).hasContent("what is in b/c");
   }
 
-  /** In a header, in a file, in the checksums, before the end of the archive. */
+  /**
+   * Truncates within a header, a file and the checksums, and just before the end of the archive.
+   */
   @ParameterizedTest
   @ValueSource(ints = {0, 100, 512, 700, 1024, 1600, 2100})
   void refusesWhatIsCutShort(int length) throws IOException {
@@ -105,7 +107,7 @@ class SnapshotReaderTest {
         .hasMessage("it is cut short");
   }
 
-  /** In the name, the size and the content of a file, and in the checksums. */
+  /** Corrupts a file's name, size and content, and the checksums. */
   @ParameterizedTest
   @ValueSource(ints = {0, 130, 515, 2565})
   void refusesWhatIsDamaged(int at) throws IOException {

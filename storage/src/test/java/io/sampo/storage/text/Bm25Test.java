@@ -9,7 +9,7 @@ import io.sampo.storage.text.Models.Use;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Figures are recorded answers of the reference. */
+/** Tests the BM25 model. The expected values are recorded Qdrant responses. */
 class Bm25Test {
   private static VectorValue point(String text, Map<String, Object> options) {
     return Models.infer("Qdrant/BM25", text, Map.copyOf(options), Use.POINT);

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A vector that is passed to a method which is not inlined is allocated each time. */
+/**
+ * Checks that the launcher forces inlining of kernel helpers: a SIMD vector passed to a non-inlined
+ * method is allocated on every call.
+ */
 class KernelInliningTest {
   @ParameterizedTest
   @ValueSource(

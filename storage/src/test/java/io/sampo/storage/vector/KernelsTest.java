@@ -31,7 +31,7 @@ class KernelsTest {
       var random = new Random(seed);
       var query = vector(random, dimension);
       try (var arena = Arena.ofConfined()) {
-        // Exactly as long as its rows: a read beyond the last one fails.
+        // No padding after the rows, so that an out-of-bounds read fails.
         var rows = arena.allocate((long) ROWS * dimension * Float.BYTES, Float.BYTES);
         for (int row = 0; row < ROWS; row++) {
           MemorySegment.copy(
@@ -63,11 +63,12 @@ class KernelsTest {
         sum += term;
         magnitude += Math.abs(term);
       }
-      // Relative to the sizes of the terms: what is lost where they cancel out is no fault.
+      // The tolerance is relative to the magnitude of the terms, because cancellation error is
+      // expected.
       assertThat((double) scanned[row])
           .as("%s %s row %d seed %d", kernels, distance, row, seed)
           .isCloseTo(sum, Offset.offset(1e-6 * magnitude));
-      // Among five queries, at each place in turn.
+      // Score it in a batch of five queries, at each position in turn.
       var queries = new float[5][query.length];
       var scores = new float[queries.length];
       queries[row % 5] = query;
@@ -138,8 +139,8 @@ class KernelsTest {
   }
 
   /**
-   * The hash is that of the released build with AVX2. Replicas on unlike processors must store the
-   * same bits.
+   * The expected hash comes from the released build with AVX2. Replicas on different CPUs must
+   * store identical bits.
    */
   @Test
   void normalisingGivesTheSameBitsOnEveryProcessor() {

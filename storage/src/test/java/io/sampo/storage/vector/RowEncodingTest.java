@@ -23,7 +23,7 @@ class RowEncodingTest {
     return values;
   }
 
-  /** Bounds of the relative error of a vector, as measured of the reference. */
+  /** The relative error bounds were measured on Qdrant. */
   @ParameterizedTest
   @CsvSource({
     "FLOAT32, 4, 0",

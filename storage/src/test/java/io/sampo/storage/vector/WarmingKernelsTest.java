@@ -21,7 +21,7 @@ class WarmingKernelsTest {
   private final Random random = new Random(1);
   private final Kernels warming = new WarmingKernels(counted(), VectorApiKernels.LANES, this::now);
 
-  /** What a call of the SIMD kernels takes. */
+  /** The simulated duration of one SIMD kernel call. */
   private Duration call = Duration.ofSeconds(1);
 
   private long nanos;
@@ -81,7 +81,10 @@ class WarmingKernelsTest {
     return nanos;
   }
 
-  /** In {@code scan} and {@code gather} the number of rows is the fifth argument. */
+  /**
+   * Returns kernels that record the row count, which is the fifth argument of {@code scan} and
+   * {@code gather}.
+   */
   private Kernels counted() {
     return (Kernels)
         Proxy.newProxyInstance(

@@ -157,7 +157,10 @@ final class FieldIndexesTest {
     assertThat(read(file, Map.of(N, FLOAT)).schemas()).isEmpty();
   }
 
-  /** What the formats 1 and 2 have in common, of {@code {"n": "2024-01-05", "k": ["a", "b"]}}. */
+  /**
+   * The bytes common to index formats 1 and 2, for the payload {@code {"n": "2024-01-05", "k":
+   * ["a", "b"]}}.
+   */
   private static final String OLDER =
       "AgAAAAIAAAABbgAIREFURVRJTUUAAAABAAYOJ4d+oAAAAAAAOjAAAAEAAAAAAAAAEAAAAAAAOjAAAAEA"
           + "AAAAAAAAEAAAAAAAOjAAAAAAAAAAAAABawAHS0VZV09SRAAAAAIAAAABAAAAAWFiAAAAAgEAAAAAAQAA"

@@ -39,7 +39,10 @@ class GraphIndexTest {
 
   @TempDir Path folder;
 
-  /** Vectors in clusters, as embeddings are: an even cloud in many dimensions has no near ones. */
+  /**
+   * Generates clustered vectors, like real embeddings: uniform high-dimensional data has no close
+   * neighbors.
+   */
   private static VectorRows rows(Arena arena, int count, int dimension, Distance distance) {
     var random = new Random(1);
     var centres = new float[40][dimension];
@@ -65,7 +68,7 @@ class GraphIndexTest {
     return new VectorRows(memory, dimension, distance);
   }
 
-  /** As vectors are kept. */
+  /** Returns the vector as it is stored: normalized for cosine. */
   private static float[] prepared(float[] vector, Distance distance) {
     return distance == Distance.COSINE ? Cosine.normalised(vector) : vector;
   }
@@ -248,7 +251,10 @@ class GraphIndexTest {
     }
   }
 
-  /** Beside a plain search that meets ten times as many rows, since one in ten is accepted. */
+  /**
+   * The filter accepts one row in ten, so the plain search used as the baseline visits ten times as
+   * many rows.
+   */
   @ParameterizedTest
   @CsvSource({"true, 10", "true, 20", "false, 10"})
   void findsAsMuchWhenItLooksThroughOthers(boolean coded, int ef) {
@@ -311,7 +317,7 @@ class GraphIndexTest {
     }
   }
 
-  /** Of a walk that has no end but its number of rows. */
+  /** Compares early termination with a search that is limited only by its width. */
   @Test
   void aSearchFindsAsMuchWithFewerComparisons() {
     try (var arena = Arena.ofConfined()) {

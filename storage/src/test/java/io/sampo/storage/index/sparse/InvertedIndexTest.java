@@ -30,7 +30,7 @@ class InvertedIndexTest {
   private final Random random = new Random(5);
   private final List<VectorValue.Sparse> vectors = new ArrayList<>();
 
-  /** Rows with few and with many weights, in chunks that cut them apart. */
+  /** Creates short and long sparse rows that straddle chunk boundaries. */
   private SparseRows rows() {
     var disk = LocalDisk.INSTANCE;
     var store = VariableRows.create(disk, folder.resolve("vectors"), folder.resolve("ends"), 4096);
@@ -73,7 +73,9 @@ class InvertedIndexTest {
     }
   }
 
-  /** One walk through the rows, some walks, and one for each index. */
+  /**
+   * The buffer sizes cause one pass over the rows, several passes, and one pass per sparse index.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1 << 30, 50_000, 1})
   void theFileSaysWhatTheIndexInMemorySays(long bufferBytes) {
@@ -113,7 +115,7 @@ class InvertedIndexTest {
     }
   }
 
-  /** All weights twice, from two ranges of rows. */
+  /** Accumulates all weights with factor 2, in two row ranges. */
   private static float[] added(Postings postings) {
     int middle = ROWS / 3;
     var sums = new float[ROWS];
