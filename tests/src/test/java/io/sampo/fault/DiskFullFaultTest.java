@@ -1,7 +1,6 @@
 package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.sampo.peers.Clusters;
 import io.sampo.peers.Ledger;
@@ -95,8 +94,7 @@ class DiskFullFaultTest {
       cluster.awaitHealth();
       assertThat(ledger.settle(cluster.awaitSameCollections())).isEmpty();
     } catch (SmallDisk.NotPossible e) {
-      System.out.println("no small disk, so no full one: " + e.getMessage());
-      abort("no small disk");
+      throw new AssertionError("this test needs the right to mount a tmpfs", e);
     }
   }
 

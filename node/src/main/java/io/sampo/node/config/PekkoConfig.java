@@ -17,35 +17,47 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
 
 /**
- * The configurations of the actor systems: the libraries' defaults, {@code application.conf} over
- * them, and what depends on the settings over both.
+ * Builds the configuration of the actor systems: library defaults, then {@code application.conf},
+ * then values derived from the node's settings.
  */
 public final class PekkoConfig {
-  /** Who takes lost members out; named here because the library makes it from its name. */
+  /** The downing provider, which Pekko instantiates by class name. */
   private static final String DOWNING = "io.sampo.cluster.formation.RaftDowningProvider";
 
-  /** A command to the coordinator fits. */
+  /** Artery's frame limit; must hold the largest coordinator command. */
   private static final String LARGEST_FRAME = "1 MiB";
 
-  /** A few members gossip at negligible cost, and a coordinator moves that much sooner. */
+  /**
+   * Interval of Pekko Cluster's periodic tasks. A short one is cheap with few members and speeds up
+   * coordinator failover.
+   */
   private static final String CLUSTER_TICK = "200ms";
 
-  /** The one of these that is a message; it comes three times as often while a member is lost. */
+  /**
+   * The gossip interval. Pekko gossips three times as often while members disagree, as after a
+   * member is lost.
+   */
   private static final String GOSSIP = "300ms";
 
   /**
-   * Who is silent is told by heartbeats; the cluster's own detector is for members that nobody here
-   * ever heard, and may take its time.
+   * Pekko's heartbeat interval. It can be long: Sampo's own heartbeats detect failures, except of
+   * members that this peer has never heard from.
    */
   private static final String HEARTBEAT = "2s";
 
-  /** As that of the system's scheduler: with a finer one the cluster would begin its own. */
+  /**
+   * Equals the tick of the system's scheduler. With a finer tick, Pekko Cluster would start a
+   * second scheduler.
+   */
   private static final String CLUSTER_TIMERS = "50ms";
 
-  /** A peer that is begun together with another finds it as soon as it is there. */
+  /** Reconnect interval; short, so that peers that start together find each other quickly. */
   private static final String CONNECT_AGAIN = "200ms";
 
-  /** A peer that was restarted introduces itself, and learns from the answer who the other is. */
+  /**
+   * Interval of repeated Artery handshakes. It can be long, because a restarted peer starts its own
+   * handshake.
+   */
   private static final String INTRODUCE_AGAIN = "10s";
 
   /** Bounds the buffers of connections to the control port; a member needs about six. */
@@ -65,7 +77,10 @@ public final class PekkoConfig {
   private static final String SERIALIZERS = "pekko.actor.serializers";
   private static final String BINDINGS = "pekko.actor.serialization-bindings";
 
-  /** Every actor system would make them at its start. */
+  /**
+   * Serializers that Sampo does not use. They are removed, because every actor system would
+   * instantiate them at startup.
+   */
   private static final Set<String> UNUSED_SERIALIZERS =
       Set.of(
           "daemon-create",
@@ -75,12 +90,15 @@ public final class PekkoConfig {
           "reliable-delivery",
           "replicated-event-sourcing");
 
-  /** Read once: both actor systems of a peer begin with it. */
+  /** The base configuration, loaded once for both actor systems of a peer. */
   private static final Config BASE = without(UNUSED_SERIALIZERS, ConfigFactory.load());
 
   private PekkoConfig() {}
 
-  /** Has a control plane begin with that configuration, and demand the network's API keys. */
+  /**
+   * Returns the setup of a control plane with this configuration, which requires the network's API
+   * keys from other peers.
+   */
   public static ActorSystemSetup setup(Config control, NetworkSettings network) {
     if (network.auth().keys().isEmpty()) {
       return ActorSystemSetup.create(BootstrapSetup.create(control));
@@ -90,21 +108,22 @@ public final class PekkoConfig {
         SSLEngineProviderSetup.create(_ -> new KeyedEngines(network.auth(), network.security())));
   }
 
-  /** What all libraries begin with. */
+  /** Returns the base configuration of all libraries. */
   static Config base() {
     return BASE;
   }
 
-  /** Of the data plane, which talks to nobody by itself. */
+  /** Returns the configuration of the data plane's actor system, which uses no remoting. */
   public static Config data(NodeSettings settings) {
     return compose(local(settings), BASE);
   }
 
   /**
-   * Of the control plane of a peer, which lives only as long as its membership.
+   * Returns the configuration of the control plane's actor system, which lives as long as its
+   * cluster membership.
    *
-   * @param host by which other peers reach it
-   * @param port 0 = any free one
+   * @param host the address at which other peers reach it
+   * @param port 0 selects a free port
    */
   public static Config control(NodeSettings settings, String host, int port) {
     var own = local(settings);
@@ -161,9 +180,11 @@ public final class PekkoConfig {
     own.put(artery + "bind.hostname", cluster.host());
     own.put(artery + "bind.port", port);
     own.put(artery + "advanced.maximum-frame-size", LARGEST_FRAME);
-    own.put(artery + "advanced.inbound-lanes", 1); // frames are read fast; more lanes are a hop
+    // frames decode quickly, and more lanes would add a thread hop
+    own.put(artery + "advanced.inbound-lanes", 1);
     for (var names : List.of("actor-refs", "manifests")) {
-      own.put(artery + "advanced.compression." + names + ".max", "off"); // messages are few
+      // too few messages to benefit
+      own.put(artery + "advanced.compression." + names + ".max", "off");
     }
     own.put(artery + "advanced.handshake-retry-interval", CONNECT_AGAIN);
     own.put(artery + "advanced.inject-handshake-interval", INTRODUCE_AGAIN);

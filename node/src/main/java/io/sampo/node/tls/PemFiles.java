@@ -29,7 +29,7 @@ public final class PemFiles {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----[^-:]*-----END \\1-----");
 
-  /** Any text; it is signed only to see whether two keys belong together. */
+  /** Arbitrary bytes that are signed to check that two keys form a pair. */
   private static final byte[] PROBE = "sampo".getBytes(StandardCharsets.US_ASCII);
 
   private PemFiles() {}
@@ -48,9 +48,9 @@ public final class PemFiles {
   }
 
   /**
-   * All certificates of a file, in order.
+   * Returns all certificates of a file, in order.
    *
-   * @throws CertificateException where there is none, or one that is damaged
+   * @throws CertificateException if there is none, or one is corrupt
    */
   public static List<X509Certificate> certificates(Path file)
       throws IOException, CertificateException {
@@ -69,10 +69,9 @@ public final class PemFiles {
   }
 
   /**
-   * The first private key of a file: PKCS#8, or as older tools write them, PKCS#1 for RSA and SEC 1
-   * for elliptic curves.
+   * Returns the first private key of a file, in PKCS#8, PKCS#1 (RSA) or SEC 1 (EC) format.
    *
-   * @throws GeneralSecurityException where there is none without a password
+   * @throws GeneralSecurityException if there is no unencrypted key
    */
   public static PrivateKey key(Path file) throws IOException, GeneralSecurityException {
     for (var block : blocks(file)) {
@@ -92,7 +91,7 @@ public final class PemFiles {
     throw new GeneralSecurityException("no private key without a password in " + file);
   }
 
-  /** Whether what the one signs, the other confirms. */
+  /** Returns true if the private key and the public key form a pair. */
   public static boolean belong(PrivateKey key, PublicKey to) throws GeneralSecurityException {
     if (!key.getAlgorithm().equals(to.getAlgorithm())) {
       return false;
