@@ -1,62 +1,28 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.catalog.CatalogReplicas;
 import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.collection.LocalApis;
 import io.sampo.cluster.collection.api.CollectionsApi;
 import io.sampo.cluster.collection.api.PointsApi;
 import io.sampo.cluster.collection.change.CollectionDefaults;
-import io.sampo.cluster.hosting.CopiedShards;
-import io.sampo.cluster.hosting.DepartingReplicas;
-import io.sampo.cluster.hosting.DesiredReplicas;
-import io.sampo.cluster.hosting.FolderMigration;
-import io.sampo.cluster.hosting.HostedFiles;
-import io.sampo.cluster.hosting.JournalHistory;
-import io.sampo.cluster.hosting.JournalTruncation;
-import io.sampo.cluster.hosting.LocalEngines;
 import io.sampo.cluster.hosting.RaftStateCopy;
-import io.sampo.cluster.hosting.ReadableCopies;
-import io.sampo.cluster.hosting.ReplicaReporter;
 import io.sampo.cluster.hosting.SchemaKeeper;
-import io.sampo.cluster.hosting.ShardFolders;
 import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.cluster.membership.CollectionReport;
-import io.sampo.cluster.membership.ConsensusHealth;
-import io.sampo.cluster.membership.StandaloneCluster;
-import io.sampo.cluster.snapshot.LocalSnapshots;
-import io.sampo.cluster.snapshot.LostShards;
 import io.sampo.cluster.snapshot.SnapshotSettings;
 import io.sampo.cluster.snapshot.SnapshotsApi;
 import io.sampo.cluster.telemetry.LocalTelemetry;
 import io.sampo.cluster.telemetry.OpeningTimes;
 import io.sampo.cluster.telemetry.SnapshotCounts;
 import io.sampo.cluster.telemetry.TelemetrySource;
-import io.sampo.cluster.upkeep.Issues;
-import io.sampo.cluster.upkeep.KeptQuotas;
-import io.sampo.cluster.upkeep.PeerQuotas;
-import io.sampo.cluster.upkeep.Quotas;
-import io.sampo.cluster.upkeep.ShardCapacity;
 import io.sampo.cluster.upkeep.Upkeep;
-import io.sampo.shard.actor.ReplicaHost;
-import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.actor.ReplicaSettings;
-import io.sampo.shard.actor.SystemScheduler;
-import io.sampo.shard.port.DiskSpace;
-import io.sampo.shard.replication.ReplicaSets;
-import io.sampo.shard.replication.Replication;
-import io.sampo.shard.replication.SetCopying;
-import io.sampo.shard.replication.SetDeletions;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FreeSpace;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.io.WholeFiles;
 import io.sampo.storage.journal.ReplicaLog;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.CollectionConfig;
-import io.sampo.storage.segment.EngineSettings;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,10 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.Props;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Wires together one node: its metadata plane, standalone or clustered, and all local replicas.
@@ -114,43 +77,31 @@ public final class LocalNode {
       MemoryBudget memory,
       Optional<ClusterSetup> cluster) {}
 
-  /** Disk space reserved for flushes and the WAL; on a small disk, 1/20 of its size instead. */
-  private static final long DISK_RESERVE_BYTES = 32L << 20;
+  private static final Disk DISK = LocalDisk.INSTANCE;
 
-  private static final int SMALLEST_SHARE_OF_DISK = 20;
-
-  /** A shard is flushed after this many logged bytes, which bounds WAL replay at restart. */
-  private static final long FLUSH_AFTER_BYTES = 128L << 20;
-
-  private final NodeExecutors executors;
-  private final MetadataPlane plane;
-  private final ActorRef<ReplicaHost.Command> host;
-  private final CompletableFuture<Void> loaded;
+  private final NodeContext context;
+  private final DataPlane data;
+  private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+  private final OpeningTimes openings;
+  private final Upkeep upkeep;
   private final LocalApis apis;
   private final ClusterApi cluster;
   private final LocalTelemetry telemetry;
   private final SnapshotsApi snapshots;
-  private final Upkeep upkeep;
 
-  private LocalNode(
-      NodeExecutors executors,
-      MetadataPlane plane,
-      ActorRef<ReplicaHost.Command> host,
-      CompletableFuture<Void> loaded,
-      LocalApis apis,
-      ClusterApi cluster,
-      LocalTelemetry telemetry,
-      SnapshotsApi snapshots,
-      Upkeep upkeep) {
-    this.executors = executors;
-    this.plane = plane;
-    this.host = host;
-    this.loaded = loaded;
-    this.apis = apis;
-    this.cluster = cluster;
-    this.telemetry = telemetry;
-    this.snapshots = snapshots;
-    this.upkeep = upkeep;
+  private LocalNode(ActorSystem<?> system, NodeContext context) {
+    this.context = context;
+    var moving = new MovingPoints(context.settings().nanoTime());
+    data = new DataPlane(system, context, DISK, moving);
+    var factory = new NodeApis(context, data);
+    upkeep = factory.upkeep();
+    apis = factory.collectionsAndPoints(upkeep);
+    servePeers(moving);
+    cluster = factory.cluster(loaded);
+    openings = new OpeningTimes(context.settings().nanoTime());
+    var counts = new SnapshotCounts();
+    telemetry = factory.telemetry(openings, counts);
+    snapshots = factory.snapshots(apis, counts);
   }
 
   /**
@@ -158,233 +109,62 @@ public final class LocalNode {
    * #loaded()}. Fails with a {@code StorageException} if the metadata or the WAL is corrupt.
    */
   public static CompletionStage<LocalNode> start(ActorSystem<?> system, Settings settings) {
-    Disk disk = LocalDisk.INSTANCE;
-    disk.createFolder(settings.storagePath());
-    var self = peerId(disk, settings);
+    DISK.createFolder(settings.storagePath());
+    var self = peerId(settings);
     var executors =
         NodeExecutors.start(
             settings.readThreads(), settings.backgroundThreads(), settings.buildThreads());
-    var idle = new IdleProcessors(executors.background(), executors.spare(), settings.nanoTime());
-    var moving = new MovingPoints(settings.nanoTime());
     settings.metrics().watch(executors, settings.memory());
     ReplicaLog.get(system).listen(settings.metrics().journal());
-    var plane = MetadataBoot.start(system, settings, self, disk, executors.joins());
-    var catalog = plane.metadata().catalog();
-    var truncation = new JournalTruncation(system);
-    var registry = new ReplicaRegistry(SystemScheduler.INSTANCE, settings.memory());
-    var folders = new ShardFolders(settings.storagePath());
-    FolderMigration.run(folders, catalog.state());
-    var copies =
-        new ReadableCopies(
-            disk, folders, self, settings.configJson(), catalog::state, executors.chores());
-    var engines =
-        new LocalEngines(
-            EngineSettings.of(
-                    idle.watching(executors.reads()),
-                    settings.readThreads(),
-                    executors.flushes(),
-                    executors.background(),
-                    settings.buildThreads() > settings.backgroundThreads()
-                        ? idle
-                        : executors.background(),
-                    settings.buildThreads(),
-                    settings.clock(),
-                    moving::holdsRewrites)
-                .within(settings.memory()),
-            copies);
-    var client = plane.client(self, executors.gathers());
-    var agreed = new CatalogReplicas(catalog);
-    var sets = new ReplicaSets(agreed, self);
-    var replication =
-        Replication.of(
-            sets,
-            new Replication.Dependencies(
-                self,
-                agreed,
-                plane.gateway()::declareDead,
-                plane.peers(),
-                registry,
-                client,
-                settings.nanoTime(),
-                settings.metrics()::foundDifference,
-                SystemScheduler.INSTANCE,
-                executors.gathers()));
-    var flushInterval =
-        Duration.ofSeconds(
-            Math.max(
-                1,
-                orDefault(
-                    settings
-                        .mode()
-                        .optimizers()
-                        .over(settings.defaults().optimizers())
-                        .flushIntervalSec())));
-    var space = space(settings);
-    var host =
-        system.systemActorOf(
-            ReplicaHost.create(
-                new ReplicaHost.Setup(
-                    engines,
-                    registry,
-                    new ReplicaSettings(
-                        flushInterval,
-                        FLUSH_AFTER_BYTES,
-                        space,
-                        truncation,
-                        new JournalHistory(system),
-                        new SetCopying(sets, client),
-                        new SetDeletions(sets, plane.peers()),
-                        self,
-                        () -> plane.peers().bounded(settings.clock().instant())),
-                    settings.mode().recoveryMode(),
-                    executors.opens(),
-                    idle.watching(executors.applies()))),
-            "replica-host",
-            Props.empty());
-    var departing =
-        new DepartingReplicas(
-            registry, client, plane.peers(), self, SystemScheduler.INSTANCE, executors.chores());
-    var desired =
-        new DesiredReplicas(
-            catalog,
-            folders,
-            self,
-            settings.mode().optimizers(),
-            host::tell,
-            departing,
-            replica -> WholeFiles.isFolder(replica.folder()));
-    var reporter =
-        new ReplicaReporter(
-            catalog,
-            plane.gateway(),
-            host,
-            self,
-            settings.mode().listener(),
-            settings.mode().recoveryMode().isEmpty(),
-            registry,
-            executors.joins());
-    var care = settings.mode().upkeep();
-    var quotas =
-        new Quotas(
-            care.quotas(),
-            new KeptQuotas(catalog, plane.gateway()),
-            care.usage(),
-            settings.nanoTime());
-    var upkeep =
-        new Upkeep(
-            quotas,
-            new PeerQuotas(quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
-            new Issues(catalog::state, registry::find, settings.clock(), care.slowRead()));
-    upkeep.issues().watchClocks(plane.peers()::clockSkews);
-    var apis =
-        LocalApis.of(
-            new LocalApis.Dependencies(
-                catalog,
-                registry,
-                plane.gateway(),
-                plane.peers(),
-                plane.replicas(),
-                replication,
-                host,
-                settings.defaults(),
-                settings.mode().transfers(),
-                self,
-                settings.uuids(),
+    var plane = MetadataBoot.start(system, settings, self, DISK, executors.joins());
+    var node = new LocalNode(system, new NodeContext(settings, self, executors, plane));
+    return plane
+        .recovered()
+        .thenCompose(_ -> journal(system, node.catalog()))
+        .thenApply(
+            _ -> {
+              node.exportRaftState();
+              node.openShards();
+              return node;
+            });
+  }
+
+  private void servePeers(MovingPoints moving) {
+    var executors = context.executors();
+    context
+        .plane()
+        .serve(
+            data.registry(),
+            data.replication(),
+            data.files(),
+            apis.updates(),
+            upkeep.issues(),
+            new PeerServices.Threads(
                 executors.reads(),
                 executors.management(),
                 executors.gathers(),
-                settings.searchTimeout(),
-                settings.mode().updatesAtOnce(),
-                settings.mode().resharding(),
-                settings.nanoTime(),
-                upkeep,
-                new ShardCapacity(settings.memory()),
-                settings.clock()));
-    var files =
-        new HostedFiles(
-            settings.storagePath().resolve("frozen"), catalog, folders, self, space, host::tell);
-    disk.delete(files.frozen());
-    plane.serve(
-        registry,
-        replication,
-        files,
-        apis.updates(),
-        upkeep.issues(),
-        new PeerServices.Threads(
-            executors.reads(),
-            executors.management(),
-            executors.gathers(),
-            moving.watching(executors.moves())));
-    var keeper = new SchemaKeeper(catalog, registry, apis.updates(), self, executors.chores());
-    var loaded = new CompletableFuture<Void>();
-    var report =
-        new CollectionReport(catalog, registry, self, executors.management(), executors.reads());
-    var cluster =
-        plane
-            .operations(report, registry, loaded, executors.management())
-            .orElseGet(
-                () ->
-                    new StandaloneCluster(
-                        report, loaded, ConsensusHealth.of(plane.group())::isHealthy));
-    var openings = new OpeningTimes(settings.nanoTime());
-    var counts = new SnapshotCounts();
-    var telemetry =
-        new LocalTelemetry(
-            new LocalTelemetry.Dependencies(
-                self, catalog, registry, plane.calls(), openings, counts, executors.management()));
-    var snapshots =
-        LocalSnapshots.open(
-            new LocalSnapshots.Dependencies(
-                settings.snapshots(),
-                self,
-                catalog,
-                registry,
-                apis.collections(),
-                apis.restoration(),
-                new LostShards(
-                    self,
-                    catalog,
-                    plane.gateway(),
-                    registry,
-                    plane.peers(),
-                    settings.mode().recoveryMode().isEmpty()),
-                files,
-                plane.files(),
-                new CopiedShards(executors.reads(), settings.clock(), settings.memory()),
-                counts,
-                settings.clock(),
-                settings.uuids(),
-                executors.gathers(),
-                executors.copies()));
-    return plane
-        .recovered()
-        .thenCompose(_ -> journal(system, catalog.state()))
-        .thenApply(
-            _ -> {
-              new RaftStateCopy(
-                      disk,
-                      settings.storagePath().resolve("raft_state.json"),
-                      self,
-                      plane.group(),
-                      plane.metadata(),
-                      executors.chores())
-                  .follow();
-              openings.know(catalog.state());
-              catalog.listenToCollections(openings::know);
-              registry.onOpened(openings::opened);
-              replication.start();
-              catalog.listenToCollections(_ -> desired.tell(new CompletableFuture<>()));
-              catalog.listenToCollections(_ -> copies.refresh());
-              catalog.listenToCollections(_ -> reporter.look());
-              registry.onOpened(_ -> reporter.look());
-              catalog.listenToCollections(_ -> keeper.lookSoon());
-              desired.tell(loaded);
-              copies.refresh();
-              reporter.look();
-              loaded.whenComplete((_, _) -> keeper.lookSoon());
-              return new LocalNode(
-                  executors, plane, host, loaded, apis, cluster, telemetry, snapshots, upkeep);
-            });
+                moving.watching(executors.moves())));
+  }
+
+  private void exportRaftState() {
+    var file = context.settings().storagePath().resolve("raft_state.json");
+    var plane = context.plane();
+    new RaftStateCopy(
+            DISK, file, context.self(), plane.group(), plane.metadata(), executors().chores())
+        .follow();
+  }
+
+  private void openShards() {
+    var catalog = context.catalog();
+    openings.know(catalog.state());
+    catalog.listenToCollections(openings::know);
+    data.registry().onOpened(openings::opened);
+    data.openShards(loaded);
+    var keeper =
+        new SchemaKeeper(
+            catalog, data.registry(), apis.updates(), context.self(), executors().chores());
+    catalog.listenToCollections(_ -> keeper.lookSoon());
+    loaded.whenComplete((_, _) -> keeper.lookSoon());
   }
 
   /**
@@ -409,10 +189,6 @@ public final class LocalNode {
     return MetadataBoot.held(storagePath);
   }
 
-  private static long orDefault(@Nullable Long flushIntervalSec) {
-    return flushIntervalSec == null ? 5 : flushIntervalSec;
-  }
-
   /** Completes when every shard is serving or has failed to open. */
   public CompletionStage<Void> loaded() {
     return loaded.minimalCompletionStage();
@@ -420,11 +196,11 @@ public final class LocalNode {
 
   /** Returns this peer's current catalog. */
   CatalogState catalog() {
-    return plane.metadata().catalog().state();
+    return context.catalog().state();
   }
 
   NodeExecutors executors() {
-    return executors;
+    return context.executors();
   }
 
   public CollectionsApi collections() {
@@ -461,20 +237,18 @@ public final class LocalNode {
    * ports, to avoid a failover delay.
    */
   public CompletionStage<Void> handOver() {
-    return plane.handOver();
+    return context.plane().handOver();
   }
 
   /** Flushes and closes all shards. Call it before terminating the actor system. */
   public CompletionStage<Void> stop() {
-    var stopped = new CompletableFuture<Void>();
-    host.tell(new ReplicaHost.Command.Stop(stopped));
-    return stopped.thenCompose(_ -> plane.stop()).thenRun(executors::stop);
+    return data.stop().thenCompose(_ -> context.plane().stop()).thenRun(executors()::stop);
   }
 
-  private static PeerId peerId(Disk disk, Settings settings) {
+  private static PeerId peerId(Settings settings) {
     var file = settings.storagePath().resolve("peer_id");
-    if (disk.exists(file)) {
-      var text = new String(disk.read(file), StandardCharsets.UTF_8).strip();
+    if (DISK.exists(file)) {
+      var text = new String(DISK.read(file), StandardCharsets.UTF_8).strip();
       try {
         return new PeerId(Long.parseLong(text));
       } catch (NumberFormatException e) {
@@ -483,13 +257,7 @@ public final class LocalNode {
       }
     }
     long fresh = settings.peerIds().getAsLong();
-    disk.replace(file, (fresh + "\n").getBytes(StandardCharsets.UTF_8));
+    DISK.replace(file, (fresh + "\n").getBytes(StandardCharsets.UTF_8));
     return new PeerId(fresh);
-  }
-
-  private static DiskSpace space(Settings settings) {
-    var free = FreeSpace.of(settings.storagePath());
-    long reserve = Math.min(DISK_RESERVE_BYTES, free.totalBytes() / SMALLEST_SHARE_OF_DISK);
-    return () -> free.usableBytes() - reserve;
   }
 }

@@ -1,0 +1,213 @@
+package io.sampo.cluster.node;
+
+import io.sampo.cluster.catalog.Catalog;
+import io.sampo.cluster.catalog.CatalogReplicas;
+import io.sampo.cluster.hosting.DepartingReplicas;
+import io.sampo.cluster.hosting.DesiredReplicas;
+import io.sampo.cluster.hosting.FolderMigration;
+import io.sampo.cluster.hosting.HostedFiles;
+import io.sampo.cluster.hosting.JournalHistory;
+import io.sampo.cluster.hosting.JournalTruncation;
+import io.sampo.cluster.hosting.LocalEngines;
+import io.sampo.cluster.hosting.ReadableCopies;
+import io.sampo.cluster.hosting.ReplicaReporter;
+import io.sampo.cluster.hosting.ShardFolders;
+import io.sampo.shard.actor.ReplicaHost;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.ReplicaSettings;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.port.DiskSpace;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.ReplicaSets;
+import io.sampo.shard.replication.Replication;
+import io.sampo.shard.replication.SetCopying;
+import io.sampo.shard.replication.SetDeletions;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FreeSpace;
+import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.segment.EngineSettings;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+
+/** Wires together a node's replicas: their storage engines, their actors and replication. */
+final class DataPlane {
+  /** Disk space reserved for flushes and the WAL; on a small disk, 1/20 of its size instead. */
+  private static final long DISK_RESERVE_BYTES = 32L << 20;
+
+  private static final int DISK_RESERVE_DIVISOR = 20;
+
+  /** A shard is flushed after this many logged bytes, which bounds WAL replay at restart. */
+  private static final long FLUSH_AFTER_BYTES = 128L << 20;
+
+  private static final long DEFAULT_FLUSH_INTERVAL_SECONDS = 5;
+
+  private final LocalNode.Settings settings;
+  private final PeerId self;
+  private final NodeExecutors executors;
+  private final MetadataPlane plane;
+  private final Catalog catalog;
+  private final ReplicaRegistry registry;
+  private final ShardFolders folders;
+  private final ReadableCopies copies;
+  private final ReplicaClient client;
+  private final Replication replication;
+  private final ActorRef<ReplicaHost.Command> host;
+  private final HostedFiles files;
+
+  /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
+  DataPlane(ActorSystem<?> system, NodeContext node, Disk disk, MovingPoints moving) {
+    settings = node.settings();
+    self = node.self();
+    executors = node.executors();
+    plane = node.plane();
+    catalog = node.catalog();
+    registry = new ReplicaRegistry(SystemScheduler.INSTANCE, settings.memory());
+    folders = new ShardFolders(settings.storagePath());
+    FolderMigration.run(folders, catalog.state());
+    copies =
+        new ReadableCopies(
+            disk, folders, self, settings.configJson(), catalog::state, executors.chores());
+    client = plane.client(self, executors.gathers());
+    var committed = new CatalogReplicas(catalog);
+    var sets = new ReplicaSets(committed, self);
+    replication = newReplication(sets, committed);
+    var space = diskSpace();
+    var idle = new IdleProcessors(executors.background(), executors.spare(), settings.nanoTime());
+    var setup =
+        new ReplicaHost.Setup(
+            engines(idle, moving),
+            registry,
+            replicaSettings(system, sets, space),
+            settings.mode().recoveryMode(),
+            executors.opens(),
+            idle.watching(executors.applies()));
+    host = system.systemActorOf(ReplicaHost.create(setup), "replica-host", Props.empty());
+    files =
+        new HostedFiles(
+            settings.storagePath().resolve("frozen"), catalog, folders, self, space, host::tell);
+    disk.delete(files.frozen());
+  }
+
+  private Replication newReplication(ReplicaSets sets, CatalogReplicas committed) {
+    return Replication.of(
+        sets,
+        new Replication.Dependencies(
+            self,
+            committed,
+            plane.gateway()::declareDead,
+            plane.peers(),
+            registry,
+            client,
+            settings.nanoTime(),
+            settings.metrics()::foundDifference,
+            SystemScheduler.INSTANCE,
+            executors.gathers()));
+  }
+
+  private LocalEngines engines(IdleProcessors idle, MovingPoints moving) {
+    return new LocalEngines(
+        EngineSettings.of(
+                idle.watching(executors.reads()),
+                settings.readThreads(),
+                executors.flushes(),
+                executors.background(),
+                settings.buildThreads() > settings.backgroundThreads()
+                    ? idle
+                    : executors.background(),
+                settings.buildThreads(),
+                settings.clock(),
+                moving::holdsRewrites)
+            .within(settings.memory()),
+        copies);
+  }
+
+  private ReplicaSettings replicaSettings(
+      ActorSystem<?> system, ReplicaSets sets, DiskSpace space) {
+    var optimizers = settings.mode().optimizers().over(settings.defaults().optimizers());
+    long flushSeconds =
+        Objects.requireNonNullElse(optimizers.flushIntervalSec(), DEFAULT_FLUSH_INTERVAL_SECONDS);
+    return new ReplicaSettings(
+        Duration.ofSeconds(Math.max(1, flushSeconds)),
+        FLUSH_AFTER_BYTES,
+        space,
+        new JournalTruncation(system),
+        new JournalHistory(system),
+        new SetCopying(sets, client),
+        new SetDeletions(sets, plane.peers()),
+        self,
+        () -> plane.peers().bounded(settings.clock().instant()));
+  }
+
+  private DiskSpace diskSpace() {
+    var free = FreeSpace.of(settings.storagePath());
+    long reserve = Math.min(DISK_RESERVE_BYTES, free.totalBytes() / DISK_RESERVE_DIVISOR);
+    return () -> free.usableBytes() - reserve;
+  }
+
+  /**
+   * Opens the replicas that the catalog assigns to this peer, and follows the catalog from then on.
+   *
+   * @param loaded completed when each of these replicas is serving or has failed to open
+   */
+  void openShards(CompletableFuture<Void> loaded) {
+    var departing =
+        new DepartingReplicas(
+            registry, client, plane.peers(), self, SystemScheduler.INSTANCE, executors.chores());
+    var desired =
+        new DesiredReplicas(
+            catalog,
+            folders,
+            self,
+            settings.mode().optimizers(),
+            host::tell,
+            departing,
+            replica -> WholeFiles.isFolder(replica.folder()));
+    var reporter =
+        new ReplicaReporter(
+            catalog,
+            plane.gateway(),
+            host,
+            self,
+            settings.mode().listener(),
+            settings.mode().recoveryMode().isEmpty(),
+            registry,
+            executors.joins());
+    replication.start();
+    catalog.listenToCollections(_ -> desired.tell(new CompletableFuture<>()));
+    catalog.listenToCollections(_ -> copies.refresh());
+    catalog.listenToCollections(_ -> reporter.look());
+    registry.onOpened(_ -> reporter.look());
+    desired.tell(loaded);
+    copies.refresh();
+    reporter.look();
+  }
+
+  /** Flushes and closes all shards. */
+  CompletionStage<Void> stop() {
+    var stopped = new CompletableFuture<Void>();
+    host.tell(new ReplicaHost.Command.Stop(stopped));
+    return stopped;
+  }
+
+  ReplicaRegistry registry() {
+    return registry;
+  }
+
+  Replication replication() {
+    return replication;
+  }
+
+  ActorRef<ReplicaHost.Command> host() {
+    return host;
+  }
+
+  HostedFiles files() {
+    return files;
+  }
+}

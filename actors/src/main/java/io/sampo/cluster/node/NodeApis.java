@@ -1,0 +1,136 @@
+package io.sampo.cluster.node;
+
+import io.sampo.cluster.catalog.Catalog;
+import io.sampo.cluster.collection.LocalApis;
+import io.sampo.cluster.hosting.CopiedShards;
+import io.sampo.cluster.membership.ClusterApi;
+import io.sampo.cluster.membership.CollectionReport;
+import io.sampo.cluster.membership.ConsensusHealth;
+import io.sampo.cluster.membership.StandaloneCluster;
+import io.sampo.cluster.snapshot.LocalSnapshots;
+import io.sampo.cluster.snapshot.LostShards;
+import io.sampo.cluster.snapshot.SnapshotsApi;
+import io.sampo.cluster.telemetry.LocalTelemetry;
+import io.sampo.cluster.telemetry.OpeningTimes;
+import io.sampo.cluster.telemetry.SnapshotCounts;
+import io.sampo.cluster.upkeep.Issues;
+import io.sampo.cluster.upkeep.KeptQuotas;
+import io.sampo.cluster.upkeep.PeerQuotas;
+import io.sampo.cluster.upkeep.Quotas;
+import io.sampo.cluster.upkeep.ShardCapacity;
+import io.sampo.cluster.upkeep.Upkeep;
+import io.sampo.storage.model.PeerId;
+import java.util.concurrent.CompletableFuture;
+
+/** Builds the APIs that REST and gRPC call, on top of a node's metadata and replicas. */
+final class NodeApis {
+  private final LocalNode.Settings settings;
+  private final PeerId self;
+  private final NodeExecutors executors;
+  private final MetadataPlane plane;
+  private final Catalog catalog;
+  private final DataPlane data;
+
+  NodeApis(NodeContext node, DataPlane data) {
+    settings = node.settings();
+    self = node.self();
+    executors = node.executors();
+    plane = node.plane();
+    catalog = node.catalog();
+    this.data = data;
+  }
+
+  /** Quotas and issue reports. */
+  Upkeep upkeep() {
+    var care = settings.mode().upkeep();
+    var quotas =
+        new Quotas(
+            care.quotas(),
+            new KeptQuotas(catalog, plane.gateway()),
+            care.usage(),
+            settings.nanoTime());
+    var upkeep =
+        new Upkeep(
+            quotas,
+            new PeerQuotas(quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
+            new Issues(catalog::state, data.registry()::find, settings.clock(), care.slowRead()));
+    upkeep.issues().watchClocks(plane.peers()::clockSkews);
+    return upkeep;
+  }
+
+  LocalApis collectionsAndPoints(Upkeep upkeep) {
+    return LocalApis.of(
+        new LocalApis.Dependencies(
+            catalog,
+            data.registry(),
+            plane.gateway(),
+            plane.peers(),
+            plane.replicas(),
+            data.replication(),
+            data.host(),
+            settings.defaults(),
+            settings.mode().transfers(),
+            self,
+            settings.uuids(),
+            executors.reads(),
+            executors.management(),
+            executors.gathers(),
+            settings.searchTimeout(),
+            settings.mode().updatesAtOnce(),
+            settings.mode().resharding(),
+            settings.nanoTime(),
+            upkeep,
+            new ShardCapacity(settings.memory()),
+            settings.clock()));
+  }
+
+  ClusterApi cluster(CompletableFuture<Void> loaded) {
+    var report =
+        new CollectionReport(
+            catalog, data.registry(), self, executors.management(), executors.reads());
+    return plane
+        .operations(report, data.registry(), loaded, executors.management())
+        .orElseGet(
+            () ->
+                new StandaloneCluster(
+                    report, loaded, ConsensusHealth.of(plane.group())::isHealthy));
+  }
+
+  LocalTelemetry telemetry(OpeningTimes openings, SnapshotCounts counts) {
+    return new LocalTelemetry(
+        new LocalTelemetry.Dependencies(
+            self,
+            catalog,
+            data.registry(),
+            plane.calls(),
+            openings,
+            counts,
+            executors.management()));
+  }
+
+  SnapshotsApi snapshots(LocalApis apis, SnapshotCounts counts) {
+    return LocalSnapshots.open(
+        new LocalSnapshots.Dependencies(
+            settings.snapshots(),
+            self,
+            catalog,
+            data.registry(),
+            apis.collections(),
+            apis.restoration(),
+            new LostShards(
+                self,
+                catalog,
+                plane.gateway(),
+                data.registry(),
+                plane.peers(),
+                settings.mode().recoveryMode().isEmpty()),
+            data.files(),
+            plane.files(),
+            new CopiedShards(executors.reads(), settings.clock(), settings.memory()),
+            counts,
+            settings.clock(),
+            settings.uuids(),
+            executors.gathers(),
+            executors.copies()));
+  }
+}
