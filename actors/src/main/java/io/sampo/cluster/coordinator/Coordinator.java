@@ -4,7 +4,9 @@ import io.sampo.cluster.catalog.CatalogChange;
 import io.sampo.cluster.catalog.CatalogMachine;
 import io.sampo.cluster.catalog.CatalogState;
 import io.sampo.cluster.catalog.Outcome;
+import io.sampo.cluster.catalog.ReshardingStates;
 import io.sampo.cluster.journal.JournalAccess;
+import io.sampo.cluster.wire.Protocol;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.port.TransferPort;
 import java.time.Duration;
@@ -207,8 +209,9 @@ public final class Coordinator
   }
 
   private CatalogChange decide(CatalogState state, CoordinatorRequest request) {
-    var change =
-        CatalogMachine.decide(state, request.command(), maxCollections).change(request.id());
+    var decision = CatalogMachine.decide(state, request.command(), maxCollections);
+    boolean allUpgraded = readers.lacks(Protocol.CURRENT).isEmpty();
+    var change = ReshardingStates.align(state, decision, allUpgraded).change(request.id());
     return ChangeLimits.refusal(state, request.command(), change, readers)
         .map(refusal -> new CatalogChange(request.id(), List.of(), new Outcome(false, refusal)))
         .orElse(change);

@@ -73,7 +73,7 @@ final class Transfers<T> {
    */
   private static void logEnd(Child child, CollectionEntry collection) {
     var to = child.transfer().to();
-    if (collection.stateAt(to, child.target()).filter(ReplicaState.ACTIVE::equals).isPresent()) {
+    if (collection.stateAt(to, child.target()).filter(ReplicaState::isActive).isPresent()) {
       LOG.info("Finished {}", child.transfer().describe());
     } else if (collection.transfers().stream()
         .noneMatch(next -> next.target() == child.target().value() && next.to() == to.value())) {

@@ -12,8 +12,8 @@ public final class Protocol {
   public static final int MIN_SUPPORTED = 9;
 
   /**
-   * The version of this build. It adds visibility requests, and Raft entries with integers up to
-   * 2^64 - 1 and keys of any length.
+   * The version of this build. It adds visibility requests, replicas in the Resharding states, and
+   * Raft entries with integers up to 2^64 - 1 and keys of any length.
    */
   public static final int CURRENT = 10;
 
