@@ -26,7 +26,7 @@ class TokensTest {
       ApiKeys.of(List.of("full", "next"), Optional.of("reader"), true);
   private static final Verdict EXPIRED = new Verdict.Rejected("ExpiredSignature");
 
-  /** Points of the collection {@code users}; there is no other one. */
+  /** Looks up points in {@code users}, the only collection that exists. */
   private static final Existence USERS =
       (collection, filter) ->
           collection.equals("users")

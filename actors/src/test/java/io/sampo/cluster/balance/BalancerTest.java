@@ -39,7 +39,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A balancer on real metadata; transfers end at the next look, and time is the test's. */
+/**
+ * Tests the balancer on real metadata with a fake clock. Transfers finish between balancer passes.
+ */
 class BalancerTest {
   private static final UUID CLUSTER = new UUID(9, 9);
   private static final UUID LIFE = new UUID(1, 2);
@@ -53,7 +55,7 @@ class BalancerTest {
   private long commands;
   private long nanos;
 
-  /** Searched bytes a second in each replica, by shard. */
+  /** Simulated search load of each replica in bytes per second, by shard id. */
   private final Map<Integer, Long> traffic = new HashMap<>();
 
   private final Map<Integer, Long> searched = new HashMap<>();
@@ -105,7 +107,7 @@ class BalancerTest {
             Runnable::run));
   }
 
-  /** Shards of factor 2, all on peers 1 and 2. */
+  /** Creates a collection with replication factor 2 and all replicas on peers 1 and 2. */
   private void collection(int shards) {
     var placement = new HashMap<ShardId, List<PeerId>>();
     for (int shard = 0; shard < shards; shard++) {
@@ -124,7 +126,7 @@ class BalancerTest {
             "c", new CollectionDiff(null, null, null, null, params, null, null, null)));
   }
 
-  /** Looks so often, a second apart, and ends transfers in between. */
+  /** Runs {@code times} balancer passes one second apart, and finishes transfers between them. */
   private void look(Balancer balancer, int times) {
     for (int i = 0; i < times; i++) {
       nanos += Duration.ofSeconds(1).toNanos();
@@ -160,7 +162,7 @@ class BalancerTest {
 
     look(first, 13);
     assertThat(replicas()).as("in the middle").contains(Set.of(1L, 2L));
-    here.add(new PeerId(2)); // it comes back late, and is surplus for what was replaced
+    here.add(new PeerId(2)); // the lost peer returns after its replicas were replaced
     look(balancer(Auto.PLAN), 30);
 
     assertThat(replicas()).allSatisfy(peers -> assertThat(peers).hasSize(2));

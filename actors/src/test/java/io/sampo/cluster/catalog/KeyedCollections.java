@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** Collections with shard keys, made as the coordinator makes them. */
+/** Builds catalog entries of collections with shard keys, as the coordinator does. */
 public final class KeyedCollections {
   public static final ShardKey A = new ShardKey.Name("a");
   public static final ShardKey SEVEN = new ShardKey.Num(7);
@@ -24,9 +24,9 @@ public final class KeyedCollections {
   private KeyedCollections() {}
 
   /**
-   * Two shards for each key, one replica of each.
+   * Returns a command that creates a collection with two shards per key and one replica per shard.
    *
-   * @param method with which points are divided
+   * @param method the sharding method
    */
   public static CatalogCommand.CreateCollection collection(String name, ShardingMethod method) {
     var params =
@@ -54,7 +54,7 @@ public final class KeyedCollections {
         name, new UUID(1, name.hashCode()), config, Map.of(), ReplicaState.INITIALIZING);
   }
 
-  /** A command whose shards are on peers of these numbers. */
+  /** Returns a command that creates a shard key. {@code placement} lists each shard's peer ids. */
   public static CatalogCommand.CreateShardKey key(
       ShardKey key, ReplicaState initial, List<List<Integer>> placement) {
     return new CatalogCommand.CreateShardKey(
@@ -66,7 +66,7 @@ public final class KeyedCollections {
         initial);
   }
 
-  /** The collection {@code c} after these commands, none of which may be refused. */
+  /** Returns collection {@code c} after applying the commands, which must all succeed. */
   public static CollectionEntry after(ShardingMethod method, List<CatalogCommand> commands) {
     var state = evolve(CatalogState.EMPTY, collection("c", method));
     for (var command : commands) {

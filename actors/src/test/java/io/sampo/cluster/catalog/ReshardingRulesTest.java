@@ -51,7 +51,7 @@ class ReshardingRulesTest {
     return CatalogMachine.decide(state, command, Long.MAX_VALUE).refusal().orElseThrow().text();
   }
 
-  /** A state in each stage, and how it got there. */
+  /** Runs a resharding and returns the catalog state at each stage. */
   private static Map<ReshardingStage, CatalogState> stages(boolean up) {
     var all = new EnumMap<ReshardingStage, CatalogState>(ReshardingStage.class);
     var state = SpreadCollections.opened(after(two(), start(up, null)));
@@ -148,7 +148,7 @@ class ReshardingRulesTest {
                   return;
                 }
                 var now = after(state, abort);
-                if (!up) { // copies are to be removed first
+                if (!up) { // the copied points must be deleted first
                   assertThat(running(now).stage()).isEqualTo(ReshardingStage.ABORTING);
                   now = after(now, new EndResharding(LIFE, running(now).number()));
                 }

@@ -10,14 +10,17 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Metadata of one collection, {@code c}, whose replicas are in the states that a test wants. */
+/** Builds catalog states of one collection, {@code c}, with given replica states. */
 public final class SpreadCollections {
-  /** Identity of the collection. */
+  /** The collection's UUID. */
   public static final UUID LIFE = new UUID(3, 4);
 
   private SpreadCollections() {}
 
-  /** Shards from number 0; each maps its peers to the states of their replicas. */
+  /**
+   * Builds a catalog with shards numbered from 0. Each map gives one shard's replica states by peer
+   * id.
+   */
   public static CatalogState with(
       List<Map<Long, ReplicaState>> shards, List<TransferEntry> transfers) {
     var numbered = new TreeMap<Integer, Map<Long, ReplicaState>>();
@@ -35,12 +38,12 @@ public final class SpreadCollections {
     return CatalogState.EMPTY.with(entry);
   }
 
-  /** The collection of these metadata. */
+  /** Returns the catalog entry of collection {@code c}. */
   public static CollectionEntry entry(CatalogState state) {
     return state.resolve("c").orElseThrow();
   }
 
-  /** The same metadata after the new shard of a resharding is open at its first peer. */
+  /** Returns the catalog after the first replica of a resharding's new shard has opened. */
   public static CatalogState opened(CatalogState state) {
     var change = Objects.requireNonNull(entry(state).resharding());
     return after(
@@ -53,7 +56,7 @@ public final class SpreadCollections {
             ReplicaState.ACTIVE));
   }
 
-  /** The same metadata after that command, which may not be refused. */
+  /** Returns the catalog after applying the command, which must succeed. */
   public static CatalogState after(CatalogState state, CatalogCommand command) {
     return KeyedCollections.evolve(state, command);
   }

@@ -36,7 +36,7 @@ class StateChangesTest {
         .hasMessage(WHY);
   }
 
-  /** Earlier builds did not look at it. */
+  /** Earlier releases did not validate this transition, so their logs may contain it. */
   @Test
   void aLogThatSaysSoIsReadAllTheSame() {
     assertThat(

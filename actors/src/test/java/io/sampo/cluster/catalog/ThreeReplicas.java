@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** A shard with a replica on each of the peers 1 to 3. */
+/** Builds catalog states of a shard with one replica on each of peers 1 to 3. */
 public final class ThreeReplicas {
   private static final UUID COLLECTION = new UUID(0, 1);
   public static final ReplicaId SHARD = new ReplicaId(COLLECTION, new ShardId(0));
@@ -19,12 +19,12 @@ public final class ThreeReplicas {
 
   private ThreeReplicas() {}
 
-  /** Metadata in which the replicas of the peers have these states. */
+  /** Returns a catalog in which the replicas on peers 1 to 3 have the given states. */
   public static CatalogState state(long index, ReplicaState... states) {
     return state(index, Map.of(0, Map.of(1L, states[0], 2L, states[1], 3L, states[2])));
   }
 
-  /** Metadata with these replicas, by shard and peer. */
+  /** Returns a catalog with the given replica states, by shard id and peer id. */
   public static CatalogState state(long index, Map<Integer, Map<Long, ReplicaState>> shards) {
     var config = KeyedCollections.collection("c", ShardingMethod.AUTO).config();
     var entry =

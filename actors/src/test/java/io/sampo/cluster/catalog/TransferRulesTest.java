@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Transfers that somebody asked for, from shard 0 of a collection on peers 1 and 2. */
+/** Tests user-requested transfers of shard 0, which has replicas on peers 1 and 2. */
 class TransferRulesTest {
   private static final CatalogState TWO =
       with(List.of(Map.of(1L, ACTIVE, 2L, ACTIVE), Map.of(1L, ACTIVE)), List.of());

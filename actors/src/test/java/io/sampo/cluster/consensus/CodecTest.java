@@ -180,7 +180,10 @@ class CodecTest {
     return CODEC.encode(SELF, message);
   }
 
-  /** The library's texts name all fields; of bytes only the address. */
+  /**
+   * Formats a message for comparison. MicroRaft's {@code toString} prints all fields, but byte
+   * arrays only by identity, so those are masked.
+   */
   private static String text(RaftMessage message) {
     return message.toString().replaceAll("\\[B@[0-9a-f]+", "bytes").replace("ArrayList", "");
   }

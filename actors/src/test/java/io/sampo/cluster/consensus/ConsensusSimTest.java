@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The group under faults: what is committed stays, in one order, everywhere; and once the faults
- * end everybody agrees again. {@code -Dseed=N} runs one seed.
+ * Simulates a Raft group under faults. Committed entries must survive in the same order on all
+ * members, and the members must converge after the faults end. {@code -Dseed=N} runs one seed.
  */
 class ConsensusSimTest {
   private static final long SEEDS = 300;

@@ -17,8 +17,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk in memory. What was written and not forced may be lost in a crash: some of the last writes
- * go, in one piece. Writes fail on demand.
+ * An in-memory key-value store with fault injection. A crash may lose the most recent writes that
+ * were not fsynced; each write is atomic.
  */
 final class CrashingDisk {
   private static final Path NOWHERE = Path.of("memory");
@@ -32,30 +32,32 @@ final class CrashingDisk {
   private Predicate<Changes> neverForced = _ -> false;
   private @Nullable Store open;
 
-  /** What becomes of a write. */
+  /** The injected outcome of a write. */
   enum Fate {
     WRITTEN,
     FAILED,
-    /** The process ends in the midst of it: it may have been written. */
+    /** The process crashes during the write, which may or may not survive. */
     POWER_CUT
   }
 
-  /** Asked before each write. */
+  /** Sets the supplier that decides the outcome of each write. */
   void fateOfWrites(Supplier<Fate> fates) {
     this.fates = fates;
   }
 
-  /** Called when a write meets {@link Fate#POWER_CUT}; has to call {@link #crash}. */
+  /** Sets the callback for {@link Fate#POWER_CUT}. It must call {@link #crash}. */
   void onPowerCut(Runnable powerCut) {
     this.powerCut = powerCut;
   }
 
-  /** A failed write has no consequence for the next: so no store of ours is. */
+  /**
+   * Lets writes succeed after a failed write. This injects a bug: the real stores are fail-stop.
+   */
   void forgive() {
     forgiving = true;
   }
 
-  /** These are not forced, whatever is asked: so no store of ours is. */
+  /** Skips fsync for the matching batches. This injects a bug that the real stores do not have. */
   void neverForce(Predicate<Changes> which) {
     neverForced = which;
   }
@@ -68,7 +70,7 @@ final class CrashingDisk {
     return open;
   }
 
-  /** The process ends here and now; what was not forced may be gone. */
+  /** Simulates a process crash, which loses a random suffix of the writes that were not fsynced. */
   void crash(RandomGenerator random) {
     if (open != null) {
       open.closed = true;

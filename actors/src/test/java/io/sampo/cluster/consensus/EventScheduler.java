@@ -3,7 +3,7 @@ package io.sampo.cluster.consensus;
 import java.util.PriorityQueue;
 import java.util.function.BooleanSupplier;
 
-/** Virtual time: events in the order of their time, and of their making where that is equal. */
+/** A discrete-event scheduler with virtual time. Events due at the same time run in FIFO order. */
 public final class EventScheduler {
   private final PriorityQueue<Event> events = new PriorityQueue<>();
   private long nowNanos = 1;
@@ -30,7 +30,7 @@ public final class EventScheduler {
     at(nowNanos + delayNanos, task);
   }
 
-  /** Lets time pass, or less if the condition becomes true after an event. */
+  /** Runs events for {@code forNanos} of virtual time, or until {@code enough} returns true. */
   public void run(long forNanos, BooleanSupplier enough) {
     var until = nowNanos + forNanos;
     while (!enough.getAsBoolean()) {

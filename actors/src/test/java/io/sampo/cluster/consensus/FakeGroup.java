@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** A group that does as a test says. */
+/** A fake Raft group whose view and results are set by the test. */
 public final class FakeGroup implements RaftGroup {
   private final List<MembershipChange> changes = new CopyOnWriteArrayList<>();
   private volatile Supplier<RaftView> views;
@@ -44,7 +44,7 @@ public final class FakeGroup implements RaftGroup {
     return this;
   }
 
-  /** What was changed, in order. */
+  /** Returns the membership changes requested so far, in order. */
   public List<MembershipChange> changes() {
     return List.copyOf(changes);
   }
@@ -57,12 +57,12 @@ public final class FakeGroup implements RaftGroup {
     return MemberId.of(new PeerId(peer), 0);
   }
 
-  /** The view of one that leads. */
+  /** Returns the Raft view of a leader. */
   public static RaftView leading(MemberId self, MemberId... others) {
     return view(self, Role.LEADER, Optional.of(self), others);
   }
 
-  /** The view of one that follows, or knows of no leader. */
+  /** Returns the Raft view of a follower, whose leader may be unknown. */
   public static RaftView following(MemberId self, Optional<MemberId> leader, MemberId... others) {
     return view(self, Role.FOLLOWER, leader, others);
   }

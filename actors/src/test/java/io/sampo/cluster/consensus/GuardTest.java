@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What each guard is there for: with all of them a member does right, without the one it does not.
- * The member is real, the others are played by the test.
+ * Shows that each MicroRaft workaround is needed: a member behaves correctly with all of them, and
+ * incorrectly without the one under test. One member is real; the test scripts the others.
  */
 class GuardTest {
   private static final UUID CLUSTER = new UUID(1, 2);
@@ -69,7 +69,9 @@ class GuardTest {
     return guard == null ? Guard.ALL : Simulation.Faulty.without(guard).guards();
   }
 
-  /** Member 1, which votes in term 1 unless it is not among the voters. */
+  /**
+   * Initializes the store of member 1, which has voted in term 1 if it is one of {@code voters}.
+   */
   private void store(List<RaftEndpoint> voters, SnapshotChunk... snapshot) {
     var changes =
         new Changes()
@@ -139,7 +141,7 @@ class GuardTest {
     pass(1);
   }
 
-  /** The newest message of a kind. */
+  /** Returns the last message of the given type that the member sent. */
   private <T extends RaftMessage> T last(Class<T> kind) {
     return kind.cast(all(kind).toList().getLast());
   }
@@ -148,7 +150,7 @@ class GuardTest {
     return sent.stream().filter(kind::isInstance).map(kind::cast);
   }
 
-  /** Makes the member the leader of itself and two others; returns its term. */
+  /** Elects the member as leader of a group of three, and returns its term. */
   private int elect() {
     answerVotes(2);
     return group().view().term();
@@ -246,7 +248,7 @@ class GuardTest {
             .build());
   }
 
-  /** A part of a snapshot of members 1 to 3, of which there are two. */
+  /** Builds one of the two chunks of a snapshot for members 1 to 3. */
   private static SnapshotChunk part(long index, int term, int number, List<RaftEndpoint> voters) {
     return MODELS
         .createSnapshotChunkBuilder()
@@ -458,7 +460,7 @@ class GuardTest {
     var voters = endpoints(1, 2, 3);
     store(voters, part(20, 1, 0, voters), part(20, 1, 1, voters));
     start(off);
-    // A suffix of which the new leader has nothing.
+    // Append a log suffix that the next leader does not have.
     receive(append(2, 20, 1, 20, entry(21, 2), entry(22, 2)));
     assertThat(group().view().last()).isEqualTo(22);
 
@@ -471,7 +473,7 @@ class GuardTest {
     if (taken) {
       assertThat(last(AppendEntriesSuccessResponse.class).getLastLogIndex()).isEqualTo(21);
       assertThat(entries()).containsExactly("snapshot in 1", "op21in3");
-      // The same again, shorter, and from before the log: nothing changes.
+      // A shorter duplicate append from before the start of the log changes nothing.
       receive(append(3, 0, 0, 21, entry(1, 1)));
       assertThat(last(AppendEntriesSuccessResponse.class).getLastLogIndex()).isEqualTo(20);
       assertThat(group().view().last()).isEqualTo(21);
@@ -495,7 +497,7 @@ class GuardTest {
 
     receive(append(2, 0, 0, 6, entry(1, 2), entry(2, 2)));
 
-    // Without the guard the library stumbles over its own assertion and does not answer.
+    // Without the workaround, MicroRaft fails an internal assertion and sends no response.
     assertThat(sent.isEmpty()).isEqualTo(answered != 5);
   }
 
@@ -543,7 +545,7 @@ class GuardTest {
     start(off);
     var voters = endpoints(1, 2, 3);
     receive(snapshot(2, 2, 30, 2, part(30, 2, 0, voters)));
-    // The next leader has an earlier snapshot only.
+    // The next leader has only an older snapshot.
     receive(snapshot(3, 3, 20, 3, part(20, 3, 1, voters)));
     receive(snapshot(3, 3, 20, 3, part(20, 3, 0, voters)));
 
@@ -637,7 +639,10 @@ class GuardTest {
     assertThat(SnapshotInterval.allows(128, 50, 120)).isFalse();
   }
 
-  /** Those that are missed soon; the others are for {@code ./dev sim --without GUARD}. */
+  /**
+   * Covers the workarounds whose absence shows within a few seeds. Check the others with {@code
+   * ./dev sim --without GUARD}.
+   */
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all members together have applied and what clients were told; the first contradiction is
- * kept.
+ * Records the operations applied by all members and acknowledged to clients, and retains the first
+ * consistency violation.
  */
 final class History {
   private final TreeMap<Long, String> entries = new TreeMap<>();
@@ -36,7 +36,7 @@ final class History {
         .toList();
   }
 
-  /** Index of the last operation that a client was told of. */
+  /** Returns the log index of the last operation acknowledged to a client. */
   long acknowledged() {
     return acknowledged;
   }
@@ -45,7 +45,10 @@ final class History {
     return entries.size();
   }
 
-  /** A member applies an operation; before, it had applied everything up to another. */
+  /**
+   * Records that a member applied the operation at {@code index}, its previous applied index being
+   * {@code before}.
+   */
   void applied(MemberId by, long before, long index, String operation) {
     var left = entries.subMap(before, false, index, false);
     if (!left.isEmpty()) {
@@ -71,7 +74,7 @@ final class History {
     }
   }
 
-  /** A member's state after a snapshot or a start. */
+  /** Checks a member's state against the history after a snapshot install or a restart. */
   void holds(MemberId by, long upTo, List<Register.Entry> state) {
     var expected = entries.headMap(upTo, true);
     var found = new TreeMap<Long, String>();

@@ -30,13 +30,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group on real threads; what needs chance and crashes is simulated elsewhere. */
+/** Tests a Raft group on real threads. The simulation covers random faults and crashes. */
 class MicroRaftGroupTest {
   private static final UUID CLUSTER = new UUID(1, 2);
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final RaftSettings SETTINGS = new RaftSettings(Duration.ofSeconds(1), 16);
 
-  /** Who waited for a silence to end would not lead within the limit. */
+  /**
+   * Settings with an election timeout longer than the test's timeout, so a member must become
+   * leader without waiting for it.
+   */
   private static final RaftSettings NO_ELECTION = new RaftSettings(Duration.ofMinutes(1), 16);
 
   @TempDir Path temp;
@@ -195,7 +198,7 @@ class MicroRaftGroupTest {
     assertThat(again.view().voters()).containsExactly(member(1));
   }
 
-  /** Two voters, of which the first leads. */
+  /** Starts a group of two voters and returns the leader. */
   private MicroRaftGroup pair() {
     var leader = start(new RaftStart.First(member(1), CLUSTER));
     await(leader, RaftView::leads);
@@ -423,7 +426,7 @@ class MicroRaftGroupTest {
     assertThat(group.view().term()).isGreaterThan(term);
     propose(group, "new");
     assertThat(entries(reborn)).hasSize(known + 1);
-    // What comes later gets it all by snapshot.
+    // A member that joins later receives the whole state in a snapshot.
     var joiner = start(new RaftStart.Joiner(member(3), cluster, reborn));
     get(group.change(new MembershipChange.AddLearner(member(3))));
     await(joiner, view -> view.applied() >= group.view().commit() && view.applied() > 0);

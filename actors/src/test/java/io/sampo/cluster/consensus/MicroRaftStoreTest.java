@@ -186,7 +186,7 @@ class MicroRaftStoreTest {
     store().persistSnapshotChunk(chunk(50, 0, 1));
     store().flush();
 
-    // The crash came before the entries were dropped.
+    // Simulates a crash before the log was truncated.
     var state = reopen();
     assertThat(snapshotIndex(state)).isEqualTo(50);
     assertThat(indexes(state)).isEmpty();
@@ -264,7 +264,10 @@ class MicroRaftStoreTest {
     assertThat(indexes(reopen())).isEmpty();
   }
 
-  /** As the library calls: whatever is done between two crashes, the last flush is what is left. */
+  /**
+   * Calls the store in random sequences as MicroRaft does. After a crash it must hold the state of
+   * the last flush.
+   */
   @Test
   void holdsWhatTheLastFlushLeft() throws IOException {
     for (var seed = 1; seed <= 200; seed++) {

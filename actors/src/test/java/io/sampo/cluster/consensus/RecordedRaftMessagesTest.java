@@ -7,7 +7,7 @@ import java.util.Base64;
 import org.junit.jupiter.api.Test;
 
 class RecordedRaftMessagesTest {
-  /** That they are read again as they were is {@link CodecTest}'s. */
+  /** Checks encoding only; {@link CodecTest} checks decoding. */
   @Test
   void messagesOfMembersAreAsReleased() {
     assertThat(

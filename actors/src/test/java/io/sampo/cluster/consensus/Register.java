@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** A replicated state that keeps all its operations in the store, with the index of each. */
+/** A test state machine that stores every applied operation with its log index. */
 final class Register implements ReplicatedState {
   private static final byte[] APPLIED = {'a'};
   private static final byte OPERATION = 'o';
@@ -18,7 +18,7 @@ final class Register implements ReplicatedState {
   private final List<Entry> entries = new ArrayList<>();
   private long applied;
 
-  /** An operation and its place. */
+  /** An applied operation and its log index. */
   record Entry(long index, String operation) {
     byte[] bytes() {
       var text = operation.getBytes(StandardCharsets.UTF_8);

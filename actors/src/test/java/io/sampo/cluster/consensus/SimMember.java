@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A member, its disk, and its process, which comes and goes. */
+/** A simulated Raft member: a persistent disk and a process that can crash and restart. */
 final class SimMember {
   private static final long MICRO = 1_000;
 
@@ -76,7 +76,7 @@ final class SimMember {
     return group != null;
   }
 
-  /** Where it runs. */
+  /** Returns the member's Raft group. The member must be running. */
   MicroRaftGroup group() {
     var running = group;
     if (running == null) {
@@ -85,7 +85,7 @@ final class SimMember {
     return running;
   }
 
-  /** Of each of its processes. */
+  /** Returns the Raft stats of each run of this member. */
   List<RaftStats> stats() {
     return all.stream().map(MicroRaftGroup::stats).toList();
   }
@@ -137,7 +137,7 @@ final class SimMember {
     all.add(running);
   }
 
-  /** The process ends; of what was not forced to disk some is lost. */
+  /** Crashes the process. Writes that were not fsynced may be lost. */
   void crash() {
     if (group == null) {
       return;
@@ -150,7 +150,7 @@ final class SimMember {
     disk.crash(random);
   }
 
-  /** It crashes in one of its next writes. */
+  /** Schedules a crash during one of the next disk writes, selected by {@code number}. */
   void crashInWrite(int number) {
     writesToPowerCut = number;
   }
@@ -169,7 +169,7 @@ final class SimMember {
     }
   }
 
-  /** The transport of one process. */
+  /** The Raft transport for one run of the member. */
   private final class Link implements RaftTransport {
     private final SimThread of;
 
@@ -190,7 +190,7 @@ final class SimMember {
     }
   }
 
-  /** The state, watched. */
+  /** A state machine wrapper that records applied operations in the history. */
   private final class Watched implements ReplicatedState {
     private final Register state;
 
@@ -202,7 +202,7 @@ final class SimMember {
     public Object apply(long index, byte[] operation) {
       var text = new String(operation, StandardCharsets.UTF_8);
       trace.add("apply", id, index, text);
-      // Before: even if the write fails, it may be there after the next start.
+      // Record first: even a failed write may be present after a restart.
       history.applied(id, Math.min(state.applied(), index - 1), index, text);
       return state.apply(index, operation);
     }

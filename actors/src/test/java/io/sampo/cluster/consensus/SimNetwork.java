@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** A network that loses, repeats, delays and so reorders messages, and can be cut one way. */
+/**
+ * A simulated network that drops, duplicates, delays and reorders messages, and supports one-way
+ * partitions.
+ */
 final class SimNetwork {
   private static final long MILLI = 1_000_000;
 
@@ -19,10 +22,10 @@ final class SimNetwork {
   private double repeated;
   private double late;
 
-  /** One way. */
+  /** A directed link between two members. */
   private record Link(MemberId from, MemberId to) {}
 
-  /** Where messages arrive. */
+  /** Callback for delivered messages. */
   interface Receiver {
     void receive(MemberId from, MemberId to, byte[] message);
   }
@@ -34,9 +37,9 @@ final class SimNetwork {
   }
 
   /**
-   * Probabilities of each message.
+   * Sets the per-message fault probabilities.
    *
-   * @param late delayed by seconds, so that it arrives in another term
+   * @param late the probability of a delay of seconds, so that the message arrives in a later term
    */
   void faults(double lost, double repeated, double late) {
     this.lost = lost;
@@ -48,7 +51,7 @@ final class SimNetwork {
     cut.add(new Link(from, to));
   }
 
-  /** Messages to this member take longer by that. */
+  /** Adds {@code nanos} of latency to messages sent to the member. */
   void slow(MemberId member, long nanos) {
     slowNanos.put(member, nanos);
   }

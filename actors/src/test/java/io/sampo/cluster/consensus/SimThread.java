@@ -2,7 +2,10 @@ package io.sampo.cluster.consensus;
 
 import java.util.ArrayDeque;
 
-/** A thread in virtual time: one task after the other, each as long as it says. */
+/**
+ * A simulated thread that runs tasks sequentially in virtual time. Tasks declare their own
+ * duration.
+ */
 final class SimThread implements RaftThread {
   private final EventScheduler scheduler;
   private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
@@ -37,19 +40,21 @@ final class SimThread implements RaftThread {
   private void runNext() {
     waking = false;
     if (scheduler.nowNanos() < busyUntilNanos) {
-      wake(); // it was paused meanwhile
+      wake(); // the thread was paused after this wake-up was scheduled
     } else if (!ended && !ready.isEmpty()) {
       ready.remove().run();
       wake();
     }
   }
 
-  /** The running task, or else the next one, takes so much longer. */
+  /**
+   * Adds {@code nanos} to the duration of the running task, or of the next one if none is running.
+   */
   void busy(long nanos) {
     busyUntilNanos = nanoTime() + nanos;
   }
 
-  /** Where the running task is in time. */
+  /** Returns the virtual time as seen by the running task. */
   @Override
   public long nanoTime() {
     return Math.max(scheduler.nowNanos(), busyUntilNanos);

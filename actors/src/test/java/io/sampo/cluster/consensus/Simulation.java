@@ -23,12 +23,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster in one thread and in virtual time, from one seed: the real group on a disk, a network
- * and threads that go wrong. While faults are on, nothing wrong may happen; when they are off,
- * something right has to.
+ * A deterministic, single-threaded simulation of the real Raft group with faulty disks, network and
+ * threads. Checks safety while faults are injected, and liveness after they stop.
  */
 final class Simulation {
-  /** Of the usual run. */
+  /** Default number of steps per run. */
   static final int STEPS = 120;
 
   private static final long MILLI = 1_000_000;
@@ -37,7 +36,10 @@ final class Simulation {
   private static final int MAX_PEERS = 6;
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
-  /** After the last fault everybody agrees within this: a few elections, starts and snapshots. */
+  /**
+   * Time allowed for convergence after the last fault: enough for a few elections, restarts and
+   * snapshots.
+   */
   private static final long HEALING_NANOS = 60 * SECOND;
 
   private final long seed;
@@ -60,10 +62,10 @@ final class Simulation {
   private int crashes;
 
   /**
-   * What is broken on purpose.
+   * A deliberately injected bug, which the simulation should detect.
    *
-   * @param guards which are on
-   * @param forgetsVotes whether votes are not forced to disk
+   * @param guards the enabled MicroRaft workarounds
+   * @param forgetsVotes true to skip the fsync of votes
    */
   record Faulty(String name, Set<Guard> guards, boolean forgetsVotes) {
     static final Faulty NOTHING = new Faulty("", Guard.ALL, false);
@@ -82,10 +84,10 @@ final class Simulation {
   }
 
   /**
-   * How it went.
+   * The result of a simulation run.
    *
-   * @param guarded how often each guard had something to mend
-   * @param command what brings it back
+   * @param guarded how often each workaround was triggered
+   * @param command the command line that reproduces the run
    */
   record Report(
       Optional<String> violation,
@@ -110,7 +112,7 @@ final class Simulation {
     return choices[random.nextInt(choices.length)];
   }
 
-  /** Few members go a way of their own. */
+  /** Returns a member's Raft settings. One member in four draws its own compaction threshold. */
   private RaftSettings settings() {
     return new RaftSettings(
         Duration.ofMillis(500), random.nextInt(4) == 0 ? compactEntries() : compactEntries);
@@ -213,13 +215,13 @@ final class Simulation {
     return changes.list().stream().allMatch(one -> Arrays.equals(one.key(), RaftKeys.term()));
   }
 
-  // --- what happens
+  // --- random actions
 
   private void act() {
     actions.higherEntry(random.nextInt(actions.lastKey())).getValue().run();
   }
 
-  /** Each thing that may happen, with its weight; some happen more often from this seed. */
+  /** Registers the possible actions with their weights. Some weights depend on the seed. */
   private void fillActions() {
     may(40, this::propose);
     may(6, this::confirm);
@@ -341,7 +343,10 @@ final class Simulation {
     return members.stream().filter(which).sorted().toList();
   }
 
-  /** With an empty disk. The life before lingers on, like all that are removed and not told. */
+  /**
+   * Starts a new incarnation of the peer with an empty disk. The previous one is left running, like
+   * any member that does not learn of its removal.
+   */
   private MemberId newLife(int peer) {
     var life = livesUsed.getOrDefault(member(peer, 0), -1) + 1;
     var joiner = member(peer, life);
@@ -397,7 +402,7 @@ final class Simulation {
     }
   }
 
-  // --- the end
+  // --- recovery after the last fault
 
   private void heal() {
     trace.add("heal");

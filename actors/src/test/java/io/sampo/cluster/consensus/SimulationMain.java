@@ -3,9 +3,9 @@ package io.sampo.cluster.consensus;
 import java.util.TreeMap;
 
 /**
- * {@code ./dev sim [--seeds N] [--from S] [--steps N] [--trace yes] [--without GUARD]}: simulates a
- * group under faults from many seeds, prints those that fail, and the whole trace on demand.
- * Without a guard seeds should fail.
+ * {@code ./dev sim [--seeds N] [--from S] [--steps N] [--trace yes] [--without GUARD]}: runs the
+ * Raft simulation for many seeds and prints the failing ones, optionally with a full trace. With a
+ * workaround disabled, some seeds should fail.
  */
 public final class SimulationMain {
   private static final String USAGE =

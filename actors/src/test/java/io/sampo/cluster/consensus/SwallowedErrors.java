@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Failures that the library logs and forgets. Those of the disk are made on purpose; any other is a
- * fault. Of one thread at a time.
+ * Captures exceptions that MicroRaft logs and swallows. Injected disk failures are expected; any
+ * other exception is a bug. Use from one thread at a time.
  */
 final class SwallowedErrors extends AppenderBase<ILoggingEvent> implements AutoCloseable {
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.microraft");

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What happened, as a number that tells two runs apart, and on demand as text. */
+/** The event trace of a simulation: a hash for comparing runs, and optionally text lines. */
 final class Trace {
   private static final int PRIME = 1_099_511;
 

@@ -134,7 +134,7 @@ class CollectionSupervisorTest {
             LIFE, new UUID(5, 6), true, null, List.of(new PeerId(1))));
   }
 
-  /** The timeout of the test is the limit. */
+  /** Waits for the condition, bounded only by the test's timeout. */
   private static void await(BooleanSupplier condition) {
     while (!condition.getAsBoolean()) {
       assertThat(Thread.currentThread().isInterrupted()).as("timed out").isFalse();

@@ -47,7 +47,7 @@ class CoordinatorRelayTest {
     member.close();
   }
 
-  /** A member whose coordinator gives that answer. */
+  /** Starts a relay on a member whose coordinator returns the given response. */
   private void serve(CompletionStage<Answer> answer) {
     CoordinatorRelay.start(
         member.network(),
@@ -65,7 +65,7 @@ class CoordinatorRelayTest {
   }
 
   private static Answer ask(CoordinatorRelay relay) {
-    // A join does not heed the interrupt with which the test's own time ends.
+    // join() ignores the interrupt from the test's timeout, so it needs its own.
     return relay.ask(REQUEST, LIMIT).toCompletableFuture().orTimeout(30, TimeUnit.SECONDS).join();
   }
 

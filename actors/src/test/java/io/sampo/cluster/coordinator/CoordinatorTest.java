@@ -59,17 +59,17 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The coordinator with its journal, on a log of one member. */
+/** Tests the coordinator and its journal on a single-member Raft log. */
 class CoordinatorTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final PeerId PEER = new PeerId(1);
   private static final Instant IN_TIME = Instant.ofEpochSecond(2_000);
   private static final Instant NOW = Instant.ofEpochSecond(1_000);
 
-  /** An operation of the log, and what it came to. */
+  /** A Raft log operation and its result. */
   private record Seen(LogOperation operation, LogAnswer answer) {}
 
-  /** The peer, if there is one, that cannot read packed entries. */
+  /** The peer, if any, that cannot read compressed log entries. */
   private volatile Optional<String> tooOld = Optional.empty();
 
   private final Metadata metadata = new Metadata(ClusterState.EMPTY);
@@ -203,7 +203,7 @@ class CoordinatorTest {
                 new UUID(9, 1), new SetKey("late", "1"), PEER, NOW.minusSeconds(1)),
             probe.getRef()));
 
-    // The next is answered, so the one before it was looked at.
+    // The next command gets a response, so the previous one has been processed.
     assertThat(ask(coordinator, 2, new SetKey("k", "1")).index()).isEqualTo(1);
 
     assertThat(metadata.catalog().state().keys()).containsOnlyKeys("k");
@@ -233,7 +233,8 @@ class CoordinatorTest {
 
     fenced.tell(command(3, new SetKey("c", "fenced"), unanswered));
     awaitLog(CoordinatorTest::isFencedAppend);
-    awaitLog(CoordinatorTest::isFencedAcquire); // its restart gets nothing either
+    // the fenced coordinator cannot write after a restart either
+    awaitLog(CoordinatorTest::isFencedAcquire);
 
     assertThat(metadata.catalog().state().keys()).containsOnlyKeys("a", "b");
     assertThat(ask(latest, 3, new SetKey("c", "2")).index()).isEqualTo(3);
@@ -264,7 +265,7 @@ class CoordinatorTest {
           var applied = propose(operation);
           return LogCodec.readOperation(operation) instanceof LogOperation.Acquire
                   && losing.getAndSet(false)
-              ? applied.thenCompose(_ -> failure(Kind.UNKNOWN)) // taken, and the answer is lost
+              ? applied.thenCompose(_ -> failure(Kind.UNKNOWN)) // applied, but the response is lost
               : applied;
         });
     TestProbe<Answer> unanswered = first.createTestProbe();
@@ -352,7 +353,7 @@ class CoordinatorTest {
     assertThat(least).isGreaterThan(126_000);
   }
 
-  /** A text that does not shrink by more than a quarter. */
+  /** Returns random text that compresses by at most a quarter. */
   private static String noise(int length) {
     var bytes = new byte[length * 3 / 4];
     new Random(7).nextBytes(bytes);

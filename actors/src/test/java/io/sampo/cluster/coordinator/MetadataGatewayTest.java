@@ -47,16 +47,16 @@ class MetadataGatewayTest {
   private final Catalog catalog = new Catalog(CatalogState.EMPTY);
   private final List<CoordinatorRequest> asked = new CopyOnWriteArrayList<>();
 
-  /** What the coordinator says, one after the other; the last again and again. */
+  /** The coordinator's scripted responses, in order. The last one is repeated. */
   private final Queue<Supplier<CompletionStage<Answer>>> answers = new ArrayDeque<>();
 
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicLong ids = new AtomicLong();
 
-  /** Each look at the clock takes this long; what is waited for in earnest is milliseconds. */
+  /** How far each read of the fake clock advances it, so that real waits last only milliseconds. */
   private Duration perLook = Duration.ZERO;
 
-  /** The peer, if there is one, that cannot read packed entries. */
+  /** The peer, if any, that cannot read compressed log entries. */
   private Optional<String> tooOld = Optional.empty();
 
   private final MetadataGateway gateway =
@@ -198,7 +198,8 @@ class MetadataGatewayTest {
   @Test
   void whatThisPeerDoesNotSeeInTimeIsDoneAllTheSame() {
     answers.add(() -> answer(new Answer(new Outcome(true, null), 1)));
-    perLook = Duration.ofSeconds(4); // two looks until it is asked, and then nothing is left
+    // two clock reads before the request is sent use up the timeout
+    perLook = Duration.ofSeconds(4);
 
     assertRefused(
         "Service internal error: Waiting for consensus operation commit failed. Timeout set at: 10"

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** One test per row of what a peer does about the control cluster. */
+/** Tests each row of the decision table for forming or joining the control cluster. */
 class FormationMachineTest {
   private static final MemberId A = member(1);
   private static final MemberId B = member(2);
@@ -78,7 +78,7 @@ class FormationMachineTest {
   void aVoterOfAnotherFormationOrOnTheWayIsNotIn() {
     isIn(B, 6, true);
     isIn(C, 7, false);
-    isIn(A, 7, true); // its own heartbeat says nothing
+    isIn(A, 7, true); // the peer's own heartbeat is ignored
     assertThat(outside(A_LEADS, 7)).isEqualTo(new Action.Form(8));
   }
 
@@ -112,7 +112,7 @@ class FormationMachineTest {
 
   @Test
   void aFollowerWaitsForALeaderThatIsNotInTheLatestFormation() {
-    isIn(C, 7, true); // in, and does not lead
+    isIn(C, 7, true); // in the control cluster, but not the leader
     assertThat(outside(B_LEADS, 7)).isInstanceOf(Action.Wait.class);
     isIn(B, 6, true);
     assertThat(outside(B_LEADS, 7)).isInstanceOf(Action.Wait.class);
@@ -212,7 +212,7 @@ class FormationMachineTest {
 
   @Test
   void theCoordinatorIsReachedThroughTheLeader() {
-    isIn(A, 7, true); // its own heartbeat says nothing
+    isIn(A, 7, true); // the peer's own heartbeat is ignored
     isIn(B, 7, true);
     isIn(C, 7, true);
     assertThat(entrance(B_LEADS)).contains(B);

@@ -58,7 +58,7 @@ class HeartbeatTest {
     for (int i = 0; i < 10_000; i++) {
       var bytes = new byte[random.nextInt(80)];
       random.nextBytes(bytes);
-      Heartbeat.read(bytes); // whatever it is, it does not throw
+      Heartbeat.read(bytes); // any result is fine as long as it does not throw
     }
   }
 }

@@ -25,7 +25,7 @@ class LivenessTest {
     now += Duration.ofMillis(millis).toNanos();
   }
 
-  /** Beats go on, in their rhythm. */
+  /** Advances the clock by {@code millis}, ticking the failure detector every 100 ms. */
   private void beat(long millis) {
     for (long passed = 0; passed < millis; passed += 100) {
       pass(100);
@@ -41,7 +41,10 @@ class LivenessTest {
     liveness.heard(new Heartbeat(member, 0, logAgeMillis, true, 0, control), now, 0);
   }
 
-  /** A heartbeat of one whose clock says that, when this peer's says the second. */
+  /**
+   * Delivers a heartbeat sent at {@code itsMillis} on the sender's clock and received at {@code
+   * ownMillis} on the local clock.
+   */
   private void hear(MemberId member, long itsMillis, long ownMillis) {
     liveness.heard(new Heartbeat(member, itsMillis, 0, true, 0, Optional.empty()), now, ownMillis);
   }
@@ -198,7 +201,7 @@ class LivenessTest {
     assertThat(liveness.isLost(A, now)).isFalse();
     hear(A, 8_000, Optional.empty());
     assertThat(liveness.isLost(A, now)).isTrue();
-    assertThat(liveness.isAlive(A, now)).isTrue(); // its data can be read
+    assertThat(liveness.isAlive(A, now)).isTrue(); // the peer can still serve reads
   }
 
   @Test

@@ -25,7 +25,7 @@ class RemotingTest {
                 }
                 """));
     var stream = Source.<Done>maybe().toMat(Sink.ignore(), (_, ended) -> ended).run(system);
-    // As remoting does, whose own end waits for that of its streams.
+    // Mimics Pekko remoting, whose shutdown waits for its streams to end.
     CoordinatedShutdown.get(system.classicSystem())
         .addTask(
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),

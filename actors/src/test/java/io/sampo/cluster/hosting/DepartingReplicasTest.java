@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Replicas of peer 1; nothing is looked after in the background here. */
+/** Tests the removal of replicas from peer 1, with no background tasks running. */
 class DepartingReplicasTest {
   private static final PeerId SELF = new PeerId(1);
   private static final DesiredReplica REPLICA =

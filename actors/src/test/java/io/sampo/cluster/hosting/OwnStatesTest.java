@@ -67,7 +67,10 @@ class OwnStatesTest {
     return new SetReplicaStates(entry.uuid(), ids, SELF, from, to);
   }
 
-  /** Two shards; peer 2 has an Active replica of each. */
+  /**
+   * Builds a collection of two shards with the given states on peer 1, and Active replicas on peer
+   * 2.
+   */
   private static CollectionEntry entry(ReplicaState first, ReplicaState second) {
     return entry(
         Map.of(

@@ -134,7 +134,7 @@ class ReadableCopiesTest {
   @Test
   void aCopyThatCannotBeWrittenHoldsNothingUp() throws IOException {
     var shard = Files.createDirectories(storage.resolve("collections/c/0"));
-    // A folder with something in it cannot be replaced by a file.
+    // A non-empty directory cannot be replaced by a file, so the write fails.
     Files.createDirectories(shard.resolve("replica_state.json/in the way"));
 
     become(4, Map.of(4711L, ReplicaState.ACTIVE));

@@ -152,7 +152,7 @@ class MembershipRuleTest {
     assertThat(next(Set.of(A, B), Set.of(A, B), Map.of(), book(B))).contains(new Remove(A));
   }
 
-  /** A failure names its seed; {@code -Dseed=N} runs only that one. */
+  /** A failure prints its seed; {@code -Dseed=N} runs only that seed. */
   @ParameterizedTest
   @MethodSource("seeds")
   void membersFollowABookThatChangesUntilTheyAgree(long seed) {

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A peer that asks to be let in, and one that lets in, over the network and a log of one. */
+/** Tests a joining peer and an admitting peer over the network, with a single-member Raft log. */
 class MembershipTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final UUID CLUSTER = new UUID(1, 2);
@@ -91,7 +91,7 @@ class MembershipTest {
     apply(LogCodec.write(operation));
   }
 
-  /** Lets in, at the first peer. */
+  /** Starts the first peer and announces it, so that it can admit others. */
   private void letIn() {
     begin();
     announceFirst();
@@ -242,7 +242,7 @@ class MembershipTest {
   void anAddressOfAPeerThatHoldsShardsIsTaken() throws Exception {
     letIn();
     join(COMER, there.uri(), null, 1);
-    execute(States.collection("c", null)); // on that peer
+    execute(States.collection("c", null));
 
     assertThatThrownBy(() -> join(new PeerId(6), there.uri(), null, 2))
         .isInstanceOf(RefusedJoin.class)

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ForkJoinPool;
 
-/** A peer that says of itself what a test wants, over the network. */
+/** A test peer that serves a status chosen by the test over the network. */
 final class OnePeer implements AutoCloseable {
   static final Instant NOW = Instant.ofEpochSecond(1_000_000);
   static final String VERSION = "1.19.0";
@@ -41,7 +41,7 @@ final class OnePeer implements AutoCloseable {
   private volatile RaftView view;
   private long index;
 
-  /** One that knows of nobody yet. */
+  /** Creates a peer with an empty peer list. */
   OnePeer(MemberId self, RaftView view) {
     this.self = self;
     this.view = view;
@@ -76,7 +76,7 @@ final class OnePeer implements AutoCloseable {
     return network.address();
   }
 
-  /** Writes that peer into this one's book. */
+  /** Adds the member to this peer's peer list. */
   void knows(MemberId member, PeerAddress at) {
     apply(
         new LogOperation.Announce(
@@ -87,7 +87,7 @@ final class OnePeer implements AutoCloseable {
     knows(self, address());
   }
 
-  /** The coordinator does so, and this peer hears of it. */
+  /** Applies the command to this peer's metadata, as if the coordinator had committed it. */
   void executes(CatalogCommand command) {
     apply(new LogOperation.Acquire(null, WRITER));
     var change =
@@ -105,7 +105,7 @@ final class OnePeer implements AutoCloseable {
     return new Readiness.Dependencies(group, metadata, status, self.peer(), replicas, joined);
   }
 
-  /** The view of a member whose log is so long. */
+  /** Returns a copy of the view with the given commit index, applied index and condition. */
   static RaftView at(RaftView view, long commit, long applied, Condition condition) {
     return new RaftView(
         view.self(),

@@ -13,11 +13,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Peer 5 starts; others are peers 1 and 2. */
+/** Tests the readiness check of peer 5 as it starts in a cluster with peers 1 and 2. */
 class ReadinessTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** Several looks. */
+  /** Long enough for several readiness polls. */
   private static final Duration WHILE = Duration.ofMillis(500);
 
   private static final MemberId SELF = member(5);
@@ -98,7 +98,8 @@ class ReadinessTest {
     self.see(OnePeer.at(self.view(), 1, 1, new Condition.Failed("cannot apply entry 2")));
     assertThat(within(readiness, PATIENCE)).isFalse();
 
-    self.see(OnePeer.at(self.view(), 2, 1, new Condition.Working())); // tries the entry again
+    // consensus is retrying the entry
+    self.see(OnePeer.at(self.view(), 2, 1, new Condition.Working()));
     assertThat(within(readiness, PATIENCE)).isFalse();
 
     self.see(OnePeer.at(self.view(), 2, 2, new Condition.Working()));

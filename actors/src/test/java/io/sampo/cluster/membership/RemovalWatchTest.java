@@ -10,7 +10,10 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class RemovalWatchTest {
-  /** A book in which peer 5 lived so often, and is or is not now. */
+  /**
+   * Builds a peer list that records peer 5's latest incarnation, and contains that peer if {@code
+   * known}.
+   */
   private static Peers book(int newestLife, boolean known) {
     var lives = new TreeMap<Long, Integer>();
     lives.put(5L, newestLife);

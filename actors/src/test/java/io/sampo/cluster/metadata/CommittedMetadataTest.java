@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Whatever was committed is applied, stored and read again. */
+/** Tests that any committed metadata can be applied, stored and loaded again. */
 class CommittedMetadataTest {
   private final MemoryStore store = new MemoryStore();
   private final Metadata metadata = new Metadata(ClusterState.EMPTY);

@@ -23,9 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Two or three coordinators that all believe to be the one, over a log that gets their operations
- * late, twice, in any order or never, and whose answers are lost. A failure names its seed; {@code
- * -Dseed=N} runs only that one.
+ * Simulates two or three coordinators that each believe they are the only one. Their log operations
+ * are delayed, duplicated, reordered or dropped, and responses are lost. A failure prints its seed;
+ * {@code -Dseed=N} runs only that seed.
  */
 class JournalFencingSimTest {
   private static final int SEEDS = 300;
@@ -47,7 +47,7 @@ class JournalFencingSimTest {
     assertThat(sim.settles()).as("seed %d: a lone coordinator can write", seed).isTrue();
   }
 
-  /** Whether the simulation would notice: the epoch of an append is not looked at. */
+  /** Mutation test: the simulation must detect a missing epoch check on appends. */
   @Test
   void aSeedFindsAnAppendWhoseEpochIsNotChecked() {
     assertThat(
@@ -65,7 +65,7 @@ class JournalFencingSimTest {
         .isTrue();
   }
 
-  /** Nor where an append was meant to stand. */
+  /** Mutation test: the simulation must detect a missing sequence number check on appends. */
   @Test
   void aSeedFindsAnAppendWhosePlaceIsNotChecked() {
     assertThat(
@@ -83,7 +83,7 @@ class JournalFencingSimTest {
         .isTrue();
   }
 
-  /** Nor who it is that acquires. */
+  /** Mutation test: the simulation must detect an acquire that ignores the caller's identity. */
   @Test
   void aSeedFindsACallerThatIsShutOutByItsOwnAcquisition() {
     assertThat(
@@ -110,12 +110,12 @@ class JournalFencingSimTest {
     return false;
   }
 
-  /** Who asked, which question of its own it was, and what. */
+  /** A log operation in flight, with its sender and request number. */
   private record Request(Writer from, long number, LogOperation operation) {}
 
   private record Reply(Request request, LogAnswer answer) {}
 
-  /** A coordinator with its journal plug-in, as far as the log sees it. */
+  /** A model of a coordinator and its journal plugin, reduced to their log operations. */
   private static final class Writer {
     final UUID holder;
     @Nullable Long held;
@@ -172,7 +172,10 @@ class JournalFencingSimTest {
       return from.remove(random.nextInt(from.size()));
     }
 
-    /** One of them is the only one left, and nothing is lost any more. */
+    /**
+     * Checks liveness: returns true if a single remaining writer makes progress once no messages
+     * are lost.
+     */
     boolean settles() {
       var last = writers.get(random.nextInt(writers.size()));
       calm = true;
@@ -201,21 +204,21 @@ class JournalFencingSimTest {
     }
 
     private void act(Writer writer, int what) {
-      if (what < 4) { // the actor system ends, another begins
+      if (what < 4) { // the whole actor system restarts
         writer.held = null;
         restart(writer);
       } else if (what < 8) {
         restart(writer);
       } else if (writer.waiting != null) {
         if (what < 50) {
-          requests.add(writer.waiting); // no answer yet: the same again
+          requests.add(writer.waiting); // no response yet: retry
         }
       } else if (!writer.recovered) {
         ask(writer, new Acquire(writer.held, writer.holder));
       } else {
         var changes = new ArrayList<CatalogChange>();
         for (int i = 0; i <= random.nextInt(3); i++) {
-          // The number of an event follows that of the last, as there is one in every change.
+          // Each change has exactly one event, so event indexes follow the sequence numbers.
           long index = writer.sequence + i + 1;
           changes.add(
               new CatalogChange(
@@ -269,7 +272,7 @@ class JournalFencingSimTest {
       check(state.catalog().index() == history.size(), "events were lost or skipped");
       check(state.catalog().keys().size() == history.size(), "events were lost");
       if (!calm && random.nextInt(10) < 3) {
-        requests.add(request); // it is on the way twice
+        requests.add(request); // duplicate delivery
       }
       replies.add(new Reply(request, answer));
     }
@@ -277,7 +280,7 @@ class JournalFencingSimTest {
     private void answer(Reply reply) {
       var writer = reply.request().from();
       if (writer.waiting == null || writer.waiting.number() != reply.request().number()) {
-        return; // nobody waits for it any more
+        return; // stale response
       }
       writer.waiting = null;
       switch (reply.answer()) {

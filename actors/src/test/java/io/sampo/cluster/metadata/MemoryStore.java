@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A store in memory that tells which keys the last write touched. */
+/** An in-memory key-value store that records the keys of the last write. */
 public final class MemoryStore implements KeyValueStore {
   private final TreeMap<byte[], byte[]> entries = new TreeMap<>(Arrays::compareUnsigned);
   private final List<String> touched = new ArrayList<>();
 
-  /** Keys of the last write, as text. */
+  /** Returns the keys of the last write as text. */
   List<String> touched() {
     return List.copyOf(touched);
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class MetadataMachineTest {
   private static final LogAnswer DONE = new LogAnswer.Done();
 
-  /** The first caller has the journal, with two changes in it. */
+  /** A state in which the first caller has acquired the journal and appended two changes. */
   private final ClusterState taken =
       after(
           ClusterState.EMPTY,

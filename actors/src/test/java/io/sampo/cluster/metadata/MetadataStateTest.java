@@ -49,7 +49,7 @@ class MetadataStateTest {
     assertThat(answer).isEqualTo(new LogAnswer.Done());
   }
 
-  /** Some of everything. */
+  /** Applies a mix of operations that populates each part of the state. */
   private void fill() {
     apply(new Acquire(null, id(1)));
     apply(new Announce(peer(5, 0)));
@@ -170,7 +170,7 @@ class MetadataStateTest {
   void aSnapshotMakesAnotherTheSame() {
     fill();
     var value = "\"" + "x".repeat(60_000) + "\"";
-    for (int i = 0; i < 10; i++) { // more than a chunk takes
+    for (int i = 0; i < 10; i++) { // too large for one snapshot chunk
       long next = metadata.state().catalog().index() + 1;
       append(change(1000 + i, new KeySet(next, "big" + i, value)));
     }
@@ -181,7 +181,7 @@ class MetadataStateTest {
     var otherStore = new MemoryStore();
     var otherMetadata = new Metadata(ClusterState.EMPTY);
     var other = new MetadataState(otherStore, otherMetadata);
-    other.apply(1, LogCodec.write(new Announce(peer(9, 0)))); // is gone afterwards
+    other.apply(1, LogCodec.write(new Announce(peer(9, 0)))); // the snapshot install removes this
     other.install(index, chunks);
 
     assertThat(otherMetadata.state()).isEqualTo(metadata.state());

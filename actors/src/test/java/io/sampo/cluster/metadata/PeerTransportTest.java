@@ -83,7 +83,7 @@ class PeerTransportTest {
       transport.send(OTHER, new byte[] {1});
       assertThat(arrived.poll(30, TimeUnit.SECONDS)).containsExactly(1);
 
-      // The book of a peer that is catching up may end before the leader came.
+      // A peer that is catching up may not have the leader in its peer list yet.
       liveness.heard(new Heartbeat(member(3), 0, 0, true, 0, Optional.empty()), nanos.get(), 0);
       transport.heard(member(3), moved.address());
       transport.send(member(3), new byte[] {3});

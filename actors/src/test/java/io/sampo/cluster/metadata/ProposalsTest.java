@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** One peer proposes at another, over the network. */
+/** Tests forwarding Raft proposals to another peer over the network. */
 class ProposalsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final byte[] OPERATION = {1, 2, 3};

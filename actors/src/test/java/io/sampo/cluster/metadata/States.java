@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Operations and what they are made of, for tests. */
+/** Factories for metadata log operations and their parts. */
 public final class States {
   private States() {}
 
@@ -31,7 +31,7 @@ public final class States {
     return new UUID(number, number);
   }
 
-  /** A change of one event, by a command of that number. */
+  /** Builds a catalog change with one event and the given command id. */
   static CatalogChange change(long command, CatalogEvent event) {
     return new CatalogChange(id(command), List.of(event), new Outcome(true, null));
   }
@@ -56,7 +56,10 @@ public final class States {
     return now;
   }
 
-  /** One shard of which peer 5 has the only replica; metadata of the user beside it. */
+  /**
+   * Returns a command that creates a collection with user metadata and one shard, whose only
+   * replica is on peer 5.
+   */
   public static CreateCollection collection(
       String name, @Nullable Map<String, @Nullable Object> metadata) {
     var params =

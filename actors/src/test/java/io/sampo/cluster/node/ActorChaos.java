@@ -13,11 +13,14 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.internal.AdaptMessage;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Kills single actors of peers in this process, has them throw, or holds their mailboxes. */
+/**
+ * Injects faults into individual actors of in-process peers: stops them, makes them throw, or
+ * suspends their mailboxes.
+ */
 final class ActorChaos {
   private static final int LONGEST_STALL_MILLIS = 1_000;
 
-  /** Actors, by the end of their paths. */
+  /** The kinds of actor to inject faults into, matched by the suffix of the actor path. */
   enum Victim {
     COORDINATOR("coordinator/coordinator"),
     BALANCER("balancer/balancer"),
@@ -32,13 +35,15 @@ final class ActorChaos {
     }
   }
 
-  /** What happens to one. */
+  /** The fault to inject into an actor. */
   enum Fault {
-    /** It is stopped; a singleton with its actor system, since nothing else stops it. */
+    /**
+     * Stops the actor. For a singleton, terminates its actor system, since nothing else stops it.
+     */
     KILLED,
-    /** An exception leaves its behavior. */
+    /** Makes the actor's behavior throw an exception. */
     FAILED,
-    /** It handles no message for a while. */
+    /** Suspends the actor's message processing for a while. */
     STALLED
   }
 
@@ -50,7 +55,7 @@ final class ActorChaos {
     this.random = random;
   }
 
-  /** Strikes one of that kind; whether there was one. */
+  /** Injects the fault into one actor of that kind. Returns false if none is running. */
   boolean strike(Victim victim, Fault fault) {
     var actors =
         peers.stream()
@@ -82,7 +87,10 @@ final class ActorChaos {
     return true;
   }
 
-  /** Persistent actors throw at a message that they do not know, others where its adapter does. */
+  /**
+   * Makes the actor throw: a persistent actor by an unknown message, any other by a failing message
+   * adapter.
+   */
   private static void fail(ActorRef actor, Victim victim) {
     boolean persists = victim == Victim.COORDINATOR || victim == Victim.REPLICA;
     actor.tell(

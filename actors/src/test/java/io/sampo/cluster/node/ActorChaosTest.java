@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each kind of actor meets each fault, in a random order, while a client writes and shards move and
- * are divided. {@code -Dseed=N} draws another order.
+ * Injects each fault into each kind of actor, in random order, during writes, shard moves and
+ * resharding. {@code -Dseed=N} selects another order.
  */
 @Timeout(300)
 class ActorChaosTest {
@@ -55,7 +55,7 @@ class ActorChaosTest {
     peers.getFirst().create(2, 2, null);
     for (var strike : strikes()) {
       while (!round(strike)) {
-        // The victim's work was over before it could be struck.
+        // The target actor finished before the fault could be injected.
       }
     }
   }
@@ -145,7 +145,7 @@ class ActorChaosTest {
     return digests.size() == 2 * shards && digests.stream().distinct().count() == shards;
   }
 
-  /** The test's own time-out is the limit. */
+  /** Waits for the condition, bounded only by the test's timeout. */
   private void await(BooleanSupplier condition) {
     while (!condition.getAsBoolean()) {
       assertThat(Thread.currentThread().isInterrupted())

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two peers in one process, each with shards of the same collections. */
+/** Tests cluster backups on two in-process peers that both hold shards of the same collections. */
 @Timeout(120)
 class BackupsTest {
   private static final int POINTS = 2000;
@@ -67,7 +67,7 @@ class BackupsTest {
       assertThat(backups(first)).containsExactly(whole, again);
       assertThat(frozen(1)).isEmpty();
       while (!frozen(2).isEmpty()) {
-        Thread.onSpinWait(); // the other peer lets go when it hears of it
+        Thread.onSpinWait(); // the other peer releases its files asynchronously
       }
 
       write(second, "c", 100, POINTS + 100, 2);
@@ -124,7 +124,7 @@ class BackupsTest {
     TestNode.get(peer.node().snapshots().backups().restore(backup.name(), List.of(collections)));
   }
 
-  /** What a peer keeps of its replicas for others. */
+  /** Lists the replica snapshot folders that the peer retains for other peers. */
   private List<String> frozen(int peer) {
     var place = folder.resolve("peer-" + peer + "/frozen");
     return LocalDisk.INSTANCE.exists(place) ? LocalDisk.INSTANCE.list(place) : List.of();

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A tenant that has grown gets a shard key of its own, while clients read and write. */
+/** Tests moving a tenant's points to a dedicated shard key while clients read and write. */
 @Timeout(90)
 class CopiedPointsTest {
   private static final ShardKey SHARED = new ShardKey.Name("shared");
@@ -76,7 +76,7 @@ class CopiedPointsTest {
     get(peer.node().collections().createShardKey("c", wanted, null));
   }
 
-  /** Points of the tenant have the number 1, others 0. */
+  /** Writes a range of points. {@code tenant} is 1 for the tenant being moved, and 0 for others. */
   private static void write(TestNode peer, ShardKeySelector keys, int tenant, long from, long to) {
     var points =
         LongStream.range(from, to)
@@ -133,7 +133,8 @@ class CopiedPointsTest {
         assertThat(count(second, CLIENT) - (next - gone)).isIn(0L, 2000L);
         cluster = get(first.node().cluster().collection("c"));
       }
-      // The shard takes all of it a moment after the transfer is gone: then others get no more.
+      // The tenant's shard takes over shortly after the transfer ends. The shared shard then gets
+      // no more of its writes.
       do {
         write(first, CLIENT, 1, next, ++next);
         assertThat(count(first, tenant)).isEqualTo(next - gone);

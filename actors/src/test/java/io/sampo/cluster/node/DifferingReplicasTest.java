@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas that have the same operations, and do not hold the same. */
+/** Tests the repair of replicas that have equal version vectors but different data. */
 @Timeout(90)
 class DifferingReplicasTest {
   private static final PeerId STRANGER = new PeerId(9);
@@ -52,8 +52,8 @@ class DifferingReplicasTest {
       first.create(1, 2, null);
       var toFirst = line(stranger, second, first);
       var toSecond = line(stranger, first, second);
-      // Under one stamp, so that each seems to have what the other has. One that hears of the other
-      // operation first takes that, and it is done again.
+      // Both writes use the same stamp, so the version vectors match. If a replica receives the
+      // other's operation first, they do not diverge and the loop retries.
       for (int tick = 1; digest(first).equals(digest(second)); tick++) {
         var one = tell(toFirst, first, "one", tick, 2L * tick);
         var other = tell(toSecond, second, "other", tick, 2L * tick + 1);
@@ -62,7 +62,7 @@ class DifferingReplicasTest {
       }
 
       while (first.node().upkeep().issues().list().isEmpty()) {
-        get(first.node().cluster().digests("c")); // takes its time
+        get(first.node().cluster().digests("c")); // detection is asynchronous
       }
       assertThat(first.node().upkeep().issues().list())
           .singleElement()
@@ -70,7 +70,7 @@ class DifferingReplicasTest {
               Issue.DifferingReplicas.class,
               issue -> assertThat(issue.peer()).isEqualTo(second.id()));
       while (!first.node().upkeep().issues().list().isEmpty()) {
-        get(first.node().cluster().digests("c")); // takes its time
+        get(first.node().cluster().digests("c")); // repair is asynchronous
       }
       assertThat(digest(first)).isEqualTo(digest(second));
     }
@@ -80,7 +80,9 @@ class DifferingReplicasTest {
     return get(node.node().cluster().digests("c"));
   }
 
-  /** The way to a peer's replicas that another peer has, which a stranger takes. */
+  /**
+   * Creates a replica client that sends to peer {@code to} over the network of {@code stranger}.
+   */
   private static PeerReplicaClient line(TestPeer stranger, TestNode from, TestNode to) {
     var peer = new Peers.Peer(MemberId.of(to.id(), 0).value(), to.uri(), "1", new UUID(0, 0));
     var known = new TreeMap<>(Map.of(to.id().value(), peer));
@@ -92,7 +94,10 @@ class DifferingReplicasTest {
         new ReplicaCalls(InstantSource.system(), System::nanoTime));
   }
 
-  /** Gives one replica alone a point of its own, with a value written at that time. */
+  /**
+   * Writes a point directly to one replica, with the given value and timestamp, bypassing
+   * replication.
+   */
   private static List<CompletionStage<?>> tell(
       PeerReplicaClient line, TestNode node, String value, long tick, long hlt) {
     var replica = node.node().catalog().resolve("c").orElseThrow().replica(new ShardId(0));

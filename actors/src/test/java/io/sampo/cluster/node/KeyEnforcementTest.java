@@ -25,7 +25,7 @@ class KeyEnforcementTest {
 
   @TempDir Path storage = Path.of(".");
 
-  /** Starts a peer, which then learns of these members in turn. */
+  /** Starts a peer's authentication, then announces the given members to it one by one. */
   private PeerAuth start(boolean enabled, long... members) {
     var auth = new PeerAuth(new PeerKeys(List.of("key")), enabled, System::nanoTime);
     var metadata = new Metadata(ClusterState.EMPTY);

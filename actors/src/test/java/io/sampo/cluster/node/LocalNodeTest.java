@@ -242,7 +242,7 @@ class LocalNodeTest {
         .hasMessageContaining("expected dim: 2, got 3");
   }
 
-  /** Whichever kinds are served: an answer that promises a write is never followed by nothing. */
+  /** For every kind of vector, an acknowledged write must be readable afterwards. */
   @Test
   void whatIsAcknowledgedIsStored() {
     create("c", 1, Map.of("words", new SparseVectorParams(null, null)));

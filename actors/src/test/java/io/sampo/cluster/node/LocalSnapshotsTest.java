@@ -190,7 +190,10 @@ class LocalSnapshotsTest {
     assertThat(points("d")).isEqualTo(before);
   }
 
-  /** The sums of its archive are made of what is read, so only those of the manifest can tell. */
+  /**
+   * Archive checksums are computed from the damaged file, so only the manifest's checksums detect
+   * the damage.
+   */
   @Test
   void oneOfLinksWithADamagedFileIsRefusedBeforeAnythingChanges() throws Exception {
     var snapshot = linked();
@@ -248,7 +251,10 @@ class LocalSnapshotsTest {
     assertThat(points("c")).isEqualTo(before);
   }
 
-  /** Shards of keys are numbered anew in a collection that is made, and points divided by that. */
+  /**
+   * A newly created collection renumbers the shards of its keys, and points must be routed by the
+   * new ids.
+   */
   @Test
   void pointsOfAShardKeyAreFoundInTheShardsThatItHasNow() {
     create("k", 1, 2, ShardingMethod.CUSTOM);
@@ -403,7 +409,7 @@ class LocalSnapshotsTest {
         .isEmpty();
   }
 
-  /** As clients do: with what the one server says to the other. */
+  /** Syncs the target shard from the source with a partial snapshot, as a client would. */
   private void follow(SnapshotScope.OfShard source, SnapshotScope.OfShard target)
       throws IOException {
     var file = folder.resolve("snapshots/partial");
@@ -661,7 +667,7 @@ class LocalSnapshotsTest {
     await(node().points().update(collection, request, WriteOptions.WAIT));
   }
 
-  /** All that there are, in words. */
+  /** Returns all points of the collection as strings. */
   private List<String> points(String collection) {
     var scroll =
         new ReadRequest.Scroll(

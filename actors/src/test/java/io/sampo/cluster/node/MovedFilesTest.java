@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two peers in one process, between which a shard moves by its files. */
+/** Tests snapshot transfers of a shard between two in-process peers. */
 @Timeout(90)
 class MovedFilesTest {
   @TempDir Path folder;
@@ -64,7 +64,7 @@ class MovedFilesTest {
     return TestNode.get(peer.node().cluster().collection("c"));
   }
 
-  /** The peer that has the shard, as another one sees it. */
+  /** Returns the peer that holds the shard, according to {@code peer}. */
   private static PeerId holder(TestNode peer) {
     var report = report(peer);
     return report.remote().isEmpty() ? report.self() : report.remote().getFirst().peer();
@@ -100,7 +100,7 @@ class MovedFilesTest {
       }
       var frozen = folder.resolve("peer-1/frozen");
       while (LocalDisk.INSTANCE.exists(frozen) && !LocalDisk.INSTANCE.list(frozen).isEmpty()) {
-        Thread.onSpinWait(); // what was kept for a transfer goes soon after it
+        Thread.onSpinWait(); // the transfer's files are deleted shortly after it ends
       }
     }
   }
@@ -138,7 +138,7 @@ class MovedFilesTest {
     }
   }
 
-  /** Completes when some of the files are there, and not all. */
+  /** Waits until the transfer has copied some but not all files, and returns its progress. */
   private static FileProgress awaitSome(TestNode peer) {
     while (true) {
       var report = report(peer);
@@ -189,7 +189,7 @@ class MovedFilesTest {
     }
   }
 
-  /** By their ids; the files of replicas come slowly. */
+  /** Test peers by id, with throttled file transfers. */
   private final class Peers implements AutoCloseable {
     private static final long BYTES_PER_SECOND = 100_000;
 

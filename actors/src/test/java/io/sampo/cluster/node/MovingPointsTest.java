@@ -12,8 +12,8 @@ class MovingPointsTest {
   private final MovingPoints moving = new MovingPoints(() -> nanos);
 
   /**
-   * For how many tenths of a second of a minute rewrites are held, with a page every so many
-   * tenths.
+   * Simulates one minute in 100 ms ticks, with a page of points moved every {@code every} ticks.
+   * Returns the number of ticks in which merges were paused.
    */
   private int held(int every) {
     int held = 0;

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @EnabledOnOs(OS.LINUX)
 class NodeExecutorsTest {
-  /** Of the fields after the name in {@code /proc/PID/stat}. */
+  /** Index of the nice value among the fields after the name in {@code /proc/PID/stat}. */
   private static final int NICE_FIELD = 16;
 
   private final NodeExecutors executors = NodeExecutors.start(1, 1, 2);

@@ -36,8 +36,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Points that one client alone writes, in all ways, and so knows exactly. Each has a value, which
- * says when it was written last. One thread.
+ * A test client that is the only writer of its points, so it knows their exact state. Each point's
+ * value identifies its last write. Not thread-safe.
  */
 final class OwnPoints {
   private static final int IDS = 2_000;
@@ -64,7 +64,7 @@ final class OwnPoints {
     return peers.get(random.nextInt(peers.size()));
   }
 
-  /** A write, and then a read that must show all writes. */
+  /** Performs a random write, then checks that a read reflects all writes so far. */
   void step() {
     value++;
     switch (random.nextInt(10)) {
@@ -78,7 +78,7 @@ final class OwnPoints {
     check(random.nextInt(3), peer());
   }
 
-  /** A write without a condition, which is sent again until it succeeds. */
+  /** Performs an unconditional write, retrying until it succeeds. */
   void insist() {
     value++;
     var ids = some();
@@ -164,7 +164,7 @@ final class OwnPoints {
     get(peer().node().points().update("c", request, WriteOptions.WAIT));
   }
 
-  /** All kinds of reads, at every peer. */
+  /** Checks the points with every kind of read on every peer. */
   void checkAll() {
     for (var peer : peers) {
       IntStream.range(0, 3).forEach(kind -> check(kind, peer));

@@ -137,7 +137,7 @@ class PagedReadsTest {
         List.of(), query, "", null, SearchParams.DEFAULT, null, limit, null);
   }
 
-  /** The id of a point, which must have its own payload. */
+  /** Returns the point's id, after asserting that its payload matches that id. */
   private static long id(PointRecord point) {
     long id = ((PointId.Num) point.id()).value();
     assertThat(

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The number of shards changes while clients read and write. */
+/** Tests resharding while clients read and write. */
 @Timeout(120)
 class ReshardingTest {
   private static final int CLIENTS = 3;
@@ -54,7 +54,7 @@ class ReshardingTest {
             WriteOptions.WAIT));
   }
 
-  /** Clients write and read all the time, and compare. */
+  /** Background clients that continuously write points and verify their reads. */
   private final class Load implements AutoCloseable {
     private final AtomicBoolean ends = new AtomicBoolean();
     private final Semaphore steps = new Semaphore(0);
@@ -78,12 +78,14 @@ class ReshardingTest {
               .toList();
     }
 
-    /** So many steps of all clients from now on, unless one has failed. */
+    /**
+     * Waits until the clients have completed {@code number} more steps in total, or one has failed.
+     */
     void goOn(int number) throws InterruptedException {
       steps.drainPermits();
       while (!steps.tryAcquire(number, 1, TimeUnit.SECONDS)
           && work.stream().noneMatch(CompletableFuture::isDone)) {
-        // They are still at it.
+        // The clients are still running.
       }
     }
 
@@ -104,7 +106,7 @@ class ReshardingTest {
     get(asked.node().collections().reshard("c", change, Duration.ofSeconds(60)));
   }
 
-  /** It is over when this returns; whoever is faster, no point is lost or doubled. */
+  /** Starts a resharding, tries to abort it, and waits for its end. The abort may come too late. */
   private void giveUp(TestNode asked, boolean up) {
     ask(asked, new ReshardingChange.Start(up, null, null, null));
     try {
@@ -116,7 +118,7 @@ class ReshardingTest {
     assertThat(get(asked.node().cluster().collection("c")).resharding()).isNull();
   }
 
-  /** A peer that has a replica of the first shard. */
+  /** Returns a peer that has a replica of the first shard. */
   private TestNode holder() {
     return peers.stream()
         .filter(

@@ -25,7 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of one: it begins, goes on, and goes on anew. */
+/** Tests a single-peer cluster: bootstrap, restart and reinitialization. */
 class SolePeerTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final PeerId SELF = new PeerId(4711);
@@ -34,7 +34,7 @@ class SolePeerTest {
 
   @TempDir Path storage = Path.of(".");
 
-  /** A node that runs, with its actor system. */
+  /** A running node and its actor system. */
   private record Running(LocalNode node, ActorSystem<Void> system) implements AutoCloseable {
     @Override
     public void close() {
@@ -112,7 +112,7 @@ class SolePeerTest {
             .withFallback(SupervisorRegion.configure(ConfigFactory.load())));
   }
 
-  /** Only one that coordinates has this done. */
+  /** Writes a metadata key, which succeeds only if the peer runs the coordinator. */
   private static void put(Running peer, String key) {
     assertThat(get(peer.node().cluster().putMetadata(key, "1", true, PATIENCE))).isTrue();
   }

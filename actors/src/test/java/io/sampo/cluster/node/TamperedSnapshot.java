@@ -33,14 +33,14 @@ final class TamperedSnapshot {
     files.remove("SHA256SUMS");
   }
 
-  /** Sets a member of the header to that JSON. */
+  /** Sets a field of the snapshot header to the given JSON. */
   TamperedSnapshot header(String pointer, String json) throws IOException {
     var header = JSON.readTree(files.get("snapshot.json"));
     files.put("snapshot.json", edited(header, pointer, json));
     return this;
   }
 
-  /** Sets a member of the manifest of a shard; {@code null} removes it. */
+  /** Sets a field of a shard's manifest; {@code null} removes it. */
   TamperedSnapshot manifest(int shard, String pointer, @Nullable String json) throws IOException {
     var name = "collections/0/" + shard + "/manifest.json";
     var body = edited(JSON.readTree(files.get(name)).get("shard"), pointer, json);

@@ -32,10 +32,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer of a cluster in this process.
+ * An in-process cluster peer.
  *
- * @param port where other peers reach it
- * @param control the latest actor system of its control plane
+ * @param port the port for peer traffic
+ * @param control the current actor system of its control plane
  */
 record TestNode(
     PeerId id,
@@ -55,7 +55,7 @@ record TestNode(
     get(system.getWhenTerminated());
   }
 
-  /** Creates the collection {@code c}, of vectors with two dimensions. */
+  /** Creates collection {@code c} with two-dimensional vectors. */
   void create(int shards, @Nullable Integer replicas, @Nullable ShardingMethod method) {
     var settings =
         new NewCollection(
@@ -88,7 +88,7 @@ record TestNode(
     return stage.toCompletableFuture().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
   }
 
-  /** Starts a peer on what it has, where it was before. */
+  /** Starts or restarts a peer on its data folder and the given port. */
   static TestNode start(
       Path folder, long id, int port, Optional<String> bootstrap, long bytesPerSecond) {
     var storage = folder.resolve("peer-" + id);

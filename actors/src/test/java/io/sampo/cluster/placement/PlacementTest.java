@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A failure names its seed; {@code -Dseed=N} runs only that one. */
+/**
+ * Randomized tests of replica placement. A failure prints its seed; {@code -Dseed=N} runs only that
+ * seed.
+ */
 class PlacementTest {
   static LongStream seeds() {
     var one = Long.getLong("seed");

@@ -8,7 +8,7 @@ import io.sampo.storage.model.ScoredPoint;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The expected scores follow from the formulas alone. */
+/** Tests score fusion against values derived from the formulas. */
 class FusionTest {
   private static final List<ScoredPoint> FOUR = Hits.ids(1, 2, 3, 4);
 

@@ -125,7 +125,7 @@ class GroupingTest {
     assertThat(rounds).isEqualTo(10);
   }
 
-  /** Whatever the values, the groups are those of all hits in one list. */
+  /** For random values, grouping in rounds must give the same groups as one pass over all hits. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
   void roundsFindWhatOneLookAtAllHitsFinds(long seed) {
@@ -165,7 +165,7 @@ class GroupingTest {
     return ((PointId.Num) hit.id()).value();
   }
 
-  /** As shards understand the two filters that there are. */
+  /** Evaluates the two kinds of filter that grouping sends to shards. */
   private static boolean matches(Filter filter, Set<String> words) {
     if (filter.must() != null
         && filter.must().getFirst() instanceof Condition.Field field

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Lists of hits, as short as can be. */
+/** Shorthand factories for lists of search hits. */
 final class Hits {
   private Hits() {}
 
-  /** Ids from 1 on with these scores. */
+  /** Returns hits with the given scores and ids counting from 1. */
   static List<ScoredPoint> scored(double... scores) {
     var hits = new ArrayList<ScoredPoint>();
     for (int i = 0; i < scores.length; i++) {
@@ -20,7 +20,7 @@ final class Hits {
     return hits;
   }
 
-  /** These ids, none with a score of its own. */
+  /** Returns unscored hits with the given ids. */
   static List<ScoredPoint> ids(long... ids) {
     var hits = new ArrayList<ScoredPoint>();
     for (long id : ids) {

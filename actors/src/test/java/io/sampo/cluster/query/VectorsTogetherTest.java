@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What compares or combines vectors outside of shards. */
+/**
+ * Tests the vector operations that run above the shards: averaging, similarity, MMR and distance
+ * matrices.
+ */
 class VectorsTogetherTest {
   private static final Deadline LATE = Deadline.in("test", Duration.ofDays(1));
 

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What the values of a type are told apart by: the records of sealed interfaces and the constants
- * of enums, wherever they occur in it.
+ * Finds the variants reachable from a type: records that implement sealed interfaces, and enum
+ * constants.
  */
 final class Kinds {
   private final Set<Object> found = new LinkedHashSet<>();
@@ -19,7 +19,7 @@ final class Kinds {
 
   private Kinds() {}
 
-  /** All that can occur in such values. */
+  /** Returns all variants that can occur in a value of the type. */
   static Set<Object> in(Type type) {
     var kinds = new Kinds();
     kinds.visit(type);

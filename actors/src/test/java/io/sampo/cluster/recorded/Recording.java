@@ -20,18 +20,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages as a released build writes them, in a file with a line each: the bytes, JSON or Base64,
- * and after a tab the values in them without any name of the code. What a build has released never
- * changes; what is added since has lines behind the others.
+ * A golden file of messages as released builds encode them. Each line has the encoded message (JSON
+ * or Base64), a tab, and its values without Java names. Released lines never change; new variants
+ * are appended.
  *
- * @param name of the file, among the resources beside this class
- * @param write the form that is checked
- * @param read the way back
+ * @param name the name of the resource file, in this package
+ * @param write the encoder under test
+ * @param read the decoder under test
  */
 public record Recording<T>(
     String name, Class<T> type, Function<T, byte[]> write, Function<byte[], T> read) {
 
-  /** That today's code reads the same values and writes the same bytes, and no kind is left out. */
+  /**
+   * Asserts that the current code decodes the recorded values and encodes the same bytes, and that
+   * every variant is recorded.
+   */
   public void check() {
     var missing = new HashSet<>(Kinds.in(type));
     for (var line : lines(name)) {
@@ -48,12 +51,14 @@ public record Recording<T>(
         .isEmpty();
   }
 
-  /** Without members at the end of a record that say nothing: they may have come since. */
+  /**
+   * Strips trailing null and zero record components, which may have been added since the release.
+   */
   private static String released(String shown) {
     return shown.replaceAll("(?: null| 0)+\\)", ")");
   }
 
-  /** Those of a file, none if there is no such file. */
+  /** Returns the lines of a golden file, or an empty list if it does not exist. */
   public static List<String> lines(String name) {
     try (var file = Recording.class.getResourceAsStream(name + ".txt")) {
       return file == null ? List.of() : new String(file.readAllBytes(), UTF_8).lines().toList();
@@ -62,7 +67,7 @@ public record Recording<T>(
     }
   }
 
-  /** Lines in which everything occurs that such a message can have. */
+  /** Generates golden-file lines that cover every variant of the message type. */
   String samples() {
     var lines = new StringBuilder();
     for (var value : Samples.of(type)) {
@@ -85,7 +90,10 @@ public record Recording<T>(
     return text.startsWith("{") ? text.getBytes(UTF_8) : Base64.getDecoder().decode(text);
   }
 
-  /** The values in it; what tells it from others is taken out of the set. */
+  /**
+   * Formats a value without Java names, and removes the variants that it contains from {@code
+   * missing}.
+   */
   private static String shown(@Nullable Object value, Set<Object> missing) {
     if (value != null) {
       missing.remove(value instanceof Enum<?> ? value : value.getClass());

@@ -27,11 +27,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values of a type, few, in which every one of its {@link Kinds} occurs; always the same ones. Sets
- * and maps have one element: the order of more would change from one process to the next.
+ * Generates a small, deterministic list of values that covers all {@link Kinds} of a type. Sets and
+ * maps get one element, because iteration order varies between JVM runs.
  */
 final class Samples {
-  /** Parts that lie deeper are as simple as they can be. */
+  /** Nesting depth beyond which the simplest possible values are generated. */
   private static final int MOST_DEPTH = 24;
 
   private static final Payload PAYLOAD = new Payload(new byte[] {(byte) 0xA1, 0x61, 0x61, 0x01});
@@ -46,7 +46,7 @@ final class Samples {
     this.bare = bare;
   }
 
-  /** First some with all that they can have, then without what may be absent. */
+  /** Returns fully populated samples, followed by samples without their optional fields. */
   static <T> List<T> of(Class<T> type) {
     var all = new ArrayList<T>();
     for (boolean bare : new boolean[] {false, true}) {
@@ -94,7 +94,7 @@ final class Samples {
     return type == Map.class ? Map.copyOf(map) : map;
   }
 
-  /** With each kind of element that was not there yet. */
+  /** Generates a list with an element for each variant not yet covered. */
   private List<Object> list(Type of) {
     var list = new ArrayList<>(List.of(value(of)));
     while (of instanceof Class<?> type && type.isSealed() && !missing(type).isEmpty()) {
@@ -120,7 +120,7 @@ final class Samples {
     return leaf == null ? record(type) : leaf.get();
   }
 
-  /** What is made of no parts, or not of any parts. */
+  /** Returns generators for primitives and for types whose components cannot be arbitrary. */
   private Map<Class<?>, Supplier<Object>> leaves() {
     return Map.ofEntries(
         entry(long.class, () -> (long) ++last),
@@ -166,7 +166,8 @@ final class Samples {
   }
 
   /**
-   * One that was not there yet, or has parts of which this holds, its own first, or the simplest.
+   * Picks a record of a sealed type: preferably one not yet covered or with uncovered components,
+   * otherwise the simplest.
    */
   private Class<?> kind(Class<?> type) {
     var kinds = Kinds.records(type);
@@ -182,7 +183,7 @@ final class Samples {
         .orElseThrow();
   }
 
-  /** Of the enums that a record holds by itself. */
+  /** Returns the constants of the record's direct enum components. */
   private static List<Object> constants(Class<?> type) {
     return type.isRecord()
         ? Arrays.stream(type.getRecordComponents())

@@ -1,6 +1,6 @@
 /**
- * What peers of released builds say, and whether this one still understands it and says it too.
- * Knows how values are made and compared, and must not know what they mean.
+ * Golden-file support for checking that this build still reads and writes the messages of released
+ * builds. Generates and compares values by reflection, without knowing their meaning.
  */
 @NullMarked
 package io.sampo.cluster.recorded;

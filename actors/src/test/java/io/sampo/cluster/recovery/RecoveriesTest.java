@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class RecoveriesTest {
   private static final RecoverReplica FIRST = recover(0);
 
-  /** A question to the coordinator, and the answer it is to get. */
+  /** A recovery command sent to the coordinator, and its pending response. */
   private record Asked(RecoverReplica recover, CompletableFuture<Boolean> answer) {}
 
   private final List<Asked> asked = new ArrayList<>();
@@ -61,7 +61,7 @@ class RecoveriesTest {
     return question.answer();
   }
 
-  /** Looks once more, a little later; what it asks for the first time then. */
+  /** Advances the clock, runs one recovery pass, and returns the commands that it issued. */
   private List<RecoverReplica> look() {
     int before = asked.size();
     nanos++;
@@ -69,7 +69,7 @@ class RecoveriesTest {
     return asked.subList(before, asked.size()).stream().map(Asked::recover).toList();
   }
 
-  /** The coordinator does what it was asked last. */
+  /** Applies the last recovery command and completes its response. */
   private void begin() {
     state = after(state, asked.getLast().recover());
     asked.getLast().answer().complete(true);

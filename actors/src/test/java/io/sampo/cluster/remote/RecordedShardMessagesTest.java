@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RecordedShardMessagesTest {
-  /** What became of two operations. */
+  /** The replication results of two operations. */
   private record Results(Result first, Result second) {
     static Results of(List<Result> both) {
       return new Results(both.getFirst(), both.getLast());

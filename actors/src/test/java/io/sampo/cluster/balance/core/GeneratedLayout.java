@@ -12,14 +12,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Clusters drawn by a seed, and what becomes of one when a step is carried out. */
+/** Generates random cluster layouts, and applies balancer steps to them. */
 final class GeneratedLayout {
   private GeneratedLayout() {}
 
   /**
-   * Some peers away, leaving or listening, replicas in all conditions.
+   * Generates a layout with offline, draining and listener peers, and replicas of any health.
    *
-   * @param zones how many; 1 = none are told apart
+   * @param zones the number of zones; 1 puts all peers in the same zone
    */
   static Layout troubled(Random random, int zones) {
     var sites = new ArrayList<Site>();
@@ -33,7 +33,7 @@ final class GeneratedLayout {
     return new Layout(sites, shards(random, sites, true));
   }
 
-  /** Everybody is there and all replicas are complete, wherever they are. */
+  /** Generates a layout with all peers online and all replicas in sync, placed at random. */
   static Layout healthy(Random random, int zones) {
     var sites = new ArrayList<Site>();
     int peers = 2 + random.nextInt(7);
@@ -86,7 +86,7 @@ final class GeneratedLayout {
     };
   }
 
-  /** The same after that step; fails where it makes no sense. */
+  /** Returns the layout after applying the step. Fails if the step is invalid. */
   static Layout after(Layout layout, Step step) {
     return switch (step) {
       case Step.Replicate(var shard, var from, var to, _) -> copied(layout, shard, from, to, false);
@@ -151,7 +151,7 @@ final class GeneratedLayout {
             .toList());
   }
 
-  /** Complete replicas on peers that are there. */
+  /** Counts the shard's in-sync replicas on online peers. */
   static long good(Layout layout, Placed shard) {
     return shard.replicas().entrySet().stream()
         .filter(it -> it.getValue() == Held.COMPLETE && site(layout, it.getKey()).heard())

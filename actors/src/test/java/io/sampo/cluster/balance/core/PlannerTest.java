@@ -50,7 +50,9 @@ class PlannerTest {
     }
   }
 
-  /** Peers that stay and hold it already, or could. */
+  /**
+   * Counts the peers that are not draining and that hold, or could hold, a replica of the shard.
+   */
   private static long placesFor(Layout layout, Placed shard) {
     return layout.sites().stream()
         .filter(site -> !site.leaves())
@@ -267,7 +269,7 @@ class PlannerTest {
     return replicas;
   }
 
-  /** One shard, with replicas on the first peers. */
+  /** Builds a layout of one shard with replicas on the first peers. */
   private static Layout layout(List<Site> sites, int wanted, Held... held) {
     var replicas = new TreeMap<PeerId, Held>(ReplicaSet.BY_ID);
     for (int i = 0; i < held.length; i++) {

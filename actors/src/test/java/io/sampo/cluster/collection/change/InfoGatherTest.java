@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What shards of several peers come to. */
+/** Tests how shard stats from several peers are aggregated into collection info. */
 class InfoGatherTest {
   private static ShardFigures shard(Status status, @Nullable String error) {
     return new ShardFigures(status, error, 10, 4, 2, 1, Map.of(), 3, 0, 0);

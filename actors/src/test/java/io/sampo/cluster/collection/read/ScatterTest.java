@@ -35,7 +35,7 @@ class ScatterTest {
 
   private final List<View> asked = new ArrayList<>();
 
-  /** One that answers when the test does. */
+  /** A shard view whose reads are completed by the test. */
   private final class View implements ShardView {
     final CompletableFuture<Object> found = new CompletableFuture<>();
     private final boolean remote;
@@ -57,7 +57,7 @@ class ScatterTest {
     }
   }
 
-  /** A way that nobody goes. */
+  /** Returns a placeholder router that the test never routes through. */
   private static ShardRouter router() {
     var catalog = new Catalog(CatalogState.EMPTY);
     var sets = new ReplicaSets(new CatalogReplicas(catalog), SELF);

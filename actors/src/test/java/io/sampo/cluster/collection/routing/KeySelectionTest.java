@@ -135,7 +135,7 @@ class KeySelectionTest {
     return new ShardKeySelector(List.of(keys), null);
   }
 
-  /** Gives the key one more shard. */
+  /** Adds a shard with the given replica states to the shard key. */
   private void has(ShardKey key, ReplicaState... replicas) {
     var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
     for (var replica : replicas) {

@@ -10,29 +10,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** This peer's replica of a shard, and views that can only be told from each other. */
+/** A stub of the local replica of a shard. Also creates stub views to compare by identity. */
 final class OneReplica {
   private final ReplicaHandle handle;
 
-  /** Whether the replica itself thinks that it leads. */
+  /** True if the replica considers itself the write leader. */
   boolean leads;
 
-  /** Whether it knows that it has all; it answers only then. */
+  /** True if the replica is caught up. It serves reads only then. */
   volatile boolean caughtUp = true;
 
-  /** Completes when it answers, where it is new. */
+  /** Completes when a newly created replica starts serving. */
   CompletableFuture<Void> arrival = CompletableFuture.completedFuture(null);
 
-  /** How often it still says that it does not answer. */
+  /** Number of further calls for which the replica returns no view. */
   int emptyViews;
 
-  /** Operations that it took; each is applied at once, at this replica alone. */
+  /** Number of operations received. Each is applied immediately and is not replicated. */
   long operations;
 
   /**
-   * A replica that serves.
+   * Creates a serving replica.
    *
-   * @param data what it lets others read
+   * @param data the view that it returns to readers
    */
   OneReplica(LocalView data) {
     handle =
@@ -65,7 +65,7 @@ final class OneReplica {
     return Optional.of(handle);
   }
 
-  /** A view of which nothing can be asked. */
+  /** Returns a stub view on which every read fails. */
   static LocalView unread(String name) {
     return (LocalView)
         Proxy.newProxyInstance(

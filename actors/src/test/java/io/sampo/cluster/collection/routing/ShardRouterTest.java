@@ -47,10 +47,10 @@ class ShardRouterTest {
   private static final ShardWrite NOTHING =
       new ShardWrite.Schema(new UpdateOperation.DeleteVectorName("none"));
 
-  /** Less than what a write waits without a limit of its own. */
+  /** A timeout shorter than the default write timeout. */
   private static final Duration SOON = Duration.ofSeconds(4);
 
-  /** The peer that was asked has already handed it on as often as it may be. */
+  /** Hop budget of a write that must not be forwarded again. */
   private static final int NO_HOPS = 0;
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -99,7 +99,7 @@ class ShardRouterTest {
             SystemScheduler.INSTANCE));
   }
 
-  /** Replicas of other peers. */
+  /** A stub of the replicas on other peers. */
   private final class Others implements RemoteReplicas {
     @Override
     public CompletionStage<ShardFigures> figures(PeerId peer, ReplicaId replica) {
@@ -126,10 +126,10 @@ class ShardRouterTest {
     }
   }
 
-  /** A replica elsewhere of which every question has the same end. */
+  /** A stub remote shard view that responds to every read with the result of {@code end}. */
   private record Answering(Function<ShardRead<?>, CompletionStage<?>> end) implements ShardView {
     @Override
-    @SuppressWarnings("unchecked") // the test asks only for what it has put in
+    @SuppressWarnings("unchecked") // each test stubs a result of the type that it reads
     public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
       return (CompletionStage<A>) end.apply(request);
     }
@@ -139,7 +139,7 @@ class ShardRouterTest {
     return new Answering(_ -> CompletableFuture.failedFuture(new RefusedException(why)));
   }
 
-  /** Each takes one question, and the last all that follow. */
+  /** Returns a view that sends each read to the next of {@code views}, repeating the last one. */
   private static ShardView inTurn(ShardView... views) {
     var asked = new AtomicInteger();
     return new Answering(
@@ -181,7 +181,7 @@ class ShardRouterTest {
     assertThat(read).isNotDone();
     own.arrival.complete(null);
 
-    // It is asked now, and the data of this test cannot be read.
+    // The read reaches the replica now, and fails because its view is a stub.
     assertThatThrownBy(() -> read.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
         .hasMessageContaining("1 of 1 read operations failed:\n  read");
   }
@@ -206,7 +206,7 @@ class ShardRouterTest {
     assertThat(read).succeedsWithin(PATIENCE).isEqualTo(5L);
   }
 
-  /** This peer has heard that the second replica serves, and not yet that the first was dropped. */
+  /** This peer's catalog shows the second replica as serving, but not yet the first as dropped. */
   @Test
   void aReadThatFindsOneReplicaGoneAndOneNotReadyLooksForItsWayAgain() {
     catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
@@ -273,7 +273,7 @@ class ShardRouterTest {
 
     own.caughtUp = true;
 
-    // It is asked now, and the data of this test cannot be read.
+    // The read reaches the local replica now, and fails because its view is a stub.
     assertThatThrownBy(() -> read.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
         .hasRootCauseInstanceOf(UnsupportedOperationException.class);
   }
@@ -298,7 +298,10 @@ class ShardRouterTest {
         .toCompletableFuture();
   }
 
-  /** A full disk may keep the replica itself from taking note. */
+  /**
+   * The catalog decides, because a full disk can prevent the replica from persisting its Dead
+   * state.
+   */
   @Test
   void aReplicaThatAllAgreedIsDeadIsNotRead() {
     catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
@@ -308,7 +311,7 @@ class ShardRouterTest {
     assertThatThrownBy(router::view).isInstanceOf(RefusedException.class);
   }
 
-  /** The highest peer is asked for a strong order, whatever the state of its replica. */
+  /** Strong ordering routes writes to the highest peer, regardless of its replica's state. */
   @Test
   void aReplicaThatHasNotHeardYetThatItIsDeadLeadsNoWrite() {
     own.leads = true;
