@@ -87,7 +87,7 @@ final class Checksums {
         new StorageFailure.Corrupt(
             file.path(),
             (long) block * Extent.BLOCK,
-            "the checksum of the block from here differs"));
+            "checksum mismatch in the block at this offset"));
   }
 
   List<Integer> values() {

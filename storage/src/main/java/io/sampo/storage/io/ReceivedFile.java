@@ -92,7 +92,7 @@ public final class ReceivedFile implements AutoCloseable {
       if (!checksums.isLastBlockGood(extent)) {
         checksums.dropLastBlock();
         lengthBytes -= Extent.BLOCK;
-        throw damaged("the checksum of a block that came differs");
+        throw damaged("checksum mismatch in a received block");
       }
     }
     return lengthBytes == extent.lengthBytes() && finish();

@@ -246,7 +246,7 @@ final class CommitLoop implements Runnable {
       return false;
     }
     LOG.info(
-        "the disk is almost full: the log gives up its history in {}, {} bytes",
+        "the disk is almost full: evicting WAL history in {}, {} bytes",
         files.path(segment),
         indexes.current().space().history(segment));
     while (indexes.current().space().history(segment) > 0) {
@@ -335,7 +335,7 @@ final class CommitLoop implements Runnable {
       listener.committed(group.writes, group.events, bytes);
       if (refusing) {
         refusing = false;
-        LOG.info("the replica log takes writes again");
+        LOG.info("the WAL accepts writes again");
       }
     }
   }
@@ -406,14 +406,14 @@ final class CommitLoop implements Runnable {
   private void warnOnce(StorageException failure) {
     if (!refusing) {
       refusing = true;
-      LOG.warn("the replica log refuses writes for now: {}", failure.getMessage());
+      LOG.warn("the WAL is temporarily rejecting writes: {}", failure.getMessage());
     }
   }
 
   private void stop(StorageException failure) {
     if (stopped == null) {
       stopped = failure;
-      LOG.error("the replica log takes no more writes until it is opened anew", failure);
+      LOG.error("the WAL rejects all writes until it is reopened", failure);
     }
   }
 
@@ -443,9 +443,9 @@ final class CommitLoop implements Runnable {
         }
       }
     } catch (IOException e) {
-      LOG.warn("the replica log could not be forced at its end", e);
+      LOG.warn("failed to fsync the WAL on close", e);
     } catch (StorageException e) {
-      LOG.warn("the index of the replica log could not be brought up to date at its end", e);
+      LOG.warn("failed to update the WAL index on close", e);
     }
   }
 }

@@ -58,7 +58,7 @@ final class GroupAppender {
       for (var event : events) {
         if (!event.persistenceId().equals(pid) || event.sequenceNumber() <= highest) {
           return new IllegalStateException(
-              "event %d of %s comes after event %d of %s: another writer was here"
+              "event %d of %s comes after event %d of %s: another writer has used this persistence id"
                   .formatted(event.sequenceNumber(), event.persistenceId(), highest, pid));
         }
         highest = event.sequenceNumber();

@@ -100,7 +100,8 @@ final class HistoryReader {
         }
         if (now.isEmpty() || now.getFirst().location().equals(location)) {
           throw new StorageException(
-              new StorageFailure.Lost(files.path(location.segment()), "the segment is gone"), gone);
+              new StorageFailure.Lost(files.path(location.segment()), "the WAL segment is missing"),
+              gone);
         }
         location = now.getFirst().location();
         length = location.length();

@@ -34,7 +34,7 @@ final class IndexHolder implements AutoCloseable {
     if (!recovered.end().indexed().equals(end)) {
       throw new StorageException(
           new StorageFailure.Corrupt(
-              files.path(end.segment()), end.offset(), "the log changed under the journal"));
+              files.path(end.segment()), end.offset(), "the WAL was modified while it was open"));
     }
   }
 

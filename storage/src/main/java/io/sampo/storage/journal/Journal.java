@@ -184,7 +184,7 @@ final class Journal implements AutoCloseable {
       log.close();
       files.close();
     } catch (IOException e) {
-      LOG.warn("the replica log could not be closed", e);
+      LOG.warn("failed to close the WAL", e);
     }
   }
 }

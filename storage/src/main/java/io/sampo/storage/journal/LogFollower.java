@@ -83,7 +83,7 @@ final class LogFollower {
     while (at < file.limit()) {
       String problem = LogRecord.problem(file, segment, at);
       if (problem == null && !atomic.isEmpty() && !LogRecord.at(file, at).isEvent()) {
-        problem = "an atomic write lacks its end";
+        problem = "an atomic write is incomplete";
       }
       if (problem != null) {
         bad(file, segment, at, problem, last);
@@ -94,7 +94,7 @@ final class LogFollower {
       take(segment, record);
     }
     if (!atomic.isEmpty()) {
-      bad(file, segment, at, "an atomic write lacks its end", last);
+      bad(file, segment, at, "an atomic write is incomplete", last);
     }
   }
 

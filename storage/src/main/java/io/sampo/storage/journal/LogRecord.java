@@ -72,7 +72,7 @@ final class LogRecord {
   static @Nullable String problem(ByteBuffer file, int segment, int start, int offset) {
     int room = file.limit() - start;
     if (room < HEADER_BYTES) {
-      return "%d bytes are no record".formatted(room);
+      return "%d bytes are too few for a record".formatted(room);
     }
     if (file.getInt(start + AT_MAGIC) != MAGIC) {
       return "no record starts here";
@@ -85,7 +85,7 @@ final class LogRecord {
       return "the checksum of the record does not match";
     }
     if (file.getInt(start + AT_SEGMENT) != segment || file.getInt(start + AT_OFFSET) != offset) {
-      return "the record belongs to another place";
+      return "the record was written for another position";
     }
     int kind = file.get(start + AT_KIND);
     if (kind != KIND_EVENT && kind != KIND_DELETION) {

@@ -47,7 +47,7 @@ final class PersistentEvent implements Storable {
   @Override
   public EventMeta meta() throws Exception {
     if (event.metadata().isDefined()) {
-      throw new NotSerializableException("events with metadata are not kept by this journal");
+      throw new NotSerializableException("this journal does not support events with metadata");
     }
     var found = serializer();
     return new EventMeta(

@@ -164,11 +164,11 @@ final class Reclaimer {
     }
     try {
       if (isDead(dropping, index)) {
-        LOG.debug("log segment {} holds nothing that is kept and is deleted", files.path(dropping));
+        LOG.debug("deleting WAL segment {}, which holds no retained events", files.path(dropping));
         log.drop(dropping);
       }
     } catch (IOException e) {
-      LOG.warn("log segment {} cannot be deleted", files.path(dropping), e);
+      LOG.warn("failed to delete WAL segment {}", files.path(dropping), e);
       kept.add(dropping);
     }
     dropping = 0;

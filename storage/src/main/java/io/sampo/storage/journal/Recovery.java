@@ -164,7 +164,7 @@ final class Recovery {
     }
     var indexed = checkpoint.get().indexed();
     if (!segments.contains(indexed.segment())) {
-      return "knows a log segment %d that is not there".formatted(indexed.segment());
+      return "refers to missing WAL segment %d".formatted(indexed.segment());
     }
     if (segments.contains(durable.get().segment())
         && files.size(durable.get().segment()) < durable.get().offset()) {
@@ -252,7 +252,7 @@ final class Recovery {
         throw new StorageException(
             new StorageFailure.Lost(
                 files.path(segment),
-                "the segment holds %d bytes of live events and is gone"
+                "the segment is missing, with %d bytes of live events"
                     .formatted(index.space().live(segment))));
       }
     }

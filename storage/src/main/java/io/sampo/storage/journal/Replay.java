@@ -65,7 +65,8 @@ final class Replay {
         }
         if (now.get().equals(location)) {
           throw new StorageException(
-              new StorageFailure.Lost(files.path(location.segment()), "the segment is gone"), gone);
+              new StorageFailure.Lost(files.path(location.segment()), "the WAL segment is missing"),
+              gone);
         }
         location = now.get();
       }

@@ -77,7 +77,7 @@ public final class ReplicaJournal extends AsyncWriteJournal {
       log.succeeded(journal);
       return new Started.Open(journal);
     } catch (StorageException e) {
-      LOG.error("the replica log does not start: {}", e.getMessage());
+      LOG.error("failed to open the WAL: {}", e.getMessage());
       log.failed(e);
       return new Started.Failed(e);
     }
@@ -88,7 +88,7 @@ public final class ReplicaJournal extends AsyncWriteJournal {
     replays.shutdownNow();
     switch (started) {
       case Started.Open(var journal) -> journal.close();
-      case Started.Failed _ -> LOG.debug("the replica log had never been open");
+      case Started.Failed _ -> LOG.debug("the WAL was never opened");
     }
     super.postStop();
   }

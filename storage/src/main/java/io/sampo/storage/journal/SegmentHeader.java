@@ -25,16 +25,16 @@ final class SegmentHeader {
   /** Validates the header. Returns the defect, or {@code null} if it is intact. */
   static @Nullable String problem(ByteBuffer file, int segment) {
     if (file.limit() < BYTES) {
-      return "no room for the header of a log segment";
+      return "the file is too short for a WAL segment header";
     }
     if (file.getLong(4) != MAGIC || file.getInt(0) != checksum(file)) {
-      return "not the header of a log segment";
+      return "invalid WAL segment header";
     }
     if (file.getInt(12) != VERSION) {
       return "log format %d is not known to this build".formatted(file.getInt(12));
     }
     if (file.getInt(16) != segment) {
-      return "this is log segment %d under another name".formatted(file.getInt(16));
+      return "the header belongs to WAL segment %d".formatted(file.getInt(16));
     }
     return null;
   }

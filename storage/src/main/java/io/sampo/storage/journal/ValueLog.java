@@ -165,7 +165,7 @@ final class ValueLog implements AutoCloseable {
     try {
       buffer = allocate((int) Math.min(2L * buffer.capacity(), settings.maxWriteBytes()));
     } catch (OutOfMemoryError e) {
-      throw new RejectedWriteException("no memory to encode so large a write", e);
+      throw new RejectedWriteException("not enough memory to encode the write", e);
     }
   }
 
@@ -312,7 +312,7 @@ final class ValueLog implements AutoCloseable {
     private static final long serialVersionUID = 1L;
 
     ForceFailedException(IOException cause) {
-      super("force failed: " + cause.getMessage(), cause);
+      super("fsync failed: " + cause.getMessage(), cause);
     }
   }
 

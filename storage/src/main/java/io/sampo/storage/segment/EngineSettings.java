@@ -46,7 +46,7 @@ public record EngineSettings(
 
   public EngineSettings {
     if (searchParallelism < 1 || buildThreads < 1 || vectorChunkBytes < 1 || sealBytes < 1) {
-      throw new IllegalArgumentException("sizes of an engine are positive");
+      throw new IllegalArgumentException("engine sizes must be positive");
     }
   }
 

@@ -71,7 +71,7 @@ final class HiddenVectors {
   /** A stored count, checked against the remaining bytes before an array is sized by it. */
   static int fitting(int count, int elementBytes, ByteBuffer in) {
     if (count < 0 || count > in.remaining() / elementBytes) {
-      throw new IllegalArgumentException("the cells of a row are cut short");
+      throw new IllegalArgumentException("the cells of a row are truncated");
     }
     return count;
   }

@@ -185,7 +185,7 @@ public final class IncomingShard implements AutoCloseable {
   public void add(Piece piece, ByteBuffer content) {
     var of = lacking.get(piece.file());
     if (of == null || of.file().lengthBytes() != piece.offsetBytes()) {
-      throw new IllegalArgumentException(piece + " does not follow what is here");
+      throw new IllegalArgumentException(piece + " does not continue the data received so far");
     }
     long before = of.file().lengthBytes();
     try {

@@ -165,7 +165,7 @@ final class SegmentMerge {
     merged.indexVectors(indexing, this::inheritance, workers);
     for (var file : merged.files().values()) {
       if (workers.cancelled().getAsBoolean()) {
-        throw new CancellationException("the rewrite was cancelled");
+        throw new CancellationException("the merge was cancelled");
       }
       file.force();
     }

@@ -151,7 +151,7 @@ final class SegmentScroll {
         return true;
       }
       if (matching == null || order == null) {
-        throw new IllegalStateException("a walk needs an order");
+        throw new IllegalStateException("a scroll requires an order");
       }
       while (place < order.count()) {
         if ((place & (CHECK_EVERY - 1)) == 0) {

@@ -155,7 +155,7 @@ final class ShardIndexes {
                 failures.remove(field);
                 build(field, schema, segments);
                 if (failure != null && !failures.containsKey(field)) {
-                  LOG.info("{}: the payload index of `{}` is built again", folder, field);
+                  LOG.info("{}: rebuilding the payload index of `{}`", folder, field);
                 }
               }
             });

@@ -82,7 +82,7 @@ public record UnpackedSnapshot(Path folder) {
     if (!line.matches("\\d{1,18} \\w[\\w./-]{0,99}") || line.contains("..")) {
       throw new StorageException(
           new StorageFailure.Corrupt(
-              folder.resolve(CONTENTS), 0, "a line is no length and name of a file"));
+              folder.resolve(CONTENTS), 0, "a line does not consist of a file length and name"));
     }
     int blank = line.indexOf(' ');
     return new Tar.Entry(line.substring(blank + 1), Long.parseLong(line.substring(0, blank)));
