@@ -116,7 +116,7 @@ class AuditFilesTest {
       record(log, Map.of());
       assertThat(log.bytes()).isPresent();
       while (files().size() > 3 && !Thread.interrupted()) {
-        Thread.onSpinWait(); // another thread removes them, and ends with the log
+        Thread.onSpinWait(); // a background thread deletes old files, and stops when the log closes
       }
     }
     assertThat(files())

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole node with the configuration of an operator who protects it, and its clients. */
+/** Tests clients against a full node configured with TLS and API keys. */
 class ClientSecurityTest {
   private static final int PATIENCE_MS = 30_000;
   private static final char[] PASSWORD = new char[0];

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole node, and what its configuration says of all collections. */
+/** Tests the configured collection defaults and overrides on a full node. */
 class CollectionSettingsTest {
   @TempDir Path folder = Path.of(".");
   private final HttpClient client = HttpClient.newHttpClient();

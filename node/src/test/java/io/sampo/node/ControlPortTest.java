@@ -34,12 +34,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Control planes with the node's own configuration. One without a key speaks Pekko's plain TCP. */
+/**
+ * Tests the control plane's port with the node's real configuration. Without an API key it uses
+ * Pekko's plain TCP transport.
+ */
 @Timeout(180)
 class ControlPortTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  /** Longer than a connection takes that is accepted. */
+  /** Longer than it takes to establish an accepted connection. */
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
   private static final String KEY = "QDRANT__SERVICE__API_KEY";

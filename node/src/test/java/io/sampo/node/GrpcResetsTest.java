@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client that takes back each call as soon as it has made it (CVE-2023-44487), in bytes. */
+/**
+ * Tests the HTTP/2 Rapid Reset limit (CVE-2023-44487) with a raw client that cancels each call
+ * right after starting it.
+ */
 @Timeout(60)
 class GrpcResetsTest {
   private static final int HEADERS = 1;
@@ -32,10 +35,13 @@ class GrpcResetsTest {
 
   private static final byte[] CANCEL = {0, 0, 0, 8};
 
-  /** Some are daily life: a client's deadline passed, or it has heard enough. */
+  /**
+   * A number of resets that must be tolerated, since clients cancel calls routinely, for example on
+   * a deadline.
+   */
   private static final int SOME = 500;
 
-  /** Far more than are allowed while they are sent. */
+  /** A number of resets far above the rate limit. */
   private static final int MANY = 200_000;
 
   @TempDir Path folder = Path.of(".");
@@ -105,7 +111,10 @@ class GrpcResetsTest {
         .array();
   }
 
-  /** The connection is alive, and all before this was read. */
+  /**
+   * Waits for a PING round trip, which shows that the connection is open and all earlier frames
+   * were read.
+   */
   private static void awaitPing(Socket socket) throws IOException {
     socket.getOutputStream().write(frame(PING, 0, 0, new byte[8]));
     var in = new DataInputStream(socket.getInputStream());

@@ -56,7 +56,7 @@ class OwnPortsTest {
         .doesNotThrowAnyException();
   }
 
-  /** Of a peer for which all other ports are free. */
+  /** Returns node settings with {@code key} set to {@code port} and all other ports free. */
   private NodeSettings settings(String key, int port) throws IOException {
     var variables = new HashMap<String, String>();
     variables.put("QDRANT__SERVICE__HOST", "127.0.0.1");

@@ -43,11 +43,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Peers with the node's own configuration, over TCP of this machine. */
+/** Tests peer connections over loopback TCP with the node's real configuration. */
 class PeerSecurityTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** Longer than a handshake takes here. */
+  /** Longer than a TLS handshake takes on loopback. */
   private static final Duration SILENCE = Duration.ofSeconds(2);
 
   private static final Authority AUTHORITY = TestCertificates.authority("ca");
@@ -56,7 +56,7 @@ class PeerSecurityTest {
   private final List<Peer> peers = new ArrayList<>();
   private final List<String> heard = new CopyOnWriteArrayList<>();
 
-  /** A peer that answers every question. */
+  /** A test peer that responds to every request. */
   private record Peer(PeerNetwork network) {
     String ask(Peer other, String question, Duration limit) throws Exception {
       return new String(
@@ -70,7 +70,7 @@ class PeerSecurityTest {
 
   private @Nullable Peer first;
 
-  /** The one that the others want to talk to. */
+  /** Returns the trusted peer that the others connect to, starting it on first use. */
   private Peer own() throws StartFailure {
     var started = first;
     if (started == null) {
@@ -189,7 +189,7 @@ class PeerSecurityTest {
     var foreign = TestCertificates.authority("foreign").issue("intruder", "RSA");
     foreign.write(folder);
     Files.writeString(folder.resolve("foreign.crt"), AUTHORITY.pem());
-    var intruder = // trusts the right authority, and is not one of its own
+    var intruder = // trusts the cluster's CA, but its certificate is from another CA
         start(
             Map.of(
                 "QDRANT__CLUSTER__P2P__ENABLE_TLS", "true",
@@ -233,7 +233,8 @@ class PeerSecurityTest {
         socket.setEnabledProtocols(new String[] {protocol});
         assertThatThrownBy(
                 () -> {
-                  socket.startHandshake(); // under TLS 1.3 the other side decides later
+                  // with TLS 1.3 the server rejects the client only after the handshake
+                  socket.startHandshake();
                   assertThat(socket.getInputStream().read()).as("bytes of a peer").isNegative();
                   throw new IOException("the connection was closed");
                 })
@@ -244,7 +245,7 @@ class PeerSecurityTest {
     assertTalk(own(), other);
   }
 
-  /** Of one who wants in at any price. */
+  /** A trust manager that accepts any certificate. */
   private static final class TrustsAll extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) {}

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One server stands in for the interface of Kubernetes and for the node. */
+/**
+ * Tests the Kubernetes scale-down hook. One stub server plays both the Kubernetes API and the node.
+ */
 class ScaleDownTest {
   private static final String SET = "GET /apis/apps/v1/namespaces/prod/statefulsets/my-sampo";
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A whole node in this process, on free ports, with the configuration of its folder. */
+/** A full in-process node on free ports, configured from its folder. */
 record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseable {
 
   static StartedNode start(Path folder, Map<String, String> variables)

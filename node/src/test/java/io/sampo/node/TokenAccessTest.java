@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole node, and clients that may see some of its collections. */
+/** Tests JWT access to individual collections on a full node. */
 class TokenAccessTest {
   private static final String KEY = "geheim";
 

@@ -22,11 +22,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Answers for the replicas of one simulated process, with the real classes. */
+/** The server side of the shard protocol for one simulated process, built from the real classes. */
 public final class SimulatedEnd {
-  /** Takes over the files of another peer's replica, which are a model here. */
+  /** Simulates copying a replica's files from another peer. */
   public interface Files {
-    /** Completes when the replica has them. */
+    /** Completes when the local replica has installed the source's files. */
     CompletionStage<Void> take(PeerId source, ReplicaId replica);
   }
 
@@ -100,7 +100,7 @@ public final class SimulatedEnd {
         process);
   }
 
-  /** Goes on with a write that another peer has handed on. */
+  /** Handles a write forwarded by another peer. */
   CompletionStage<UpdateResult> write(
       ReplicaId id, ShardWrite write, WriteOptions options, int hops, Optional<Handover> handover) {
     return CompletableFuture.completedFuture(write)

@@ -34,13 +34,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** One peer's way to the replicas of others, with the real classes on both ends. */
+/**
+ * The client side of the shard protocol for one simulated peer, with the real classes on both ends.
+ */
 public final class SimulatedLine implements PeerQuestions, PeerCopies {
-  /** What lies in between. */
+  /** The simulated network between client and server. */
   public interface Network {
     /**
-     * Has work done at that peer, and brings its answers, one after the other; each fails where it
-     * is lost.
+     * Runs {@code work} on the peer and returns its responses in order. A lost response fails its
+     * future.
      */
     <T> List<CompletableFuture<T>> ask(
         PeerId to,
@@ -55,7 +57,7 @@ public final class SimulatedLine implements PeerQuestions, PeerCopies {
     this.network = network;
   }
 
-  /** The real client of replicas over this line. */
+  /** Returns the real replica client, using this transport. */
   public ReplicaClient client(Catalog catalog, PeerId self) {
     return new PeerReplicaClient(
         this,
@@ -65,19 +67,19 @@ public final class SimulatedLine implements PeerQuestions, PeerCopies {
         new ReplicaCalls(InstantSource.system(), () -> 0));
   }
 
-  /** What the real drivers of transfers use over this line. */
+  /** Returns the real transfer port, using this transport. */
   public TransferPort transfers(
       Catalog catalog, Supplier<MetadataGateway> gateway, PeerView others) {
     return new PeerTransfers(this, catalog, gateway, others);
   }
 
-  /** What the real work of reshardings uses over this line. */
+  /** Returns the real resharding port, using this transport. */
   public ReshardingPort reshardings(
       Catalog catalog, MetadataGateway gateway, PeerView others, Scheduler scheduler) {
     return new PeerReshardings(this, replicas(), catalog, () -> gateway, others, scheduler);
   }
 
-  /** Hands writes on, as the real one does. */
+  /** Returns remote replicas that forward writes as the real implementation does. */
   public RemoteReplicas replicas() {
     return new RemoteReplicas() {
       @Override
@@ -111,7 +113,7 @@ public final class SimulatedLine implements PeerQuestions, PeerCopies {
     };
   }
 
-  /** What the replica of that peer contains. */
+  /** Requests the content digest of a replica from the peer. */
   public CompletionStage<Digest> digest(PeerId peer, ReplicaId replica) {
     return network
         .<Digest>ask(peer, 1, end -> List.of(end.digest(replica)), Duration.ofSeconds(60))

@@ -14,30 +14,33 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What clients were told, and what must hold because of it. */
+/**
+ * Records the writes acknowledged to clients, and checks the replication invariants against them.
+ */
 final class Book {
-  /** A write of one point. */
+  /** A client's write of one point. */
   static final class Write {
     final PointId point;
     final UpdateOperation update;
     final long begunNanos;
 
-    /** One for each time that a replica began with it: whoever hands it on may do so again. */
+    /** One stamp per attempt that a leader replica started. A forwarding peer may retry a write. */
     final List<Stamp> stamps = new ArrayList<>();
 
-    /** When it got its last stamp. */
+    /** Time at which the last stamp was assigned. */
     private long stampedNanos;
 
-    /** When the client heard that it is done; 0 = it did not. */
+    /** Time at which the client received the acknowledgement, or 0 if it has not. */
     private long acknowledgedNanos;
 
     /**
-     * Other replicas may lack it for a while. Either the client did not want to wait until they are
-     * Dead, or nothing could be agreed on; where one copy is enough, both are a success.
+     * True if other replicas may temporarily lack the write: the client did not wait for lagging
+     * replicas to be marked Dead, or the leader had no quorum. With write consistency factor 1,
+     * both cases succeed.
      */
     private boolean alone;
 
-    /** The life of the peer that led it, if the client did not wait. */
+    /** The process of the peer that led the write, if the client did not wait for replication. */
     private @Nullable SimulatedLife unawaitedAt;
 
     Write(PointId point, UpdateOperation update, long begunNanos) {
@@ -54,7 +57,10 @@ final class Book {
       return acknowledgedNanos > 0;
     }
 
-    /** Whether its client knew of it before that moment, so that all replicas must have it then. */
+    /**
+     * Returns true if the write was fully acknowledged before {@code nanos}, so all in-sync
+     * replicas must have it by then.
+     */
     private boolean binds(long nanos) {
       return isAcknowledged() && !alone && acknowledgedNanos < nanos;
     }
@@ -66,12 +72,12 @@ final class Book {
     }
   }
 
-  /** Longer than it takes until a peer hears what all agreed on. */
+  /** Upper bound on the time for a committed metadata change to reach a peer. */
   private static final long NEWS_NANOS = 1_500_000_000;
 
   /**
-   * After so long without faults complete replicas have told each other what they took alone. One
-   * that is not complete does so before it is.
+   * Fault-free time after which in-sync replicas must have exchanged the writes that they accepted
+   * in isolation. Any other replica does so before it becomes in sync.
    */
   private static final long CALM_NANOS = 4_000_000_000L;
 
@@ -82,9 +88,9 @@ final class Book {
   private int reads;
 
   /**
-   * A replica is not complete any more, as all agreed.
+   * A committed removal of a replica from the in-sync set.
    *
-   * @param life of its peer at that time; null if it could not hear it
+   * @param life the peer's process at that time; null if it was down or paused
    */
   private record Loss(long nanos, @Nullable SimulatedLife life) {}
 
@@ -106,7 +112,7 @@ final class Book {
     return write;
   }
 
-  /** A replica begins with it. */
+  /** Records the stamp that a leader replica assigned to the update. */
   void stamped(UpdateOperation update, Stamp stamp) {
     var write = writes.get(update);
     if (write == null) {
@@ -120,9 +126,9 @@ final class Book {
   }
 
   /**
-   * The client hears that its write is done.
+   * Records and checks the acknowledgement of a write.
    *
-   * @param awaited whether it wanted to wait until all have it
+   * @param awaited true if the client waited for all replicas
    */
   void acknowledge(Write write, boolean awaited) {
     cluster.trace("acknowledged", write);
@@ -174,7 +180,7 @@ final class Book {
         .toList();
   }
 
-  /** All agreed on a change of the metadata. */
+  /** Checks the invariants after a committed metadata change. */
   void agreed(CatalogState before, CatalogState after, CatalogChange change) {
     var complete = complete(after);
     if (complete.isEmpty()) {
@@ -200,9 +206,9 @@ final class Book {
   }
 
   /**
-   * A replica answers a read of that point.
+   * Checks a replica's response to a read of the point.
    *
-   * @param begunNanos when the client asked
+   * @param begunNanos the time at which the client sent the read
    */
   void read(PeerId peer, PointId point, long begunNanos, ModelledPoints points) {
     reads++;
@@ -224,9 +230,9 @@ final class Book {
   }
 
   /**
-   * A replica that all agree is not complete hears it a little later, and says until then what it
-   * remembers. But one whose peer was away at that time must ask before it says anything, as long
-   * as there is somebody to ask.
+   * Returns true if the peer may serve stale reads. A replica that left the in-sync set learns so
+   * with a delay, and serves its old data until then. If its peer was down at that time, it must
+   * first check with another peer, if one is reachable.
    */
   private boolean mayRemember(PeerId peer) {
     if (complete(cluster.consensus().latest()).contains(peer)) {
@@ -241,12 +247,15 @@ final class Book {
             && cluster.time().nowNanos() - loss.nanos() < NEWS_NANOS);
   }
 
-  /** Its peer has crashed and forgotten who lacks it; {@link #survives} still asks for it. */
+  /**
+   * Returns true if the write's leader crashed and lost track of the replicas that lack it. {@link
+   * #survives} still requires the write.
+   */
   private boolean isLeftToAntiEntropy(Write write) {
     return write.unawaitedAt != null && !write.unawaitedAt.process.runs();
   }
 
-  /** What clients were told is what there is, whatever happened meanwhile. */
+  /** Asserts that the final points reflect every acknowledged write. */
   void survives(ModelledPoints points) {
     acknowledged.forEach(write -> see(write, points, "AckedWritesSurvive: there is no "));
   }
@@ -263,7 +272,10 @@ final class Book {
     }
   }
 
-  /** Deletions are forgotten after a while. */
+  /**
+   * Returns true if the point has a delete later than {@code stamp}. Needed because tombstones
+   * expire.
+   */
   private boolean isDeletedAfter(PointId point, Stamp stamp) {
     return writes.values().stream()
         .anyMatch(

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Whoever writes, reads, and moves replicas, each by way of any peer that runs. */
+/** Simulated clients that write, read and move replicas through any running peer. */
 final class Clients {
   private static final int POINTS = 6;
   private static final long LONGEST_READ_NANOS = 5_000_000_000L;
@@ -62,7 +62,7 @@ final class Clients {
     write(request -> by(entry, request));
   }
 
-  /** An upsert in no order, whose client waits; completes as it is answered. */
+  /** Sends a weakly ordered upsert with {@code wait=true}. Completes with its response. */
   CompletableFuture<Void> upsert(SimulatedPeer entry) {
     var point = PointId.num(0);
     var answer = new CompletableFuture<Void>();
@@ -135,7 +135,10 @@ final class Clients {
             LONGEST_READ_NANOS);
   }
 
-  /** A replica that does not serve says so, and another one would be asked. */
+  /**
+   * Reads the point from the peer's replica. Skips a replica that is not serving, since a real read
+   * would fail over.
+   */
   private CompletionStage<Void> answer(SimulatedPeer peer, PointId point, long begunNanos) {
     peer.life()
         .replicas
@@ -144,7 +147,7 @@ final class Clients {
     return CompletableFuture.completedStage(null);
   }
 
-  /** Asks for a replica on another peer, in the place of one or beside it, or for one less. */
+  /** Requests a random move, copy or drop of a replica of the shard. */
   void moveReplica(ShardId shard) {
     var states = cluster.consensus().states(cluster.consensus().latest(), shard);
     var complete = states.keySet().stream().filter(peer -> states.get(peer).isActive()).toList();

@@ -31,9 +31,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Clients of the whole collection, whose requests the real routes divide among its shards. */
+/**
+ * Simulated clients of a whole collection. The real routing code splits their requests across
+ * shards.
+ */
 final class CollectionClients {
-  /** Points below this id are always there; as many after them come and go. */
+  /**
+   * Number of points that always exist, with ids from 0. The next as many ids are inserted and
+   * deleted at random.
+   */
   private static final int LASTING = 12;
 
   private static final long SECOND = 1_000_000_000;
@@ -43,7 +49,7 @@ final class CollectionClients {
   private final PointHistory history;
   private final SplittableRandom random;
 
-  /** Points that were there before the first fault, and that a filter is to delete. */
+  /** Points written before the first fault, to be deleted by filter later. */
   private final Deque<PointId> doomed = new ArrayDeque<>();
 
   private int values;
@@ -57,7 +63,7 @@ final class CollectionClients {
     this.random = random;
   }
 
-  /** Writes the points that conditions count on. */
+  /** Writes the initial points that conditional updates and filters rely on. */
   void fill() {
     for (int id = 0; id < LASTING; id++) {
       upsert(PointId.num(id), UpdateMode.UPSERT);
@@ -72,7 +78,7 @@ final class CollectionClients {
     switch (random.nextInt(6)) {
       case 0 -> upsert(lasting, UpdateMode.UPDATE_ONLY);
       case 1 ->
-          send(request(lasting, value(), UpdateMode.INSERT_ONLY), () -> {}); // nobody may see it
+          send(request(lasting, value(), UpdateMode.INSERT_ONLY), () -> {}); // must have no effect
       case 2 -> upsert(PointId.num(unused++), UpdateMode.UPSERT);
       case 3 -> delete(passing, new PointSelector.Ids(List.of(passing)));
       default -> upsert(passing, UpdateMode.UPSERT);
@@ -83,7 +89,7 @@ final class CollectionClients {
     }
   }
 
-  /** Like no other; nothing here reads it as CBOR. */
+  /** Returns a unique payload. It is not valid CBOR, which the simulation never parses. */
   private Payload value() {
     return new Payload(ByteBuffer.allocate(Integer.BYTES).putInt(++values).array());
   }
@@ -115,7 +121,7 @@ final class CollectionClients {
         });
   }
 
-  /** Reads all points. A peer that cannot hear what all agree on answers by what it knows. */
+  /** Reads all points through a random peer. A peer cut off from Raft uses its stale metadata. */
   void read() {
     read(clients::byAnyPeer);
   }
@@ -187,7 +193,10 @@ final class CollectionClients {
         .getFirst();
   }
 
-  /** What a replica may say that was just declared Dead is judged by {@link Book}, not here. */
+  /**
+   * Reads the matching points of one replica. Stale reads from a replica just marked Dead are
+   * checked by {@link Book}, not here.
+   */
   private CompletionStage<List<PointRecord>> answer(
       SimulatedPeer peer, ReplicaId id, Filter filter) {
     var state = cluster.consensus().collection().stateAt(peer.id(), id.shard());

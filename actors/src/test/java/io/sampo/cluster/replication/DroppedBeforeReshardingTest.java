@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A peer that hears nobody takes writes. The others drop its replica and add a shard, to which some
- * of these points belong, and then it is back.
+ * A partitioned peer accepts writes. The other peers drop its replica and add a shard that owns
+ * some of those points. Then the partition heals.
  */
 class DroppedBeforeReshardingTest {
   private static final long SECOND = 1_000_000_000;
@@ -85,7 +85,7 @@ class DroppedBeforeReshardingTest {
     cluster.pass(5 * SECOND);
   }
 
-  /** The points whose writes were acknowledged. */
+  /** Writes points through the peer, and returns the ids of the acknowledged ones. */
   private static Set<PointId> write(SimulatedCluster cluster, SimulatedPeer at) {
     var acknowledged = new HashSet<PointId>();
     for (int point = 0; point < WRITES; point++) {

@@ -6,7 +6,7 @@ import io.sampo.storage.model.PeerId;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What goes wrong: processes, power, disks and the network; each is over after some seconds. */
+/** Injects process, power, disk and network faults, each lasting a few seconds. */
 final class Faults {
   private static final long MILLI = 1_000_000;
 
@@ -30,7 +30,7 @@ final class Faults {
     return from.get(random.nextInt(from.size()));
   }
 
-  /** Anything. */
+  /** Injects a random fault. */
   void strike() {
     if (over) {
       return;
@@ -59,14 +59,14 @@ final class Faults {
     }
   }
 
-  /** What can befall one peer. */
+  /** The faults that can be injected into one peer. */
   enum Kind {
     KILL,
     PAUSE,
     PARTITION
   }
 
-  /** Just that. */
+  /** Injects the given fault into the peer. */
   void strike(Kind kind, SimulatedPeer peer) {
     count++;
     switch (kind) {
@@ -77,8 +77,8 @@ final class Faults {
   }
 
   /**
-   * Now and then something happens to who has a part in a transfer or a resharding, in each of its
-   * stages.
+   * Sometimes injects a fault into a participant when a transfer or resharding event commits, so
+   * that every stage is exercised.
    */
   void agreed(CatalogEvent event) {
     if (event instanceof CatalogEvent.TransferStarted(_, _, var transfer)) {
@@ -136,7 +136,7 @@ final class Faults {
     peer.pause(nanos);
   }
 
-  /** These do not hear the others for a while, or are not heard. */
+  /** Temporarily partitions these peers from the others, in one or both directions. */
   private void split(List<SimulatedPeer> inside) {
     boolean oneWay = random.nextInt(4) == 0;
     cluster.trace("apart are", inside.stream().map(SimulatedPeer::id).toList(), oneWay);
@@ -153,7 +153,7 @@ final class Faults {
     cluster.time().after(random.nextLong(300 * MILLI, 6_000 * MILLI), cluster.network()::heal);
   }
 
-  /** A peer ends while it writes, before it has sent that write to all others. */
+  /** Crashes a peer during a write, before it has replicated the write to all other replicas. */
   void interruptWrite() {
     var peer = any(cluster.peers());
     var left = any(cluster.peers());
@@ -164,7 +164,7 @@ final class Faults {
     peer.crash();
   }
 
-  /** None come any more, and what they left is repaired. */
+  /** Stops injecting faults, heals the network and restarts crashed peers. */
   void end() {
     over = true;
     cluster.trace("no more faults");

@@ -9,50 +9,61 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * What keeps replicas from losing, forgetting or inventing writes, and what a simulation can do
- * without. For each there is a case that fails then: a seed in {@link ReplicationSimTest} or {@link
- * ReshardingSimTest}, or a schedule in {@link TakenAloneTest} or {@link LateClaimTest}.
+ * Safety mechanisms of the replication protocol that a simulation can disable. Each has a case that
+ * fails without it: a seed in {@link ReplicationSimTest} or {@link ReshardingSimTest}, or a
+ * schedule in {@link TakenAloneTest} or {@link LateClaimTest}.
  */
 enum Guard {
-  /** Deletions are remembered while older writes may still come. */
+  /** Tombstones are retained while older writes may still arrive. */
   TOMBSTONES,
-  /** A write that was handed on begins soon, or never. */
+  /** A forwarded write starts before its deadline or not at all. */
   HANDOVER,
-  /** A replica that was away asks the others for what it lacks before it serves. */
+  /** A replica that was offline catches up with the others before it serves. */
   CAUGHT_UP_CHECK,
-  /** So does one whose process stood still. */
+  /** A replica whose process was paused catches up before it serves. */
   STALL,
-  /** A replica that could not log a write does not serve until it has it. */
+  /** A replica that failed to append a write to its WAL stops serving until it has that write. */
   LACKING,
-  /** Peers that hear a majority again exchange what either side took alone. */
+  /** Peers that regain quorum exchange the writes that each side accepted during the partition. */
   PARTITION_HEALING,
-  /** Complete replicas are compared now and then. */
+  /** In-sync replicas are compared periodically. */
   ANTI_ENTROPY,
-  /** Who is asked what another lacks also says whether it sends that one its writes. */
+  /**
+   * A catch-up response also states whether the responder replicates its writes to the requester.
+   */
   CLAIM,
-  /** Files replace a replica only while all agree that it is filled. */
+  /** A snapshot replaces a replica's data only while the catalog lists it as a transfer target. */
   FILLED,
-  /** A replica becomes Active when all that may lead writes know that it gets them. */
+  /**
+   * A replica becomes Active only after all potential write leaders know that they must replicate
+   * to it.
+   */
   KNOWN,
-  /** What a replica took alone is given to the others before it is filled. */
+  /**
+   * Writes that only a transfer's target has are sent to the other replicas before its data is
+   * replaced.
+   */
   GIVE_BACK,
-  /** Where its log has given that up, they get its points. */
+  /**
+   * If the WAL has been truncated past writes that only one replica has, its points are sent
+   * instead.
+   */
   JOIN,
-  /** A replica that goes stays until another one has all that it took. */
+  /** A dropped replica is retained until another replica has all its writes. */
   DEPARTURE,
-  /** Who lacks writes itself has no say about others. */
+  /** A replica that is itself out of sync cannot have others marked Dead. */
   CLAIMANT,
-  /** The last complete replica of a shard is not declared Dead. */
+  /** The last in-sync replica of a shard is never marked Dead. */
   LAST_COPY,
-  /** A read is repeated when points have changed their shards meanwhile. */
+  /** A read is retried if resharding moved points while it ran. */
   REREAD,
-  /** A peer that was away learns the metadata before it answers a read. */
+  /** A peer that was offline catches up on metadata before it serves a read. */
   WAKING;
 
   /**
-   * The same object, of which one method does something else.
+   * Returns a proxy of {@code whole} with one method overridden.
    *
-   * @param instead gets what does as the method did, and its arguments
+   * @param instead receives a supplier that calls the original method, and the arguments
    */
   static <T> T change(
       Class<T> type,

@@ -11,14 +11,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The time after the last fault, in which all replicas have to become complete and equal. */
+/**
+ * The final, fault-free phase of a simulation, in which all replicas must become in sync and
+ * identical.
+ */
 record Healing(SimulatedCluster cluster) {
   private static final long SECOND = 1_000_000_000;
 
-  /** Nothing takes longer: a replica that goes waits for a minute or two. */
+  /**
+   * Timeout for convergence. It allows for a dropped replica being retained for a minute or two.
+   */
   private static final int HEALING_SECONDS = 240;
 
-  /** Lets it pass; fails where an acknowledged write lacks in the end. */
+  /**
+   * Runs the simulation until the replicas converge. Fails on timeout or if an acknowledged write
+   * is lost.
+   */
   void await() {
     String open = "";
     for (int second = 0; second < HEALING_SECONDS; second++) {
@@ -32,7 +40,7 @@ record Healing(SimulatedCluster cluster) {
     throw new AssertionError(open);
   }
 
-  /** What all replicas of a shard hold afterwards. */
+  /** Returns the points of the shard after its replicas have converged. */
   ModelledPoints points(ReplicaId shard) {
     return contents(shard).firstEntry().getValue();
   }
@@ -48,7 +56,7 @@ record Healing(SimulatedCluster cluster) {
     return contents;
   }
 
-  /** What is not yet as it should be. */
+  /** Describes why the cluster has not converged, or returns an empty string if it has. */
   private String open() {
     var entry = cluster.consensus().collection();
     if (!entry.transfers().isEmpty() || entry.resharding() != null) {
@@ -89,7 +97,10 @@ record Healing(SimulatedCluster cluster) {
         : "ReplicasConverge: they have had " + versionVectors(shard).toList();
   }
 
-  /** Later writes of the same points hide what a replica lacks. */
+  /**
+   * Returns the replicas' version vectors. Comparing points alone would miss a lost write that was
+   * overwritten.
+   */
   private Stream<VersionVector> versionVectors(ReplicaId shard) {
     return cluster.peers().stream()
         .flatMap(peer -> peer.disk().logged(shard).stream())

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A replica that is known to lack writes, and then hears nobody. */
+/** Tests a replica that is known to lack writes and is then partitioned from all peers. */
 class KnownBehindTest {
   private static final long SECOND = 1_000_000_000;
 

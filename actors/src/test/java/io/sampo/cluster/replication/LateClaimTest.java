@@ -10,8 +10,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * A peer that hears nobody takes writes and wants the other replicas declared Dead for lacking
- * them. When it is heard again the others have gone on without it, and must not go for that.
+ * A partitioned peer accepts writes and asks to mark the other replicas Dead for missing them. When
+ * the partition heals, the majority has moved on without it, so that stale request must be
+ * rejected.
  */
 class LateClaimTest {
   private static final long SECOND = 1_000_000_000;

@@ -12,7 +12,10 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A peer whose replica has gone while it was away must not answer for it when it comes back. */
+/**
+ * Tests that a peer does not serve stale data from a replica that was dropped while the peer was
+ * offline.
+ */
 class OldDataTest {
   private static final long MILLI = 1_000_000;
   private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -27,7 +30,7 @@ class OldDataTest {
     assertThat(one.life().replicas.readable(SHARD)).isPresent();
   }
 
-  /** The others agree that there is no replica on the first peer. */
+  /** Drops the first peer's replica through the other peers. */
   private void leave() {
     execute(
         new CatalogCommand.SetReplicaStates(
@@ -63,7 +66,10 @@ class OldDataTest {
     assertSilentFor(1_000);
   }
 
-  /** What came of its questions is known when it wakes, and that it was dropped. */
+  /**
+   * When the peer resumes, it sees both the responses to its catch-up requests and that its replica
+   * was dropped.
+   */
   @Test
   void afterAPauseWhileItAskedTheOthers() {
     cluster.peers().forEach(SimulatedPeer::crash);

@@ -7,7 +7,10 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Of two replicas one is gone, and the other still waits to hear from it what it lacks. */
+/**
+ * Tests a shard with two replicas, where one is lost while the other still waits to catch up from
+ * it.
+ */
 class OnlySurvivorTest {
   private static final long SECOND = 1_000_000_000;
 

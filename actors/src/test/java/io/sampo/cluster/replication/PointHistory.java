@@ -19,19 +19,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients wrote to points, and whether a read of the whole collection fits it. Knows nothing
- * of shards.
+ * Records client writes per point, and checks that reads of the whole collection are consistent
+ * with them. Independent of sharding.
  */
 final class PointHistory {
   static final int MOST_SKEW_MILLIS = 2000;
   private static final long NEVER = Long.MAX_VALUE;
   private static final long ANTI_ENTROPY_NANOS = 15_000_000_000L;
 
-  /** A write of one point. */
+  /** A client's write of one point. */
   static final class Write {
     final PointId point;
 
-    /** Tells the write from all others; {@code null} for a deletion. */
+    /** The unique payload that identifies the write; {@code null} for a delete. */
     final @Nullable Payload value;
 
     private final long begunNanos;
@@ -39,16 +39,22 @@ final class PointHistory {
     private boolean acknowledged;
     private @Nullable ShardId shard;
 
-    /** The replica that led it was dropped, and no resharding waits for what it has alone. */
+    /**
+     * True if the write's leader replica was dropped, and no resharding waits for its unreplicated
+     * writes.
+     */
     private boolean orphaned;
 
     /**
-     * Its filter may have been resolved again, after its first attempt had reached only some
-     * replicas. Anti-entropy brings that to the rest.
+     * True if the write's filter may have been re-evaluated after the first attempt reached only
+     * some replicas. Anti-entropy repairs the rest.
      */
     private boolean resolvedAgain;
 
-    /** From when on every read sees this write or a later one; never, if a peer took it alone. */
+    /**
+     * Time from which every read must see this write or a later one. Never, if an isolated peer
+     * accepted it.
+     */
     private long bindsNanos = NEVER;
 
     private Write(PointId point, @Nullable Payload value, long begunNanos) {
@@ -58,8 +64,8 @@ final class PointHistory {
     }
 
     /**
-     * Writes that begin after this win. A first attempt at another peer has the time of that peer's
-     * clock, which may be ahead.
+     * Returns the time after which new writes must supersede this one. Allows for clock skew if an
+     * earlier attempt was stamped by another peer.
      */
     long overwritableNanos() {
       return leaders.size() > 1 && bindsNanos != NEVER
@@ -130,7 +136,7 @@ final class PointHistory {
                     : value != null && Arrays.equals(write.value.cbor(), value.cbor()));
   }
 
-  /** The client hears that its write is done. */
+  /** Records that the write was acknowledged to its client. */
   void acknowledge(Write write) {
     acknowledged++;
     write.acknowledged = true;
@@ -148,7 +154,7 @@ final class PointHistory {
         alone ? NEVER : cluster.time().nowNanos() + (write.resolvedAgain ? ANTI_ENTROPY_NANOS : 0);
   }
 
-  /** The metadata have changed. */
+  /** Updates the tracked writes after a committed metadata change. */
   void agreed() {
     var entry = cluster.consensus().collection();
     for (var write : takenAlone) {
@@ -159,7 +165,7 @@ final class PointHistory {
     }
   }
 
-  /** A client that asked at that time gets these points. */
+  /** Checks the result of a read that started at {@code begunNanos}. */
   void read(long begunNanos, List<PointRecord> found) {
     reads++;
     var values = new HashMap<PointId, Payload>();
@@ -185,7 +191,10 @@ final class PointHistory {
     }
   }
 
-  /** In the end those points are there too that a peer took alone, unless somebody deleted them. */
+  /**
+   * Checks the final state. Points written to an isolated peer must also be present, unless they
+   * were deleted.
+   */
   void survives(List<PointRecord> found) {
     read(cluster.time().nowNanos(), found);
     var there = found.stream().map(PointRecord::id).collect(Collectors.toSet());

@@ -19,31 +19,34 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seed: some seconds with faults, and then as many without as all need to be equal again. What
- * must hold:
+ * One seeded run: a few seconds with faults, then fault-free time until the replicas converge.
+ * Invariants:
  *
  * <ul>
- *   <li>AckedWritesSurvive: what a client was told is done is there at the end, and in the order in
- *       which clients heard of it.
- *   <li>NoResurrection: what was deleted does not come back, and no write begins again once its
- *       client has an answer.
- *   <li>ReadsSeeAcked: a replica that all agree is complete answers with every acknowledged write.
- *   <li>ActiveIsComplete: it has them in its log, and none becomes Active without.
- *   <li>LastCopyStays: one replica is complete at every moment.
- *   <li>NoWedge: without faults all replicas become Active, and no transfer stays.
- *   <li>ReplicasConverge: then they hold the same points.
+ *   <li>AckedWritesSurvive: acknowledged writes are present at the end, in acknowledgement order.
+ *   <li>NoResurrection: deleted points do not reappear, and no write is retried after its client
+ *       has a response.
+ *   <li>ReadsSeeAcked: reads from an in-sync replica reflect every acknowledged write.
+ *   <li>ActiveIsComplete: an Active replica has every acknowledged write in its WAL, from the
+ *       moment it becomes Active.
+ *   <li>LastCopyStays: at least one replica is always in sync.
+ *   <li>NoWedge: without faults, all replicas become Active and all transfers end.
+ *   <li>ReplicasConverge: all replicas then hold the same points.
  * </ul>
  */
 final class ReplicationSimulation {
   static final ReplicaId SHARD = new ReplicaId(new UUID(4, 2), new ShardId(0));
 
-  /** So many operations stay readable in a log: all, or too few for one that was away. */
+  /**
+   * WAL retention choices, in operations: everything, or too few for an offline replica to catch
+   * up.
+   */
   private static final int[] KEPT_EVENTS = {1_000_000, 200, 20};
 
   private static final long SECOND = 1_000_000_000;
   private static final long FAULTS = 10 * SECOND;
 
-  /** Clients go on for so long without faults. */
+  /** How long clients keep running after the last fault. */
   private static final long CALM = 6 * SECOND;
 
   private final SplittableRandom random;
@@ -52,10 +55,10 @@ final class ReplicationSimulation {
   private final Faults faults;
 
   /**
-   * Nothing has happened yet.
+   * Sets up a run without starting it.
    *
-   * @param lacking what the replicas have to do without
-   * @param lines takes what happens
+   * @param lacking the safety mechanisms to disable
+   * @param lines receives the trace lines
    */
   ReplicationSimulation(long seed, Set<Guard> lacking, @Nullable Consumer<String> lines) {
     random = new SplittableRandom(seed);
@@ -69,7 +72,7 @@ final class ReplicationSimulation {
     begin(cluster, random.nextInt(3) == 0 ? 2 : 3, random.nextInt(1, 3));
   }
 
-  /** With one shard, whose replicas are on the first peers. */
+  /** Creates a collection of one shard with replicas on the first peers. */
   static void begin(SimulatedCluster cluster, int replicas, int writeFactor) {
     cluster
         .consensus()
@@ -106,7 +109,7 @@ final class ReplicationSimulation {
     sometime(random.nextInt(4), FAULTS, () -> clients.moveReplica(SHARD.shard()));
     cluster.pass(FAULTS);
     if (random.nextInt(3) == 0) {
-      faults.interruptWrite(); // and is back before another write misses it
+      faults.interruptWrite(); // the peer restarts before another write notices its absence
     }
     faults.end();
     sometime(10, CALM, clients::write);
@@ -127,7 +130,7 @@ final class ReplicationSimulation {
     }
   }
 
-  /** While replicas change places, most can go wrong. */
+  /** Adds faults and load right after a metadata change, when races are most likely. */
   private void agreed(CatalogEvent event) {
     faults.agreed(event);
     for (int i = 0; i < 3; i++) {

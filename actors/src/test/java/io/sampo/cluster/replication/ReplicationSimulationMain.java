@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * {@code ./dev sim replicas|resharding [--seeds N] [--from S] [--trace yes] [--without GUARD]}:
- * simulates the replicas of a shard under faults from many seeds, and prints those that fail. They
- * do without any {@link Guard} that is named.
+ * runs the replication or resharding simulation for many seeds and prints the failing ones. {@code
+ * --without} disables a {@link Guard}.
  */
 public final class ReplicationSimulationMain {
   private static final String USAGE =

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** In the place of the actor of a resharding: owns the real driver. */
+/** Runs the real resharding driver in the simulation, in place of its actor. */
 final class ReshardingRun implements ReshardingDriver.Owner {
   private final VirtualProcess process;
   private final ReshardingDriver driver;

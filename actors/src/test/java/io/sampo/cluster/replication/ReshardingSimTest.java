@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Reshardings under faults, from fixed seeds. {@code ./dev sim resharding} runs others. */
+/**
+ * Simulates resharding under faults, with fixed seeds. {@code ./dev sim resharding} runs other
+ * seeds.
+ */
 class ReshardingSimTest {
   private static final int SEEDS = 200;
   private static final long SECOND = 1_000_000_000;
@@ -38,7 +41,10 @@ class ReshardingSimTest {
     assertThat(all.reads()).isGreaterThan(50 * SEEDS);
   }
 
-  /** Writes may wait four seconds for the hand-over, however many shards take part. */
+  /**
+   * The cutover must finish within the four seconds that writes may wait, regardless of the number
+   * of shards.
+   */
   @Test
   void manyShardsHandTheirPointsOverInTime() {
     var random = new SplittableRandom(1);
@@ -89,7 +95,7 @@ class ReshardingSimTest {
             true,
             null,
             List.of(new PeerId(2))));
-    cluster.pass(5 * SECOND + SECOND / 100); // the log comes ten times a second
+    cluster.pass(5 * SECOND + SECOND / 100); // metadata is delivered every 100 ms
     away.start();
     clients.readAt(away);
     cluster.pass(2 * SECOND);

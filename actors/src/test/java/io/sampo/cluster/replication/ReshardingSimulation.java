@@ -15,13 +15,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seed: shards are added and removed, replicas move, and faults strike, while clients write and
- * read. Beside what {@link Healing} asks for, this must hold:
+ * One seeded run: shards are added and removed, replicas move and faults occur while clients write
+ * and read. Invariants, in addition to those of {@link Healing}:
  *
  * <ul>
- *   <li>ReshardKeepsAll: in every stage a read finds each point once, with its last acknowledged
- *       write. Filters and conditional updates find it too.
- *   <li>AckedWritesSurvive: in the end all points are there, each in the shard that owns it.
+ *   <li>ReshardKeepsAll: in every stage, a read returns each point once, with its last acknowledged
+ *       write. Filters and conditional updates also find it.
+ *   <li>AckedWritesSurvive: at the end, every point is in the shard that owns it.
  * </ul>
  */
 final class ReshardingSimulation {
@@ -39,7 +39,7 @@ final class ReshardingSimulation {
   private final Faults faults;
   private int reshardings;
 
-  /** As {@link ReplicationSimulation#ReplicationSimulation}. */
+  /** Sets up a run. See {@link ReplicationSimulation#ReplicationSimulation} for the parameters. */
   ReshardingSimulation(long seed, Set<Guard> lacking, @Nullable Consumer<String> lines) {
     random = new SplittableRandom(seed);
     int size = random.nextInt(4) == 0 ? 5 : 3;
@@ -130,7 +130,7 @@ final class ReshardingSimulation {
     }
   }
 
-  /** Peers hear of each change one after the other, so most can go wrong then. */
+  /** Adds faults and load right after a metadata change, while only some peers have applied it. */
   private void agreed(CatalogEvent event) {
     history.agreed();
     faults.agreed(event);

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Peers, the network between them, and what they agree on, in one thread and virtual time. */
+/** A simulated cluster of peers, network and consensus, running on one thread in virtual time. */
 final class SimulatedCluster {
   private final EventScheduler time = new EventScheduler();
   private final List<SimulatedPeer> peers = new ArrayList<>();
@@ -45,12 +45,12 @@ final class SimulatedCluster {
     }
   }
 
-  /** Whether it has to do without that. */
+  /** Returns true if the safety mechanism is disabled in this run. */
   boolean lacks(Guard guard) {
     return lacking.contains(guard);
   }
 
-  /** Whether there has been no fault for that long. */
+  /** Returns true if there has been no fault for the last {@code nanos}. */
   boolean isCalmFor(long nanos) {
     return network.isWholeFor(nanos) && peers.stream().allMatch(peer -> peer.agreedFor(nanos));
   }
@@ -79,7 +79,7 @@ final class SimulatedCluster {
     return peers.get((int) id.value() - 1);
   }
 
-  /** That peer hears nobody any more, and nobody hears it. */
+  /** Partitions the peer from all others, in both directions. */
   void isolate(SimulatedPeer lonely) {
     for (var peer : peers) {
       if (peer != lonely) {
@@ -89,7 +89,7 @@ final class SimulatedCluster {
     }
   }
 
-  /** From now on it is told of each operation that begins at a replica. */
+  /** Sets the listener that is called whenever a leader replica stamps an operation. */
   void onStamp(BiConsumer<ReplicaId, OperationTaken> listener) {
     stamps = listener;
   }
@@ -100,7 +100,7 @@ final class SimulatedCluster {
     stamps.accept(replica, taken);
   }
 
-  /** Takes down what happens. */
+  /** Writes a trace line, if tracing is on. */
   void trace(Object... what) {
     if (lines != null) {
       lines.accept(
@@ -110,14 +110,14 @@ final class SimulatedCluster {
     }
   }
 
-  /** Something threw that should not. */
+  /** Records the first unexpected exception, which fails the run. */
   void bug(Throwable thrown) {
     if (bug == null) {
       bug = thrown;
     }
   }
 
-  /** Lets time pass; ends at once when something is wrong. */
+  /** Advances virtual time. Throws as soon as an unexpected exception is recorded. */
   void pass(long nanos) {
     time.run(nanos, () -> bug != null);
     if (bug != null) {

@@ -35,8 +35,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log that all peers agree on, as a model, with the real rules of the coordinator on one of
- * them: it follows transfers and reshardings there and has Dead replicas brought back.
+ * A model of the Raft metadata log. One peer runs the real coordinator logic, which drives
+ * transfers, resharding and the recovery of Dead replicas.
  */
 final class SimulatedConsensus {
   private static final long MILLI = 1_000_000;
@@ -55,7 +55,7 @@ final class SimulatedConsensus {
   private boolean supportsReshardingStates = true;
   private int looksWithout;
 
-  /** So many looks without a coordinator until there is another. */
+  /** Number of ticks without a coordinator before a new one is elected. */
   private int electedAfter;
 
   SimulatedConsensus(SimulatedCluster cluster, SplittableRandom random) {
@@ -67,27 +67,30 @@ final class SimulatedConsensus {
     return latest;
   }
 
-  /** The only collection, as all have agreed. */
+  /** Returns the committed catalog entry of the only collection. */
   CollectionEntry collection() {
     return latest.resolve("c").orElseThrow();
   }
 
-  /** How many transfers were begun. */
+  /** Returns the number of transfers started. */
   int transfers() {
     return transfers;
   }
 
-  /** From now on it is told what all agree on. */
+  /** Sets the listener for committed catalog events. */
   void listen(Consumer<CatalogEvent> events) {
     listener = events;
   }
 
-  /** It is told when the work of a stage begins, in transfers that begin from now on. */
+  /**
+   * Sets the listener that is called when a transfer stage starts. Applies only to transfers
+   * started afterwards.
+   */
   void onStage(Consumer<TransferStage> begun) {
     stages = begun;
   }
 
-  /** The peer that coordinates, which there must be. */
+  /** Returns the peer that runs the coordinator. Throws if there is none. */
   SimulatedPeer coordinator() {
     return Objects.requireNonNull(host).peer;
   }
@@ -96,7 +99,7 @@ final class SimulatedConsensus {
     look();
   }
 
-  /** Whether so many peers hear each other that this one can have something agreed on. */
+  /** Returns true if the peer can reach a quorum and so can commit metadata changes. */
   boolean hasMajority(SimulatedPeer peer) {
     long together =
         cluster.peers().stream()
@@ -112,7 +115,9 @@ final class SimulatedConsensus {
         : Optional.empty();
   }
 
-  /** Sees to it that somebody coordinates, and that all learn what was agreed on. */
+  /**
+   * Runs one tick: elects a coordinator if needed, and delivers committed metadata to the peers.
+   */
   private void look() {
     var now = host;
     boolean works = now != null && now.process.runs() && hasMajority(now.peer);
@@ -138,7 +143,7 @@ final class SimulatedConsensus {
     }
   }
 
-  /** Asks the coordinator, wherever it is. */
+  /** Sends a request to the current coordinator. */
   CompletionStage<Coordinator.Answer> ask(
       SimulatedPeer from, CoordinatorRequest request, Duration limit) {
     var now = host;
@@ -155,7 +160,7 @@ final class SimulatedConsensus {
     supportsReshardingStates = !supportsReshardingStates;
   }
 
-  /** Begins with a collection, before anything else happens. */
+  /** Commits the command that creates the collection, before the simulation starts. */
   void begin(CatalogCommand command) {
     agree(CatalogMachine.decide(latest, command, MOST_COLLECTIONS).change(new UUID(0, 0)));
     cluster.peers().forEach(peer -> peer.learn(latest));
@@ -172,7 +177,7 @@ final class SimulatedConsensus {
     change.events().forEach(listener);
   }
 
-  /** The coordinator on one peer, with its children. */
+  /** The coordinator and its child workflows, running on one peer. */
   private final class Host {
     final SimulatedPeer peer;
     final VirtualProcess process;
@@ -294,7 +299,7 @@ final class SimulatedConsensus {
     }
   }
 
-  /** States of the replicas of a shard now. */
+  /** Returns the states of the shard's replicas in the given catalog, by peer. */
   Map<PeerId, ReplicaState> states(CatalogState state, ShardId shard) {
     var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
     state.collections().values().stream()

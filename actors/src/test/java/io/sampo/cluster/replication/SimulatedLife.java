@@ -53,7 +53,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** One process of a peer, put together of the real classes, with all that it forgets at its end. */
+/**
+ * One process of a simulated peer, assembled from the real classes. Holds the state that a crash
+ * loses.
+ */
 final class SimulatedLife {
   private static final Duration BEAT = Duration.ofMillis(250);
   private static final Duration SILENCE = Duration.ofMillis(1500);
@@ -80,7 +83,7 @@ final class SimulatedLife {
   private final DesiredReplicas desired;
   private final HostedFiles files;
 
-  /** What has come of others' files, by the name that it has here. */
+  /** Replica snapshots downloaded from other peers, by local path. */
   private final Map<Path, ModelledDisk.Frozen> come = new HashMap<>();
 
   SimulatedLife(SimulatedPeer peer, SimulatedCluster cluster, SplittableRandom random) {
@@ -213,7 +216,10 @@ final class SimulatedLife {
             process));
   }
 
-  /** What others have handed on may begin at any time; they count on it that it does not. */
+  /**
+   * Returns a view in which deadlines set by other peers never expire, so a forwarded write can
+   * start arbitrarily late.
+   */
   private PeerView endless() {
     return Guard.change(
         PeerView.class,
@@ -238,7 +244,10 @@ final class SimulatedLife {
     return lacks(Guard.TOMBSTONES) ? (_, _) -> Long.MAX_VALUE : new SetDeletions(sets, view);
   }
 
-  /** A peer that was removed itself keeps nothing for others. */
+  /**
+   * Returns the view used for dropped replicas. To disable their retention, it reports peers as
+   * removed, since a removed peer retains nothing.
+   */
   private PeerView departed() {
     return lacks(Guard.DEPARTURE)
         ? Guard.change(PeerView.class, view, "isRemoved", (_, _) -> true)
@@ -303,14 +312,14 @@ final class SimulatedLife {
     liveness.heard(heartbeat, process.nanoTime(), peer.clock().toEpochMilli());
   }
 
-  /** Neither metadata nor operations can be logged. */
+  /** Handles a full disk, on which neither metadata nor operations can be persisted. */
   void cannotLog() {
     if (!lacks(Guard.LACKING)) {
       replication.caughtUp().mayLack();
     }
   }
 
-  /** How long ago a peer was heard, for the coordinator. */
+  /** Returns the time since the peer's last heartbeat, for use by the coordinator. */
   Optional<Duration> silence(PeerId other) {
     long now = process.nanoTime();
     return other.equals(peer.id())
@@ -324,7 +333,7 @@ final class SimulatedLife {
     return lacks(Guard.FILLED) || files.isFilled(replica);
   }
 
-  /** As {@link io.sampo.transfer.files.FileCopy} does. */
+  /** Copies a replica from the source peer, modelling {@link io.sampo.transfer.files.FileCopy}. */
   private CompletionStage<Void> takeFiles(PeerId source, ReplicaId replica) {
     if (!isFilled(replica)) {
       return CompletableFuture.failedFuture(new IllegalStateException("it is not filled"));
@@ -348,7 +357,7 @@ final class SimulatedLife {
             });
   }
 
-  /** To the other peers' processes, whichever they have by then. */
+  /** Delivers requests to the current process of the target peer. */
   private final class Network implements SimulatedLine.Network {
     @Override
     public <T> List<CompletableFuture<T>> ask(
@@ -368,8 +377,9 @@ final class SimulatedLife {
   }
 
   /**
-   * No disk lies here, so replicas that have the same operations hold the same points. A write that
-   * comes between two looks may look like a difference, which does no harm.
+   * Checks reported digest mismatches. Simulated disks never corrupt data, so replicas with the
+   * same operations must hold the same points. A write between two digest reads can cause a
+   * harmless false mismatch.
    */
   private final class Differences implements DigestAntiEntropy.Listener {
     @Override
@@ -388,7 +398,7 @@ final class SimulatedLife {
     public void agrees(ReplicaId replica, PeerId other) {}
   }
 
-  /** Tells which stamps writes get. */
+  /** A replicator wrapper that reports the stamps assigned to writes. */
   private final class Watched implements Copying {
     private final Copying copying;
 

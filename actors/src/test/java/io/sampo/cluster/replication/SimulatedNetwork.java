@@ -13,14 +13,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * The network between peers. Messages take their time and overtake each other; some are lost, also
- * answers to questions that arrived. Whoever asks finds out when the other is gone or silent.
+ * A simulated network that delays, reorders and drops requests and responses. A caller's request
+ * fails when the target peer is down or silent.
  */
 final class SimulatedNetwork {
   private static final long MILLI = 1_000_000;
   private static final long LOOK = 100 * MILLI;
 
-  /** As long as the failure detector waits for a sign of life. */
+  /** The failure detector's heartbeat timeout. */
   private static final long SILENCE = 700 * MILLI;
 
   private record Way(PeerId from, PeerId to) {}
@@ -50,7 +50,7 @@ final class SimulatedNetwork {
     wholeSinceNanos = time.nowNanos();
   }
 
-  /** Whether every message has come for that long. */
+  /** Returns true if there has been no partition or message loss for the last {@code nanos}. */
   boolean isWholeFor(long nanos) {
     return cut.isEmpty() && lostInThousand == 0 && time.nowNanos() - wholeSinceNanos >= nanos;
   }
@@ -69,7 +69,7 @@ final class SimulatedNetwork {
     return !cut.contains(new Way(from, to)) && random.nextInt(1000) >= lostInThousand;
   }
 
-  /** Brings a message that nobody waits for. */
+  /** Sends a one-way message. */
   void send(SimulatedPeer from, SimulatedPeer to, Runnable arrival) {
     if (arrives(from.id(), to.id())) {
       var process = to.process();
@@ -77,7 +77,7 @@ final class SimulatedNetwork {
     }
   }
 
-  /** Has work done at a peer, and brings its answers. */
+  /** Sends a request that runs {@code work} on the target peer, and returns its responses. */
   <T> List<CompletableFuture<T>> ask(
       SimulatedPeer from,
       SimulatedPeer to,
@@ -98,7 +98,7 @@ final class SimulatedNetwork {
     return call.answers;
   }
 
-  /** A question under way. */
+  /** An in-flight request. */
   private final class Call<T> {
     final List<CompletableFuture<T>> answers = new ArrayList<>();
     final VirtualProcess asker;

@@ -17,7 +17,9 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** A peer: its clock, its disk with what it has logged, and its process, which comes and goes. */
+/**
+ * A simulated peer: a skewed clock, a persistent disk, and a process that can crash and restart.
+ */
 final class SimulatedPeer {
   private static final long BEGINNING_MILLIS = 1_800_000_000_000L;
 
@@ -31,7 +33,7 @@ final class SimulatedPeer {
   private long fullUntilNanos;
   private long lastAloneNanos;
 
-  /** When its last fault ends. */
+  /** Time at which the peer's latest fault ends. */
   private long faultNanos;
 
   private SimulatedLife life;
@@ -74,7 +76,7 @@ final class SimulatedPeer {
     return life.process.runs();
   }
 
-  /** Never the same twice, as if it were random. */
+  /** Returns a unique, deterministic substitute for a random UUID. */
   UUID newId() {
     return new UUID(id.value(), ++ids);
   }
@@ -84,22 +86,27 @@ final class SimulatedPeer {
         BEGINNING_MILLIS + skewMillis + cluster.time().nowNanos() / 1_000_000);
   }
 
-  /** It finds that it hears no majority now. */
+  /** Records that the peer has just found itself without a quorum. */
   void isAlone() {
     lastAloneNanos = cluster.time().nowNanos();
   }
 
-  /** Whether it found so at that time or later. */
+  /** Returns true if the peer found itself without a quorum at or after {@code nanos}. */
   boolean wasAloneSince(long nanos) {
     return lastAloneNanos >= nanos;
   }
 
-  /** Whether it takes part in consensus now. */
+  /**
+   * Returns true if the peer can take part in consensus: it is running, not paused and has disk
+   * space.
+   */
   boolean agrees() {
     return runs() && !life.process.isPaused() && !isFull();
   }
 
-  /** Whether nothing has kept it from that for so long. */
+  /**
+   * Returns true if the peer has been able to take part in consensus for the last {@code nanos}.
+   */
   boolean agreedFor(long nanos) {
     return agrees() && cluster.time().nowNanos() - faultNanos >= nanos;
   }
@@ -109,7 +116,7 @@ final class SimulatedPeer {
     life.process.pause(nanos);
   }
 
-  /** Whether nothing can be logged now, neither metadata nor operations. */
+  /** Returns true if the disk is full, so that neither metadata nor operations can be persisted. */
   boolean isFull() {
     return cluster.time().nowNanos() < fullUntilNanos;
   }
@@ -136,7 +143,7 @@ final class SimulatedPeer {
     life.process.run(life::cannotLog);
   }
 
-  /** A client writes that point to the first shard by way of this peer, unknown to the book. */
+  /** Upserts the point into the first shard through this peer, bypassing the invariant checker. */
   void upsert(PointId point, Consumer<PointId> acknowledged) {
     var update = new UpdateOperation.Upsert(List.of(new Point(point, Map.of(), Payload.EMPTY)));
     life.process.run(
@@ -147,7 +154,7 @@ final class SimulatedPeer {
                 .thenAccept(_ -> acknowledged.accept(point)));
   }
 
-  /** The log brings these metadata. */
+  /** Applies committed metadata, if the peer is healthy and the state is not older than its own. */
   void learn(CatalogState state) {
     if (agrees() && state.index() >= logged.index()) {
       logged = state;

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** The others as one peer hears them, by their heartbeats. */
+/** One simulated peer's view of the other peers, based on their heartbeats. */
 final class SimulatedView implements PeerView {
   private static final Duration POLL = Duration.ofMillis(20);
 

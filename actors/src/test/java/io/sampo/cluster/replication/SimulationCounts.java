@@ -1,6 +1,6 @@
 package io.sampo.cluster.replication;
 
-/** What happened in simulations, over all. */
+/** Event counts summed over simulation runs. */
 record SimulationCounts(
     long faults, long transfers, long reshardings, long acknowledged, long reads) {
   static final SimulationCounts NONE = new SimulationCounts(0, 0, 0, 0, 0);

@@ -14,7 +14,9 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** A peer that hears nobody takes writes where one copy is enough; nobody may lose them. */
+/**
+ * Tests that writes accepted by a partitioned peer with write consistency factor 1 are not lost.
+ */
 class TakenAloneTest {
   private static final long SECOND = 1_000_000_000;
   private static final int KEPT_IN_LOG = 20;
@@ -40,7 +42,7 @@ class TakenAloneTest {
         });
   }
 
-  /** The points of one of them do not stand for those of the other. */
+  /** Receiving the points of one dropped replica must not count as receiving those of the other. */
   @Test
   void alsoWhereTwoSuchReplicasAreDroppedByTheSameMetadata() {
     assertNeeded(
@@ -57,17 +59,20 @@ class TakenAloneTest {
   }
 
   /**
-   * Nothing is lost, and something would be without that guard.
+   * Asserts that no write is lost with the safety mechanism, and that some are lost without it.
    *
-   * @param alone how many peers hear nobody
-   * @param more happens before the peers hear each other again
+   * @param alone the number of isolated peers
+   * @param more runs before the partition heals
    */
   private static void assertNeeded(Guard guard, int alone, Consumer<Cut> more) {
     assertThat(new Cut(alone, Set.of()).lost(more)).isEmpty();
     assertThat(new Cut(alone, Set.of(guard)).lost(more)).isNotEmpty();
   }
 
-  /** All replicas but one are on peers that hear nobody. The other peers are a majority. */
+  /**
+   * A scenario in which all replicas but one are on isolated peers. The remaining peers form a
+   * quorum.
+   */
   private static final class Cut {
     private final SimulatedCluster cluster;
     private final List<SimulatedPeer> alone;
@@ -82,7 +87,9 @@ class TakenAloneTest {
       other = cluster.peers().get(count);
     }
 
-    /** What clients were told is done, and some replica does not have at the end. */
+    /**
+     * Runs the scenario, and returns the acknowledged points that some replica lacks at the end.
+     */
     Set<PointId> lost(Consumer<Cut> more) {
       ReplicationSimulation.begin(cluster, alone.size() + 1, 1);
       alone.forEach(cluster::isolate);
@@ -113,7 +120,7 @@ class TakenAloneTest {
       return lost;
     }
 
-    /** The others agree that there are no replicas on those peers any more. */
+    /** Drops the replicas of the isolated peers through the majority. */
     void drop() {
       for (var peer : alone) {
         var drop = new CatalogCommand.DropReplica(SHARD.collection(), SHARD.shard(), peer.id());

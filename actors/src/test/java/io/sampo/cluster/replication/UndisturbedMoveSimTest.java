@@ -20,13 +20,14 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The only replica moves round the peers, of which none fails. */
+/** Moves a shard's only replica from peer to peer, without faults. */
 class UndisturbedMoveSimTest {
   private static final long MILLI = 1_000_000;
   private static final int MOVES = 9;
 
   /**
-   * Peers hear of the end one after the other, and may hand a write back to where the replica was.
+   * Peers learn of a finished move at different times, so they may forward a write back to the
+   * source peer.
    */
   @ParameterizedTest
   @EnumSource(WriteOptions.Ordering.class)
@@ -71,7 +72,9 @@ class UndisturbedMoveSimTest {
         .equals(Set.of(holder.id()));
   }
 
-  /** Takes down why it failed, or an empty text. */
+  /**
+   * Sends a write, and adds its error message to {@code outcomes}, or an empty string on success.
+   */
   private static void write(SimulatedPeer at, WriteOptions options, List<String> outcomes) {
     var update =
         new UpdateOperation.Upsert(List.of(new Point(PointId.num(1), Map.of(), Payload.EMPTY)));

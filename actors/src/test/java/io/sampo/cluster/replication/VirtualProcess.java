@@ -9,7 +9,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** The time and the threads of one process of a peer, which may be paused, and ends for good. */
+/**
+ * The scheduler of one simulated peer process, in virtual time. It can be paused, or ended
+ * permanently.
+ */
 final class VirtualProcess implements Scheduler {
   private static final int LONGEST_HOP_NANOS = 100_000;
 
@@ -20,9 +23,9 @@ final class VirtualProcess implements Scheduler {
   private boolean ended;
 
   /**
-   * Runs at once.
+   * Creates a running process.
    *
-   * @param bugs is told what tasks throw
+   * @param bugs receives the exceptions that tasks throw
    */
   VirtualProcess(EventScheduler time, SplittableRandom random, Consumer<Throwable> bugs) {
     this.time = time;
@@ -30,7 +33,7 @@ final class VirtualProcess implements Scheduler {
     this.bugs = bugs;
   }
 
-  /** Runs the task now, or when the process goes on. */
+  /** Runs the task now, or when a paused process resumes. */
   void run(Runnable task) {
     if (ended) {
       return;

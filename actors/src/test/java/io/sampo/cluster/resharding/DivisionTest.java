@@ -34,7 +34,7 @@ class DivisionTest {
     return Division.of(SpreadCollections.entry(state)).orElseThrow();
   }
 
-  /** That of each stage up to the last one. */
+  /** Runs a resharding and returns its hash rings at each stage. */
   private static List<Division> stages(boolean up) {
     var replicas = Map.of(1L, ACTIVE);
     var state =

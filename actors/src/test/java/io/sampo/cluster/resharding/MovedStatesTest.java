@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A point that goes from shard to shard, as the shards know it. */
+/** Tests the stamps that each shard holds for a point that reshardings move repeatedly. */
 class MovedStatesTest {
   private static final int SHARDS = 3;
   private static final String KEY = "k";
@@ -22,7 +22,7 @@ class MovedStatesTest {
   private long time = 1000;
   private long resharding;
 
-  /** When the owner was to have it put or deleted, and its key written. */
+  /** True if the point is expected to exist: its last put came after its last delete. */
   private boolean alive;
 
   private boolean keyWritten;
@@ -40,7 +40,9 @@ class MovedStatesTest {
     known[owner] = known[owner].joined(stamps);
   }
 
-  /** Copies may come several times, and earlier ones after later ones. */
+  /**
+   * Delivers copies of the point in reverse order, since copies may be duplicated and reordered.
+   */
   private void give(int to, List<PointStamps> sent) {
     for (var stamps : sent.reversed()) {
       known[to] = known[to].joined(MovedStates.given(state(stamps), resharding).stamps());
@@ -80,13 +82,13 @@ class MovedStatesTest {
           keyWritten = true;
         }
         give(to, List.of(first, known[owner]));
-        if (random.nextInt(3) == 0) { // it is given up
+        if (random.nextInt(3) == 0) { // the resharding is aborted
           forget(to);
         } else {
           int before = owner;
           owner = to;
           forget(before);
-          give(to, List.of(known[before])); // the last stage is done again
+          give(to, List.of(known[before])); // the last stage is retried
         }
       }
     }

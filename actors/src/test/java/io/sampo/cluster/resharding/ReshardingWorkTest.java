@@ -41,7 +41,7 @@ class ReshardingWorkTest {
       SpreadCollections.with(
           List.of(Map.of(1L, ACTIVE, 2L, ACTIVE), Map.of(2L, ACTIVE)), List.of());
 
-  /** Notes what is asked of them, and agrees on everything. */
+  /** A fake resharding port that records calls to peers and commits every command. */
   private final class Peers implements ReshardingPort {
     private final List<String> asked = new ArrayList<>();
     private final Set<PeerId> away = new HashSet<>();
@@ -267,7 +267,8 @@ class ReshardingWorkTest {
 
     assertThat(work()).doesNotContain("2 at 2 is Active");
     peers.agree(
-        new SetReplicaStates(LIFE, List.of(added), late, PARTIAL, ACTIVE)); // of an earlier attempt
+        // a late command from an earlier attempt
+        new SetReplicaStates(LIFE, List.of(added), late, PARTIAL, ACTIVE));
     assertThat(SpreadCollections.entry(state).stateAt(late, added)).contains(PARTIAL);
   }
 }

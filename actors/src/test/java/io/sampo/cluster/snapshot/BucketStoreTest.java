@@ -17,7 +17,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What S3 does and a well-behaved test bucket does not: throttle, break off, archive. */
+/**
+ * Tests S3 behavior that the test bucket lacks: throttling, broken connections and archived
+ * objects.
+ */
 class BucketStoreTest {
   private static final HttpHandler SLOW_DOWN = reply(503, error("SlowDown"));
   private static final byte[] CONTENT = "abc".getBytes(StandardCharsets.US_ASCII);

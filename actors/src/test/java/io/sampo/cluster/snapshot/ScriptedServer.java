@@ -32,12 +32,12 @@ final class ScriptedServer implements AutoCloseable {
     server.start();
   }
 
-  /** A response with a body and headers, given as names and values in turn. */
+  /** Returns a handler that responds with the body. {@code headers} alternates names and values. */
   static HttpHandler reply(int status, String body, String... headers) {
     return call -> send(call, status, body, body.length(), headers);
   }
 
-  /** A response whose connection breaks after {@code body}. */
+  /** Returns a handler that breaks the connection after sending {@code body}. */
   static HttpHandler broken(int status, String body, int announced, String... headers) {
     return call -> {
       send(call, status, body, announced, headers);
@@ -65,7 +65,7 @@ final class ScriptedServer implements AutoCloseable {
     return requests;
   }
 
-  /** One header of each request so far; "null" where it was absent. */
+  /** Returns the header's value for each request so far, or "null" where it was absent. */
   List<String> headers(String name) {
     return requests.stream().map(one -> String.valueOf(one.headers().getFirst(name))).toList();
   }

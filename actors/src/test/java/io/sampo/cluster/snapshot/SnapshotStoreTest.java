@@ -19,9 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A folder and a bucket keep files alike. */
+/** Tests that the folder and S3 snapshot stores behave alike. */
 class SnapshotStoreTest {
-  /** Two whole parts for a bucket, and some more. */
+  /** A file size of slightly more than two parts of an S3 multipart upload. */
   private static final int LARGE = (33 << 20) + 7;
 
   private static TestBucket bucket;

@@ -8,7 +8,7 @@ import org.gaul.s3proxy.S3Proxy;
 import org.jclouds.ContextBuilder;
 import org.jclouds.blobstore.BlobStoreContext;
 
-/** A bucket in the memory of this process, behind a free port of this machine. */
+/** An in-memory S3 bucket, served on a free loopback port. */
 public final class TestBucket implements AutoCloseable {
   private static final String NAME = "backups";
 
@@ -20,7 +20,7 @@ public final class TestBucket implements AutoCloseable {
     this.server = server;
   }
 
-  /** An empty one. */
+  /** Starts an empty bucket. */
   public static TestBucket start() throws Exception {
     var files =
         ContextBuilder.newBuilder("transient")
@@ -38,12 +38,12 @@ public final class TestBucket implements AutoCloseable {
     return new TestBucket(files, server);
   }
 
-  /** For somebody who knows this secret. */
+  /** Returns client settings with the given secret key and object prefix. */
   public BucketSettings settings(String secret, String prefix) {
     return settings(secret, prefix, "127.0.0.1");
   }
 
-  /** The same under another name of this machine. */
+  /** Returns client settings that reach the bucket by another local host name. */
   BucketSettings settings(String secret, String prefix, String host) {
     return new BucketSettings(
         NAME,
@@ -54,7 +54,7 @@ public final class TestBucket implements AutoCloseable {
         Optional.of(URI.create("http://" + host + ":" + server.getPort())));
   }
 
-  /** For somebody who knows the right one. */
+  /** Returns client settings with valid credentials and no prefix. */
   public BucketSettings settings() {
     return settings("secret", "");
   }

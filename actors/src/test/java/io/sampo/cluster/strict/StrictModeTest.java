@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the recorded answers of the reference do not show. */
+/** Tests strict mode behavior that the recorded Qdrant responses do not cover. */
 class StrictModeTest {
   private static final Query NEAREST =
       new Query.Nearest(new VectorInput.Raw(new VectorValue.Dense(new float[] {1, 0})), null);
@@ -62,7 +62,10 @@ class StrictModeTest {
         null);
   }
 
-  /** No exact searches, no filters without an index, and these sizes at most. */
+  /**
+   * Returns a configuration that forbids exact search and unindexed filters, with the given size
+   * limits.
+   */
   private static StrictModeConfig limits(boolean enabled, long points, long vectorBytes) {
     return new StrictModeConfig(
         enabled,

@@ -59,13 +59,13 @@ class LocalTelemetryTest {
             Map.entry(3L, ReplicaState.LISTENER),
             Map.entry(5L, ReplicaState.ACTIVE),
             Map.entry(9L, ReplicaState.DEAD));
-    assertThat(first.local()).isEmpty(); // is to be here, and not open yet
+    assertThat(first.local()).isEmpty(); // assigned to this peer, but not open yet
     assertThat(first.remote())
         .extracting(remote -> remote.peer())
         .containsExactly(new PeerId(3), OTHER);
     assertThat(first.remote().getLast().calls().updates().failures()).isOne();
     assertThat(first.active()).isOne();
-    assertThat(first.dead()).isOne(); // a listener is no dead replica
+    assertThat(first.dead()).isOne(); // a Listener replica does not count as dead
     assertThat(collection.shards()).extracting(Shard::active).containsExactly(1L, 1L);
   }
 

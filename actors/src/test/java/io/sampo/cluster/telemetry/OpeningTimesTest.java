@@ -25,7 +25,7 @@ class OpeningTimesTest {
     times.know(STATE);
     assertThat(times.of(SpreadCollections.LIFE)).isEmpty();
     nanos.addAndGet(30_000_000);
-    times.know(STATE); // another change of the metadata begins nothing anew
+    times.know(STATE); // a later metadata change does not restart the timer
     times.opened(replica(0));
     nanos.addAndGet(9_000_000);
     times.opened(replica(1));
@@ -39,7 +39,7 @@ class OpeningTimesTest {
     times.opened(replica(0));
     times.know(CatalogState.EMPTY);
     assertThat(times.of(SpreadCollections.LIFE)).isEmpty();
-    times.opened(replica(0)); // too late, and of a collection that is not known
+    times.opened(replica(0)); // ignored: the collection is already gone
     times.know(STATE);
     assertThat(times.of(SpreadCollections.LIFE)).isEmpty();
   }

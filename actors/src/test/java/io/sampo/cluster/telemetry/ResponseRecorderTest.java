@@ -37,9 +37,9 @@ class ResponseRecorderTest {
 
   @Test
   void countsInEachBucketWhatTookNoLongerThanItsLimit() {
-    record(200, 1_000, true); // just the first limit
+    record(200, 1_000, true); // exactly the first bucket's upper bound
     record(200, 1_001, true);
-    record(200, 60_000_000, true); // beyond the last
+    record(200, 60_000_000, true); // above the last bucket's upper bound
 
     var durations = recorder.responses(_ -> true).of(UPSERT, 200);
 

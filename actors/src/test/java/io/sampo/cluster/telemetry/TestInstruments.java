@@ -10,7 +10,7 @@ import kamon.tag.TagSet;
 import kamon.util.Clock;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** A registry of instruments that tells what they recorded. */
+/** A Kamon metric registry from which tests can read recorded values. */
 public final class TestInstruments implements MetricBuilding {
   private final MetricRegistry registry =
       new MetricRegistry(ConfigFactory.load(), new Clock.Anchored());
@@ -44,7 +44,7 @@ public final class TestInstruments implements MetricBuilding {
         .sum();
   }
 
-  /** How many times a timer has recorded. */
+  /** Returns the number of samples that the timer has recorded. */
   public long times(String name) {
     return CollectionConverters.asJava(registry.snapshot(false).timers()).stream()
         .filter(timer -> timer.name().equals(name))
@@ -54,7 +54,7 @@ public final class TestInstruments implements MetricBuilding {
         .sum();
   }
 
-  /** The longest time that a timer has recorded. */
+  /** Returns the timer's largest recorded duration. */
   public Duration longest(String name) {
     return CollectionConverters.asJava(registry.snapshot(false).timers()).stream()
         .filter(timer -> timer.name().equals(name))

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 
-/** A buffer that says that it has these bytes, and fails where those behind an index are read. */
+/** A buffer that throws when bytes from {@code firstBroken} onward are read. */
 final class BrokenBuffer extends UnpooledHeapByteBuf {
   private final int firstBroken;
 

@@ -33,7 +33,7 @@ class DirectChannelTest {
     threads.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 
-  /** The first connection has ended when it is to be taken. */
+  /** A server whose first connection is already closed when it is accepted. */
   private static final class UnluckyServer extends DirectChannel.Server {
     private boolean unlucky = true;
 
@@ -48,7 +48,7 @@ class DirectChannelTest {
     }
   }
 
-  /** Says a word to whoever connects. */
+  /** A handler that sends a short greeting on each new connection. */
   private static final class Welcome extends ChannelInboundHandlerAdapter {
     @Override
     public boolean isSharable() {

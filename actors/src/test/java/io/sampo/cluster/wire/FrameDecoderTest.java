@@ -52,7 +52,7 @@ class FrameDecoderTest {
     return bytes;
   }
 
-  /** Direct memory, as of a socket. */
+  /** Feeds the bytes to the decoder in a direct buffer, as a socket would. */
   private void give(ByteBuf bytes) {
     var buffer = PooledByteBufAllocator.DEFAULT.directBuffer(bytes.readableBytes());
     given.add(buffer);

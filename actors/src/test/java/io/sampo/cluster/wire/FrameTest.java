@@ -7,7 +7,9 @@ import io.netty.buffer.Unpooled;
 import org.junit.jupiter.api.Test;
 
 class FrameTest {
-  /** Peers of other builds read it; whoever changes it gives the greeting another version. */
+  /**
+   * Other releases read this layout. Changing it requires a new protocol version in the handshake.
+   */
   @Test
   void aFrameIsItsLengthItsHeadAndItsBody() {
     var frame =

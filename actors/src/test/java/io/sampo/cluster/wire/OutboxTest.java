@@ -19,7 +19,7 @@ class OutboxTest {
 
   private static final int MOST_BYTES = 10 * FRAME_BYTES;
 
-  /** Frames that are more than a thread writes at once. */
+  /** More frames than a sending thread writes in one batch. */
   private static final int MANY = 40;
 
   private static final int THREADS = 8;
@@ -61,7 +61,7 @@ class OutboxTest {
     assertThat(channel.numbers()).containsExactly(1L, 2L);
   }
 
-  /** In the middle of a head, between head and body, and in a body. */
+  /** The socket fills up inside the header, between header and body, and inside the body. */
   @Test
   void theConnectionsThreadGoesOnWhereASocketIsFull() {
     for (int room : new int[] {0, 1, Frame.START_BYTES, FRAME_BYTES - 1}) {
@@ -189,7 +189,7 @@ class OutboxTest {
     assertThat(channel.takenBytes()).isEqualTo(60);
   }
 
-  /** While others add without end, as it were: ten times what it may write at once. */
+  /** Simulates endless senders by adding ten times the bytes that one thread may write per call. */
   @Test
   void aThreadThatSendsReturnsWhileOthersAddMore() {
     outbox.open();

@@ -34,18 +34,18 @@ class PeerNetworkTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Duration SHORT = Duration.ofMillis(200);
 
-  /** Longer than a peer may be silent that owes an answer. */
+  /** Longer than the silence allowed to a peer with an outstanding request. */
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
   private static final int THREADS = 8;
   private static final int QUESTIONS = 30;
 
-  /** More than a socket takes. */
+  /** Number of large messages, enough to overflow the socket buffers. */
   private static final int UNREAD = 60;
 
   private static final int UNREAD_BYTES = 500_000;
 
-  /** As many as are more than a socket takes, too. */
+  /** Number of empty messages, enough to overflow the socket buffers. */
   private static final int EMPTY = 700_000;
 
   private final TestPeer one = TestPeer.start();
@@ -165,7 +165,7 @@ class PeerNetworkTest {
     assertTimesOut(ask(Service.JOIN, new byte[0], SHORT));
   }
 
-  /** A replica that says that it is not there would be taken for one that has failed. */
+  /** Rejecting the request during startup would make the caller treat the replica as failed. */
   @Test
   void aQuestionAboutAReplicaWaitsUntilThePeerHasStarted() throws Exception {
     var about = ask(Service.SHARD, new byte[1], PATIENCE);
@@ -214,7 +214,7 @@ class PeerNetworkTest {
     }
   }
 
-  /** It sends itself no heartbeats, and is not taken for silent. */
+  /** A peer sends itself no heartbeats, so the silence timeout must not apply. */
   @Test
   void aPeerThatAsksItselfWaitsAsLongAsItTakes() throws Exception {
     var slow = new CompletableFuture<byte[]>();
@@ -256,7 +256,9 @@ class PeerNetworkTest {
     assertFails(steps.last(), "closed");
   }
 
-  /** Any thread writes to the connection, while others do and while the socket is full. */
+  /**
+   * Many threads write to one connection concurrently, including while the socket buffer is full.
+   */
   @Test
   void whatManyThreadsSayAtOnceArrivesWhole() throws Exception {
     other.network().onQuestion(Service.SHARD, CompletableFuture::completedFuture);
@@ -296,7 +298,7 @@ class PeerNetworkTest {
         socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
         one.network().tell(at, Service.SHARD, new byte[1]);
         var in = new DataInputStream(socket.getInputStream());
-        in.skipNBytes(in.readInt()); // who it is
+        in.skipNBytes(in.readInt()); // skip the handshake
         for (int i = 0; i < UNREAD; i++) {
           int length = in.readInt();
           assertThat(length).isEqualTo(Frame.HEAD_BYTES + UNREAD_BYTES);
@@ -307,7 +309,7 @@ class PeerNetworkTest {
     }
   }
 
-  /** A socket that is full may have taken a part of what stands before a body, or nothing of it. */
+  /** A full socket buffer may have accepted part of a frame header, or none of it. */
   @Test
   void messagesWithoutABodyArriveAsWellThroughASocketThatWasFull() throws Exception {
     try (var slow = new ServerSocket(0)) {
@@ -316,7 +318,7 @@ class PeerNetworkTest {
       try (var socket = slow.accept()) {
         socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
         var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-        in.skipNBytes(in.readInt()); // who it is
+        in.skipNBytes(in.readInt()); // skip the handshake
         for (int i = 1; i < EMPTY; i++) {
           one.network().tell(at, Service.SHARD, new byte[0]);
         }
@@ -344,7 +346,7 @@ class PeerNetworkTest {
     other.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
     assertThat(one.network().protocolOf(other.address())).isEqualTo(Protocol.MIN_SUPPORTED);
 
-    // The answer to the greeting comes before the answer to the question.
+    // The handshake response arrives before the response to this request.
     get(ask(Service.JOIN, new byte[0], PATIENCE));
 
     assertThat(one.network().protocolOf(other.address())).isEqualTo(Protocol.CURRENT);

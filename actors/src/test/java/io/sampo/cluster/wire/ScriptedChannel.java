@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A connection whose socket has as much room as a test gives it, and fails where a test wants it
- * to. What the connection's thread has to do waits for {@link #runPendingTasks}.
+ * A fake connection whose socket capacity and write failures are set by the test. Event loop tasks
+ * run only in {@link #runPendingTasks}.
  */
 final class ScriptedChannel extends EmbeddedChannel implements Outbox.Socket {
   private final ByteBuf taken = Unpooled.buffer();
@@ -20,17 +20,17 @@ final class ScriptedChannel extends EmbeddedChannel implements Outbox.Socket {
   private boolean broken;
   private Runnable whileWriting = () -> {};
 
-  /** The socket takes so many more bytes. */
+  /** Sets how many more bytes the socket accepts. */
   void room(int bytes) {
     roomBytes = bytes;
   }
 
-  /** Whether writes fail, after the socket has taken what it has room for. */
+  /** Sets whether writes fail after the socket has accepted the bytes that fit. */
   void broken(boolean broken) {
     this.broken = broken;
   }
 
-  /** Happens whenever a thread writes to the socket itself. */
+  /** Sets a callback that runs whenever a sending thread writes directly to the socket. */
   void whileWriting(Runnable happens) {
     whileWriting = happens;
   }
@@ -39,7 +39,7 @@ final class ScriptedChannel extends EmbeddedChannel implements Outbox.Socket {
     return taken.readableBytes();
   }
 
-  /** Numbers of the whole frames that the socket has taken. */
+  /** Returns the numbers of the complete frames written to the socket. */
   List<Long> numbers() {
     var reader =
         new EmbeddedChannel(new FrameDecoder(() -> Integer.MAX_VALUE, _ -> Optional.empty()));

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** The network of a peer, on a free port of this machine. */
+/** A peer network endpoint for tests, on a free loopback port. */
 public final class TestPeer implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final String HOST = "127.0.0.1";
@@ -24,17 +24,17 @@ public final class TestPeer implements AutoCloseable {
     return start(FreePorts.next());
   }
 
-  /** Starts one at that port. */
+  /** Starts a peer on the given port. */
   public static TestPeer start(int port) {
     return new TestPeer(PeerNetwork.start(settings(port), System::nanoTime));
   }
 
-  /** On this machine alone; port 0 = any free one. */
+  /** Returns loopback network settings. Port 0 selects any free port. */
   public static NetworkSettings settings(int port) {
     return new NetworkSettings(new PeerAddress(HOST, port), HOST, port, PATIENCE, Optional.empty());
   }
 
-  /** An actor system as a peer has it, on which nothing runs. */
+  /** Creates an empty actor system, configured like a peer's. */
   public static ActorSystem<Void> system(int port, Config more) {
     return ActorSystem.create(
         Behaviors.empty(),
@@ -42,7 +42,7 @@ public final class TestPeer implements AutoCloseable {
         more.withFallback(remoting(port)).withFallback(ConfigFactory.load()));
   }
 
-  /** Remoting of this machine; port 0 = any free one. */
+  /** Returns a Pekko remoting configuration for loopback. Port 0 selects any free port. */
   public static Config remoting(int port) {
     return ConfigFactory.parseMap(
         Map.of(

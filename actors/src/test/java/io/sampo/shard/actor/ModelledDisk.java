@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** What the replicas of a simulated peer have logged: all that survives its process. */
+/** The durable replica data of a simulated peer, which survives process crashes. */
 public final class ModelledDisk implements OperationHistory {
   /** The WAL and last flush of one replica, and the state and points that they lead to. */
   static final class Log {
@@ -51,7 +51,7 @@ public final class ModelledDisk implements OperationHistory {
       }
     }
 
-    /** Has the points of another replica in the place of its own. */
+    /** Replaces this replica's points with those of another replica's snapshot. */
     void adopt(Frozen frozen) {
       state = state.adopting(frozen.state());
       points = frozen.points().copy();
@@ -59,16 +59,16 @@ public final class ModelledDisk implements OperationHistory {
     }
   }
 
-  /** A replica as it was at one moment. */
+  /** A point-in-time snapshot of a replica. */
   public record Frozen(Replica state, ModelledPoints points) {}
 
   private final TreeMap<String, Log> logs = new TreeMap<>();
   private final int keptEvents;
 
   /**
-   * Empty.
+   * Creates an empty disk.
    *
-   * @param keptEvents so many of the latest events can be read
+   * @param keptEvents the number of most recent WAL events that stay readable
    */
   public ModelledDisk(int keptEvents) {
     this.keptEvents = keptEvents;
@@ -82,12 +82,12 @@ public final class ModelledDisk implements OperationHistory {
     logs.remove(id.persistenceId());
   }
 
-  /** What that replica has logged, if there is one. */
+  /** Returns the replica's state according to its WAL, if the replica exists. */
   public Optional<Replica> logged(ReplicaId id) {
     return Optional.ofNullable(logs.get(id.persistenceId())).map(Log::state);
   }
 
-  /** The points that its log leads to. */
+  /** Returns the live points that replaying the replica's WAL yields. */
   public Optional<Map<PointId, Stamp>> points(ReplicaId id) {
     return Optional.ofNullable(logs.get(id.persistenceId())).map(log -> log.points().alive());
   }

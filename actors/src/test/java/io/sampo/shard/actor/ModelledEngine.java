@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** An engine over {@link ModelledPoints}, which what is logged reaches when it is applied. */
+/** A fake shard engine that applies WAL operations to {@link ModelledPoints}. */
 final class ModelledEngine implements ShardEngine {
   private final ModelledDisk.Log log;
   private final ModelledPoints points;
@@ -33,19 +33,19 @@ final class ModelledEngine implements ShardEngine {
   private long applied;
   private int folders;
 
-  /** Opens the last flush. */
+  /** Opens the engine at the state of the last flush. */
   ModelledEngine(ModelledDisk.Log log) {
     this.log = log;
     this.points = log.flushed().points().copy();
     this.applied = log.flushed().state().lastOperation();
   }
 
-  /** An unused folder for {@link #freeze}. */
+  /** Returns an unused folder name for {@link #freeze}. */
   Path newFolder() {
     return Path.of("frozen-" + ++folders);
   }
 
-  /** The content of frozen files. */
+  /** Removes and returns the snapshot that the files stand for. */
   ModelledDisk.Frozen take(FrozenFiles files) {
     return Objects.requireNonNull(frozen.remove(files.folder()));
   }

@@ -19,12 +19,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Points of which nothing is known but the stamp and the payload of their last write. */
+/**
+ * An in-memory model of a replica's points, holding only the stamp and payload of each one's last
+ * write.
+ */
 public final class ModelledPoints {
   private final TreeMap<PointId, PointStamps> points = new TreeMap<>();
   private final Map<PointId, Payload> payloads = new HashMap<>();
 
-  /** The same points, to go their own way. */
+  /** Returns an independent copy. */
   ModelledPoints copy() {
     var copy = new ModelledPoints();
     copy.points.putAll(points);
@@ -57,7 +60,7 @@ public final class ModelledPoints {
     points.values().removeIf(stamps -> !stamps.alive() && stamps.existence().hlt() < hltBelow);
   }
 
-  /** The last write of a point, if it is known. */
+  /** Returns the stamps of the point's last write, or null if the point is unknown. */
   public @Nullable PointStamps of(PointId id) {
     return points.get(id);
   }
@@ -77,7 +80,7 @@ public final class ModelledPoints {
             .toList();
   }
 
-  /** The points that a client finds. */
+  /** Returns the live points that match the filter. */
   public List<PointRecord> matching(Filter filter) {
     return points.entrySet().stream()
         .filter(point -> point.getValue().alive() && matches(point.getKey(), filter))
@@ -92,14 +95,14 @@ public final class ModelledPoints {
             || filter.mustNot().stream().noneMatch(one -> matches(id, one)));
   }
 
-  /** Only conditions on ids are asked for. */
+  /** Evaluates a condition on point ids, the only kind that the simulation uses. */
   private static boolean matches(PointId id, Condition condition) {
     return (condition instanceof Condition.HasId(var ids) && ids.contains(id))
         || (condition instanceof Condition.HashIn ranges && RingHash.isIn(RingHash.of(id), ranges))
         || (condition instanceof Condition.Sub(var filter) && matches(id, filter));
   }
 
-  /** Points that are there, with the stamp of their last write. */
+  /** Returns the live points with the stamp of their last write. */
   public Map<PointId, Stamp> alive() {
     var alive = new TreeMap<PointId, Stamp>();
     points.forEach(

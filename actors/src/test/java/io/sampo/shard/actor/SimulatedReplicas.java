@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * In the place of {@link ReplicaHost}: opens, changes and removes the replicas of one simulated
- * process. They run the real {@link ReplicaLogic} on a modelled engine.
+ * Replaces {@link ReplicaHost} in simulations: opens, updates and removes the replicas of one
+ * process. They run the real {@link ReplicaLogic} on a fake engine.
  */
 public final class SimulatedReplicas {
   private final ReplicaRegistry registry;
@@ -28,9 +28,9 @@ public final class SimulatedReplicas {
   private final Map<ReplicaId, SimulatedMailbox> running = new HashMap<>();
 
   /**
-   * None yet.
+   * Creates a host without replicas.
    *
-   * @param diskNanos how long the disk takes for one write
+   * @param diskNanos supplies the duration of each disk write
    */
   public SimulatedReplicas(
       ReplicaRegistry registry,
@@ -45,7 +45,7 @@ public final class SimulatedReplicas {
     this.diskNanos = diskNanos;
   }
 
-  /** These are to be there, no others. */
+  /** Opens the desired replicas and removes all others. */
   public void want(ReplicaHost.Command.Want want) {
     var wanted = want.replicas().stream().map(DesiredReplica::id).toList();
     for (var gone : List.copyOf(new ArrayList<>(desired.keySet()))) {
@@ -103,7 +103,7 @@ public final class SimulatedReplicas {
     }
   }
 
-  /** The replica as it is now, for another peer. */
+  /** Takes a snapshot of the replica for transfer to another peer. */
   public CompletionStage<ModelledDisk.Frozen> freeze(ReplicaId id) {
     return Optional.ofNullable(running.get(id))
         .map(SimulatedReplicas::freeze)
@@ -115,7 +115,7 @@ public final class SimulatedReplicas {
     return actor.replica.freeze(engine.newFolder()).thenApply(engine::take);
   }
 
-  /** Gives a replica what another one had. */
+  /** Installs another replica's snapshot into a local replica. */
   public void adopt(ReplicaHost.Command.Adopt adopt, ModelledDisk.Frozen frozen) {
     var id = adopt.id();
     var actor = running.get(id);
@@ -147,7 +147,7 @@ public final class SimulatedReplicas {
     return new RefusedException(new Refusal.ShardUnavailable("the shard is not open"));
   }
 
-  /** What is visible of a replica to those who may read it. */
+  /** Returns the replica's points if it is serving reads. */
   public Optional<ModelledPoints> readable(ReplicaId id) {
     return registry
         .find(id)

@@ -42,7 +42,7 @@ class ProcessStatusTest {
     assertThat(process.openFiles()).isEmpty();
     assertThat(process.minorFaults()).isEmpty();
     assertThat(process.memory().resident()).isZero();
-    assertThat(process.memory().allocated()).isPositive(); // the JVM's own
+    assertThat(process.memory().allocated()).isPositive();
     assertThat(process.memory().active()).isGreaterThanOrEqualTo(process.memory().allocated());
   }
 

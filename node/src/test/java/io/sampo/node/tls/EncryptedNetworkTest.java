@@ -23,12 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Peers that talk over TLS, on this machine. */
+/** Tests the peer network over TLS on loopback. */
 class EncryptedNetworkTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final String HOST = "127.0.0.1";
 
-  /** Less and more than a record of TLS, a frame, and what waits in a socket. */
+  /** Body sizes below and above those of a TLS record, a frame and a socket buffer. */
   private static final int[] BODY_BYTES = {0, 1, 16_000, 17_000, 512 << 10, 7 << 20};
 
   @TempDir Path folder = Path.of(".");
@@ -78,7 +78,7 @@ class EncryptedNetworkTest {
     int[] lengths = {1 << 20, 0, 1, 1 << 20, 17_000, 1 << 20, 1 << 20, 300_000};
     try (var one = peer(tls);
         var other = peer(tls)) {
-      // Its frames are as large as pieces, and its answers may take their time without heartbeats.
+      // This service allows chunk-sized frames, and slow responses without heartbeats.
       other.onFileQuestion(
           Service.RAFT,
           which ->

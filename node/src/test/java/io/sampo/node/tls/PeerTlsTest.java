@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Handshakes in memory. */
+/** Tests peer TLS with in-memory handshakes. */
 class PeerTlsTest {
   private static final Authority AUTHORITY = TestCertificates.authority("ca");
   private static final Duration HOUR = Duration.ofHours(1);
@@ -37,7 +37,7 @@ class PeerTlsTest {
     return tls(issued.write(folder));
   }
 
-  /** Who the accepting side sees. */
+  /** Performs a handshake, and returns the client's name as seen by the server. */
   private static String shake(PeerTls from, PeerTls to) throws SSLException {
     return shake(from.connecting("b", 1), to.accepting("a", 1));
   }
@@ -63,7 +63,10 @@ class PeerTlsTest {
     return engine.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING;
   }
 
-  /** What there is to say is said first, then one record is heard. */
+  /**
+   * Advances the handshake: sends pending output if there is any, and otherwise reads one TLS
+   * record.
+   */
   private static void step(SSLEngine engine, ByteBuffer in, ByteBuffer out) throws SSLException {
     if (engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP) {
       engine.wrap(ByteBuffer.allocate(0), out);
@@ -116,7 +119,7 @@ class PeerTlsTest {
   void whatAnotherAuthorityIssuedIsTrustedByNobody() throws Exception {
     var own = tls(AUTHORITY.issue("a", "EC"));
     var foreign = TestCertificates.authority("other").issue("a", "EC").write(folder);
-    // It trusts the right one, and shows what the wrong one issued.
+    // The intruder trusts the cluster's CA, but presents a certificate from another CA.
     var intruder =
         tls(new PeerTls.Files(foreign.certificate(), foreign.key(), folder.resolve("ca.crt")));
 
@@ -183,7 +186,7 @@ class PeerTlsTest {
     var own = tls(files);
     var renewed = AUTHORITY.issue("renewed", "RSA");
 
-    Files.writeString(files.certificate(), renewed.pem()); // the key is still the old one
+    Files.writeString(files.certificate(), renewed.pem()); // the key file is still the old one
     nanos.addAndGet(HOUR.toNanos());
     assertThat(shake(own, own)).isEqualTo("CN=peer");
     Files.delete(files.key());

@@ -30,7 +30,7 @@ class PemFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"RSA", "EC"})
   void keysAreReadInTheirNewAndTheirOldForm(String algorithm) throws Exception {
-    for (int i = 0; i < 5; i++) { // numbers of different lengths
+    for (int i = 0; i < 5; i++) { // repeated to cover key integers of different lengths
       var issued = issued(algorithm);
       var key = issued.keys().getPrivate();
       for (var pem : new String[] {issued.keyPem(), issued.oldKeyPem()}) {

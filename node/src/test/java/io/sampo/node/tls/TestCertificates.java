@@ -19,7 +19,7 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Authorities and certificates for tests, made when they are needed (RFC 5280). */
+/** Generates certificate authorities and X.509 certificates (RFC 5280) for tests. */
 public final class TestCertificates {
   private static final AtomicLong SERIALS = new AtomicLong(1);
   private static final byte[] NULL = {5, 0};
@@ -28,21 +28,21 @@ public final class TestCertificates {
 
   private TestCertificates() {}
 
-  /** Who issues certificates; is trusted by its own. */
+  /** Creates a self-signed root CA. */
   public static Authority authority(String name) {
     var keys = newKeys("EC");
     return new Authority(name, keys, signed(name, keys, name, keys, true));
   }
 
-  /** One that issues. */
+  /** A certificate authority. */
   public record Authority(String name, KeyPair keys, byte[] certificate) {
-    /** A certificate of that name, with a key of that algorithm: RSA or EC. */
+    /** Issues a certificate for the common name. {@code algorithm} is the key type, RSA or EC. */
     public Issued issue(String commonName, String algorithm) {
       var own = newKeys(algorithm);
       return new Issued(this, commonName, own, signed(commonName, own, name, keys, false));
     }
 
-    /** One that issues in the name of this one. */
+    /** Creates an intermediate CA signed by this one. */
     public Authority delegate(String delegate) {
       var own = newKeys("EC");
       return new Authority(delegate, own, signed(delegate, own, name, keys, true));
@@ -53,7 +53,7 @@ public final class TestCertificates {
     }
   }
 
-  /** What a peer has. */
+  /** An issued certificate with its key pair. */
   public record Issued(Authority authority, String name, KeyPair keys, byte[] certificate) {
     /** Writes {@code name.crt}, {@code name.key} and the authority's {@code .crt}. */
     public PeerTls.Files write(Path folder) {
@@ -80,7 +80,7 @@ public final class TestCertificates {
       return block("PRIVATE KEY", keys.getPrivate().getEncoded());
     }
 
-    /** As OpenSSL wrote them before 3.0: PKCS#1 or SEC 1. */
+    /** Returns the private key in the PEM format of OpenSSL before 3.0: PKCS#1 or SEC 1. */
     public String oldKeyPem() {
       return keys.getPrivate() instanceof RSAPrivateCrtKey rsa
           ? block("RSA PRIVATE KEY", pkcs1(rsa))
@@ -88,7 +88,7 @@ public final class TestCertificates {
     }
   }
 
-  /** A block of a PEM file. */
+  /** Encodes DER bytes as a PEM block. */
   static String block(String label, byte[] der) {
     return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
         .formatted(label, Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der), label);
