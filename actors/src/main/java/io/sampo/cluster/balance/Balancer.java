@@ -78,14 +78,16 @@ public final class Balancer {
   private volatile long sizedNanos;
 
   /**
-   * What it works with.
+   * The collaborators of the balancer.
    *
-   * @param listener whether the replicas of this peer answer nobody
-   * @param hears whether that peer was heard of lately, and has its shards open
-   * @param removed whether this peer has left the cluster, which its metadata may not say
-   * @param propose asks the coordinator; done when this peer's catalog has it
-   * @param uses asks all peers for size and use of their replicas
-   * @param executor may wait for other peers
+   * @param listener true if this peer's replicas serve no reads
+   * @param hears tests whether a peer is reachable and has opened its shards
+   * @param removed true once this peer has left the cluster, even if its metadata does not show
+   *     that
+   * @param propose submits a command to the coordinator; completes once the local catalog has
+   *     applied it
+   * @param uses fetches replica sizes and search load from all peers
+   * @param executor runs tasks that may block on other peers
    */
   public record Dependencies(
       PeerId self,

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does the work of each agreed stage of one resharding, and what follows when that fails. Its owner
- * calls it from one thread at a time.
+ * Runs each committed stage of one resharding and handles its failures. Its owner must call it from
+ * one thread at a time.
  */
 public final class ReshardingDriver {
   private static final Logger LOG = LoggerFactory.getLogger(ReshardingDriver.class);
@@ -38,12 +38,12 @@ public final class ReshardingDriver {
   private int failures;
 
   /**
-   * The last one of this stage. The end may wait for hours, and its attempts are not to fill the
-   * log.
+   * The last failure logged in this stage, to suppress repeats. The final stage may retry for
+   * hours.
    */
   private @Nullable String loggedFailure;
 
-  /** Begins with the stage that the resharding of that collection is in. */
+  /** Starts work on the current stage of the collection's resharding. */
   public ReshardingDriver(CollectionEntry entry, ReshardingPort port, Owner owner) {
     this.port = port;
     this.owner = owner;
@@ -77,7 +77,8 @@ public final class ReshardingDriver {
       failures = 0;
     }
     if (failures > 0 && stage == ReshardingStage.MIGRATING_POINTS) {
-      workAfter(AfterFailure.pause(failures)); // clients would wait all the time
+      // an immediate retry would block writes almost continuously
+      workAfter(AfterFailure.pause(failures));
     } else {
       work();
     }
@@ -100,7 +101,9 @@ public final class ReshardingDriver {
     owner.tellAfter(pause, new ReshardingEvent.RetryDue(division.change().since()));
   }
 
-  /** What succeeds leads to the next stage, of which the metadata tell. */
+  /**
+   * Reports a failure of the work to the owner. Success shows up as the next stage in the catalog.
+   */
   private void watch(CompletionStage<Void> work) {
     long since = division.change().since();
     work.exceptionally(

@@ -9,37 +9,41 @@ import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** What a resharding asks of the peers. Stages fail where it could not be done. */
+/**
+ * The cluster operations that resharding needs. A stage fails if its operation could not be done.
+ */
 public interface ReshardingPort {
-  /** Has all agree on it. */
+  /** Commits a catalog command through the coordinator. */
   CompletionStage<Void> agree(CatalogCommand command);
 
-  /** Completes when all living peers know the metadata up to that index. */
+  /** Completes when all live peers have applied the catalog up to {@code index}. */
   CompletionStage<Void> allKnow(long index);
 
-  /** Completes when that peer knows them, and its replica is open. */
+  /**
+   * Completes when the peer has applied the catalog up to {@code index} and its replica is open.
+   */
   CompletionStage<Void> knows(PeerId peer, ReplicaId replica, long index);
 
-  /** Has a new shard get the payload indexes of its collection. */
+  /** Creates the collection's payload indexes on a new shard. */
   CompletionStage<Void> index(CollectionEntry entry, ShardId shard);
 
-  /** Has that peer's replica get from another one what it lacks. */
+  /** Makes the peer's replica fetch its missing operations from another replica. */
   CompletionStage<Void> pull(PeerId peer, ReplicaId replica, PeerId from);
 
   /** Makes the replica on {@code peer} send points to their new shards for a few seconds. */
   CompletionStage<StepResult> migratePoints(PeerId peer, ReplicaId source, long resharding);
 
   /**
-   * Completes when that replica has indexed the points that it has now, or cannot be waited for.
+   * Completes when the replica has indexed its current points, or waiting for it is not possible.
    */
   CompletionStage<Void> awaitGraphs(PeerId peer, ReplicaId replica);
 
-  /** Has that peer's replica, and so its shard, forget all points that belong to other shards. */
+  /** Deletes from the shard, through the peer's replica, all points that belong to other shards. */
   CompletionStage<Void> clean(PeerId peer, ReplicaId shard);
 
-  /** The same work, which fails if it is not done in that time. */
+  /** Returns {@code work} with a timeout. */
   CompletionStage<Void> within(Duration limit, CompletionStage<Void> work);
 
-  /** Whether a peer was heard of lately. */
+  /** Returns true if the peer is reachable. */
   boolean isAlive(PeerId peer);
 }

@@ -25,14 +25,13 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * What is to be done in each stage of a resharding, up to the agreement on the next. All of it may
- * be done again.
- */
+/** The work of each resharding stage, up to committing the next stage. Every step is idempotent. */
 final class ReshardingWork {
   private static final Logger LOG = LoggerFactory.getLogger(ReshardingWork.class);
 
-  /** Writes wait for it; clients have more patience than that. */
+  /**
+   * Timeout of the handover, which blocks writes. It is shorter than a blocked write's own timeout.
+   */
   private static final Duration LONGEST_HAND_OVER = Duration.ofSeconds(4);
 
   private final CollectionEntry entry;
@@ -52,7 +51,7 @@ final class ReshardingWork {
     this.spawner = spawner;
   }
 
-  /** Does it. */
+  /** Runs the current stage. Idempotent. */
   CompletionStage<Void> go() {
     return switch (division.change().stage()) {
       case MIGRATING_POINTS -> migrate();
@@ -74,7 +73,7 @@ final class ReshardingWork {
             ? open(division.takers().getFirst())
             : CompletableFuture.<Void>completedFuture(null);
     return opened
-        // From then on deletions are remembered, so that none is missed where something is redone.
+        // From then on tombstones are retained, so a repeated step misses no deletion.
         .thenCompose(_ -> allKnow())
         .thenCompose(_ -> byPeer(division.givers(), this::give))
         .thenCompose(_ -> indexed())
@@ -82,7 +81,9 @@ final class ReshardingWork {
         .thenCompose(_ -> advance(ReshardingStage.HANDING_OVER));
   }
 
-  /** Else searches would go to shards that have to compare them with every point. */
+  /**
+   * Waits until the target shards have built their HNSW graphs, so that searches do not scan them.
+   */
   private CompletionStage<Void> indexed() {
     LOG.info("resharding of {}: Indexing", entry.name());
     return each(
@@ -93,7 +94,7 @@ final class ReshardingWork {
                 peer -> port.awaitGraphs(peer, entry.replica(shard))));
   }
 
-  /** All replicas of the new shard begin together, before it has any points. */
+  /** Activates all replicas of the new shard together, while it is still empty. */
   private CompletionStage<Void> open(ShardId shard) {
     var fresh = holders(shard, ReplicaState.PARTIAL::equals);
     if (fresh.isEmpty() && !entry.hasActive(shard)) {
@@ -107,7 +108,7 @@ final class ReshardingWork {
         .thenCompose(_ -> port.index(entry, shard));
   }
 
-  /** One that cannot be asked gets from the others what they have when it is back. */
+  /** Activates one new replica. An unreachable one is marked Dead and is recovered later. */
   private CompletionStage<Void> open(ShardId shard, PeerId peer) {
     return port.knows(peer, entry.replica(shard), since())
         .thenCompose(_ -> become(shard, peer, ReplicaState.PARTIAL, ReplicaState.ACTIVE))
@@ -126,7 +127,10 @@ final class ReshardingWork {
     return transfer.result();
   }
 
-  /** A point that the source no longer has may still show where a deletion of it is under way. */
+  /**
+   * Deletes foreign points on the source replica, then syncs the others, which may not have applied
+   * the deletions yet.
+   */
   private CompletionStage<Void> clean(ShardId shard) {
     var id = entry.replica(shard);
     var source = source(shard);
@@ -134,7 +138,7 @@ final class ReshardingWork {
         .thenCompose(_ -> each(others(shard), peer -> port.pull(peer, id, source)));
   }
 
-  /** The complete replicas beside the source. */
+  /** Returns the in-sync replicas other than the source. */
   private List<PeerId> others(ShardId shard) {
     return holders(shard, ReplicaState::isUpdateTruth).stream()
         .filter(peer -> !peer.equals(source(shard)))
@@ -142,9 +146,9 @@ final class ReshardingWork {
   }
 
   /**
-   * When all living peers know that writes wait, nothing comes to the givers any more; what some of
-   * their replicas may have alone goes to the one that gives. Little is left and writes wait, so
-   * all shards do it at once.
+   * Migrates the last writes. Once all live peers block writes, each source replica collects what
+   * only its sibling replicas have and forwards it. All shards do so concurrently, because little
+   * is left and writes are waiting.
    */
   private CompletionStage<Void> handOver() {
     var given =
@@ -158,14 +162,16 @@ final class ReshardingWork {
   }
 
   /**
-   * One that cannot be asked may lead writes without knowing that they wait, so it is declared
-   * Dead.
+   * Collects a shard's writes at its source. An unreachable replica is marked Dead, because it
+   * might still accept writes.
    */
   private CompletionStage<Void> gather(ShardId giver) {
     return gather(giver, peer -> become(giver, peer, ReplicaState.ACTIVE, ReplicaState.DEAD));
   }
 
-  /** Has the source get all that the other complete replicas took before they knew this stage. */
+  /**
+   * Makes the source pull every write that the other in-sync replicas accepted before this stage.
+   */
   private CompletionStage<Void> gather(
       ShardId shard, Function<PeerId, CompletionStage<Void>> silent) {
     var id = entry.replica(shard);
@@ -186,7 +192,10 @@ final class ReshardingWork {
                             .thenCompose(done -> done)));
   }
 
-  /** Fails unless every replica is complete and answers: nothing may come to light afterwards. */
+  /**
+   * Collects a shard's writes, and fails unless every replica is in sync and reachable, so that
+   * none can surface later.
+   */
   private CompletionStage<Void> gatherAll(ShardId shard) {
     Function<PeerId, CompletionStage<Void>> lacking =
         peer -> refuse("the replica of shard %s on peer %s is not complete".formatted(shard, peer));
@@ -196,9 +205,9 @@ final class ReshardingWork {
   }
 
   /**
-   * What replicas that were cut off took for themselves comes to the others when they are back, and
-   * from there to the shard that it belongs to. So all are waited for. What has come is passed on
-   * in each attempt, since reads miss it until then.
+   * Finishes after the ring switch. A partitioned replica may hold writes that must still be
+   * forwarded to their new shard, so this waits for all replicas. Each attempt forwards what has
+   * arrived, since reads miss it until then.
    */
   private CompletionStage<Void> finish() {
     return allKnow()
@@ -217,7 +226,7 @@ final class ReshardingWork {
     return division.change().since();
   }
 
-  /** That the resharding is in this stage. */
+  /** Waits until all live peers know the current stage. */
   private CompletionStage<Void> allKnow() {
     return port.allKnow(since());
   }
@@ -238,12 +247,15 @@ final class ReshardingWork {
         new CatalogCommand.SetReplicaStates(entry.uuid(), List.of(shard), peer, from, to));
   }
 
-  /** The same in all steps: what was gathered at one peer is given from there. */
+  /**
+   * Returns the shard's source peer. It is fixed for the attempt, so points are sent from where
+   * they were collected.
+   */
   private PeerId source(ShardId shard) {
     return sources.computeIfAbsent(shard, this::chooseSource);
   }
 
-  /** A peer with a complete replica; one that lives if there is one. */
+  /** Selects a peer with an active replica, preferring a live one. */
   private PeerId chooseSource(ShardId shard) {
     return holders(shard, ReplicaState::isActive).stream()
         .min(Comparator.comparing((PeerId peer) -> !port.isAlive(peer)))
@@ -258,7 +270,10 @@ final class ReshardingWork {
         .toList();
   }
 
-  /** Peers work at the same time, each on one shard after the other: clients want the disks too. */
+  /**
+   * Runs work concurrently across peers but one shard at a time on each, to leave disk bandwidth
+   * for clients.
+   */
   private CompletionStage<Void> byPeer(
       List<ShardId> shards, Function<ShardId, CompletionStage<Void>> work) {
     return together(
@@ -274,7 +289,7 @@ final class ReshardingWork {
             .toArray(CompletableFuture[]::new));
   }
 
-  /** One after the other. */
+  /** Runs work on the items sequentially. */
   private static <T> CompletionStage<Void> each(
       List<T> all, Function<T, CompletionStage<Void>> work) {
     CompletionStage<Void> done = CompletableFuture.completedFuture(null);

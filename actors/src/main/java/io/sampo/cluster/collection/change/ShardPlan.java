@@ -23,11 +23,11 @@ final class ShardPlan {
   private ShardPlan() {}
 
   /**
-   * The command.
+   * Validates the request and builds its command.
    *
    * @param known all peers of the cluster
-   * @param filters the form in which peers tell each other filters
-   * @throws RefusedException where it would be refused anyway, or the coordinator could not tell
+   * @param filters encodes a filter in the peer wire format
+   * @throws RefusedException if the request is invalid
    */
   static CatalogCommand command(
       CollectionEntry entry,
