@@ -39,23 +39,23 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 public final class Coordinator
     extends EventSourcedBehavior<Coordinator.Command, CatalogChange, CatalogState> {
 
-  /** What the coordinator is told. */
+  /** The coordinator's messages. */
   public sealed interface Command {
-    /** Do this, unless it was done before or its deadline has passed before it is begun. */
+    /** Executes a request, unless it was already executed or its deadline has passed. */
     record Execute(CoordinatorRequest request, ActorRef<Answer> replyTo) implements Command {}
   }
 
   /**
-   * What became of a command.
+   * The coordinator's response to a command.
    *
-   * @param index of the catalog that has its effect
+   * @param index the catalog index that includes its effect
    */
   public record Answer(Outcome outcome, long index) {}
 
-  /** What the peers' clocks show. */
+  /** Evaluates deadlines given on other peers' clocks. */
   @FunctionalInterface
   public interface Clocks {
-    /** Whether that moment on the clock of that peer has passed. */
+    /** Returns true if the instant has passed on the given peer's clock. */
     boolean hasPassed(Instant moment, PeerId onClockOf);
   }
 
@@ -64,7 +64,7 @@ public final class Coordinator
       TransferPort transfers, TransferMetrics metrics, SupervisorRegion supervisors) {}
 
   private enum Tend implements Command {
-    /** Sees to it, now and then, that all helpers are at work. */
+    /** A periodic tick that restarts stopped children and starts due recoveries. */
     TEND
   }
 
@@ -73,7 +73,7 @@ public final class Coordinator
   private static final BackoffSupervisorStrategy RESTART =
       SupervisorStrategy.restartWithBackoff(Duration.ofMillis(100), Duration.ofSeconds(1), 0.2);
 
-  /** Name of its journal. */
+  /** The persistence id of the coordinator's journal. */
   public static final String PERSISTENCE_ID = "coordinator";
 
   private final ActorContext<Command> context;
@@ -86,9 +86,9 @@ public final class Coordinator
   private final long maxCollections;
 
   /**
-   * The behavior of a coordinator that takes the journal over from whoever had it.
+   * Creates a coordinator that takes over the journal from any previous owner.
    *
-   * @param helpers empty where there is one peer for ever
+   * @param helpers empty on a standalone node
    */
   public static Behavior<Command> create(
       Clocks clocks, Optional<Helpers> helpers, LogReaders readers, long maxCollections) {
@@ -103,7 +103,7 @@ public final class Coordinator
                               new Coordinator(
                                   inner, timers, clocks, helpers, readers, maxCollections)));
             });
-    // A singleton that has stopped is not begun again.
+    // Pekko does not restart a singleton that has stopped.
     return Behaviors.supervise(behavior).onFailure(RuntimeException.class, RESTART);
   }
 
@@ -156,7 +156,9 @@ public final class Coordinator
         .build();
   }
 
-  /** At every recovery: a restart after a failure to persist has taken all timers away. */
+  /**
+   * Starts the timers after every recovery, because a restart after a persist failure cancels them.
+   */
   private void begin(CatalogState state) {
     context.getLog().info("coordinates from here, metadata at {}", state.index());
     if (transfers.isPresent()) {

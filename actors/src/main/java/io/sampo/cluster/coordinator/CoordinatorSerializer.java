@@ -15,7 +15,7 @@ public final class CoordinatorSerializer extends SerializerWithStringManifest {
 
   private final ActorRefResolver refs;
 
-  /** An {@code Execute} as it travels. */
+  /** The wire format of an {@code Execute} message. */
   private record ExecuteForm(CoordinatorForms.RequestForm request, String replyTo) {}
 
   private record WakeForm(long catalogIndex, String replyTo) {}

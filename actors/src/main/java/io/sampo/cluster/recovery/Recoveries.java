@@ -32,10 +32,10 @@ public final class Recoveries {
   private boolean proposing;
 
   /**
-   * What it works with.
+   * The collaborators of replica recovery.
    *
-   * @param silence how long ago that peer was heard; empty if that is too long to count as alive
-   * @param propose asks the coordinator, which keeps the limits and refuses what is out of date
+   * @param silence returns the time since a peer's last heartbeat; empty if it is not alive
+   * @param propose submits to the coordinator, which enforces the limits and rejects stale requests
    */
   public record Dependencies(
       Supplier<TransferPolicy> policy,
@@ -43,7 +43,6 @@ public final class Recoveries {
       Function<RecoverReplica, CompletionStage<Boolean>> propose,
       LongSupplier nanoTime) {}
 
-  /** Remembers nothing yet. */
   public Recoveries(Dependencies dependencies) {
     this.dependencies = dependencies;
   }
@@ -104,7 +103,7 @@ public final class Recoveries {
     }
   }
 
-  /** Shards of which it remembers something. */
+  /** Returns the number of shards being tracked. */
   synchronized int remembered() {
     return shards.size();
   }
