@@ -1,6 +1,5 @@
 package io.sampo.cluster.coordinator;
 
-import com.typesafe.config.Config;
 import io.sampo.cluster.coordinator.CollectionSupervisor.Command;
 import java.util.List;
 import java.util.UUID;
@@ -18,6 +17,9 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
  * collection UUIDs. It lives as long as its actor system. Thread-safe.
  */
 public final class SupervisorRegion {
+  /** Path of the overrides in {@code reference.conf} that an actor system with a region needs. */
+  public static final String CONFIG_PATH = "sampo.supervisor-region";
+
   /** The actors of Cluster Sharding that members address by path; remoting must trust them. */
   public static final List<String> REMOTE_PATHS =
       List.of(
@@ -30,11 +32,6 @@ public final class SupervisorRegion {
 
   private final ClusterSharding sharding;
   private final CollectionSupervisor.Dependencies dependencies;
-
-  /** Adds the role and the sharding settings that an actor system needs to host a region. */
-  public static Config configure(Config base) {
-    return base.getConfig("sampo.supervisor-region").withFallback(base);
-  }
 
   /** Starts the region. */
   public SupervisorRegion(ActorSystem<?> system, CollectionSupervisor.Dependencies dependencies) {

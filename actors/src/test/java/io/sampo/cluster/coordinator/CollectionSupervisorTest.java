@@ -241,7 +241,8 @@ class CollectionSupervisorTest {
                 ConfigFactory.parseMap(
                     Map.of("pekko.remote.artery.trusted-selection-paths", trusted)))
             .withFallback(TestPeer.remoting(0))
-            .withFallback(SupervisorRegion.configure(ConfigFactory.load()));
+            .withFallback(ConfigFactory.load().getConfig(SupervisorRegion.CONFIG_PATH))
+            .withFallback(ConfigFactory.load());
     return ActorSystem.create(Behaviors.empty(), "sampo-control", config);
   }
 }

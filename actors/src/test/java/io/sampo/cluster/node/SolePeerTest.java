@@ -109,7 +109,8 @@ class SolePeerTest {
                     "pekko.cluster.jmx.enabled",
                     "off"))
             .withFallback(TestPeer.remoting(0))
-            .withFallback(SupervisorRegion.configure(ConfigFactory.load())));
+            .withFallback(ConfigFactory.load().getConfig(SupervisorRegion.CONFIG_PATH))
+            .withFallback(ConfigFactory.load()));
   }
 
   /** Writes a metadata key, which succeeds only if the peer runs the coordinator. */

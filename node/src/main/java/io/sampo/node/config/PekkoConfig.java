@@ -146,7 +146,7 @@ public final class PekkoConfig {
     own.put("pekko.cluster.gossip-interval", GOSSIP);
     own.put("pekko.cluster.failure-detector.heartbeat-interval", HEARTBEAT);
     own.put("pekko.cluster.scheduler.tick-duration", CLUSTER_TIMERS);
-    return compose(own, SupervisorRegion.configure(BASE));
+    return compose(own, BASE.getConfig(SupervisorRegion.CONFIG_PATH).withFallback(BASE));
   }
 
   private static Map<String, Object> local(NodeSettings settings) {
