@@ -63,7 +63,10 @@ public final class CollectionSupervisor {
   private final Consumer<ActorRef<Command>> passivate;
   private final Recoveries recoveries;
 
-  /** Whether the collection needs a supervisor. A running transfer counts, because it may fail. */
+  /**
+   * Returns true if the collection needs a supervisor. A running transfer counts, because it may
+   * fail.
+   */
   static boolean hasWork(CollectionEntry entry) {
     return entry.resharding() != null
         || !entry.transfers().isEmpty()

@@ -30,11 +30,11 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
- * The one writer of the catalog: a persistent actor whose journal is the consensus log. Decides on
- * the state after all changes before, persists what follows together with the answer, and then
- * answers. Refusals are persisted as well: a coordinator that was replaced without knowing it
- * cannot persist, and so cannot answer either. It spawns a child for every transfer, and wakes the
- * {@link CollectionSupervisor} of every collection that has work.
+ * The single writer of the catalog: an event-sourced actor whose journal is the Raft log. It
+ * decides each command against the latest state, persists the events with the outcome, and then
+ * responds. Rejections are persisted too, so a coordinator that has been replaced unknowingly is
+ * fenced and cannot respond. It spawns a child per transfer, and wakes the {@link
+ * CollectionSupervisor} of every collection that has work.
  */
 public final class Coordinator
     extends EventSourcedBehavior<Coordinator.Command, CatalogChange, CatalogState> {
@@ -59,12 +59,12 @@ public final class Coordinator
     boolean hasPassed(Instant moment, PeerId onClockOf);
   }
 
-  /** What the coordinator needs in a cluster to run transfers and to wake supervisors. */
+  /** The collaborators that run transfers and wake collection supervisors in a cluster. */
   public record Helpers(
       TransferPort transfers, TransferMetrics metrics, SupervisorRegion supervisors) {}
 
   private enum Tend implements Command {
-    /** A periodic tick that restarts stopped children and starts due recoveries. */
+    /** A periodic tick that restarts stopped transfers and wakes the supervisors that have work. */
     TEND
   }
 
@@ -152,7 +152,11 @@ public final class Coordinator
         .onSignal(
             JournalPersistFailed.class,
             (_, failed) ->
-                context.getLog().warn("cannot persist: {}", failed.failure().getMessage()))
+                context
+                    .getLog()
+                    .warn(
+                        "The coordinator cannot commit a change: {}",
+                        failed.failure().getMessage()))
         .build();
   }
 
@@ -160,7 +164,7 @@ public final class Coordinator
    * Starts the timers after every recovery, because a restart after a persist failure cancels them.
    */
   private void begin(CatalogState state) {
-    context.getLog().info("coordinates from here, metadata at {}", state.index());
+    context.getLog().info("Coordinator started on this peer at catalog index {}", state.index());
     if (transfers.isPresent()) {
       timers.startTimerWithFixedDelay(Tend.TEND, TEND_PERIOD);
     }
@@ -185,7 +189,7 @@ public final class Coordinator
               (CatalogState now) -> execute.replyTo().tell(new Answer(known.get(), now.index())));
     }
     if (clocks.hasPassed(request.deadline(), request.origin())) {
-      context.getLog().debug("{} came after its deadline", request.id());
+      context.getLog().debug("Dropping request {}, whose deadline has passed", request.id());
       return Effect().none();
     }
     var change = decide(state, request);
@@ -193,7 +197,12 @@ public final class Coordinator
         .persist(change)
         .thenRun(
             (CatalogState next) -> {
-              context.getLog().debug("{} events, metadata at {}", change.events(), next.index());
+              context
+                  .getLog()
+                  .debug(
+                      "Committed {} events up to catalog index {}",
+                      change.events().size(),
+                      next.index());
               execute.replyTo().tell(new Answer(change.outcome(), next.index()));
               metrics.ifPresent(counts -> counts.count(state, change.events()));
               follow(next);

@@ -3,7 +3,7 @@ package io.sampo.cluster.node;
 import io.sampo.cluster.catalog.Catalog;
 import io.sampo.storage.model.PeerId;
 
-/** What every subsystem of a node is built from. */
+/** The dependencies shared by all subsystems of a node. */
 record NodeContext(
     LocalNode.Settings settings, PeerId self, NodeExecutors executors, MetadataPlane plane) {
 

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts transfers that recover the Dead replicas of one collection from Active ones. Keeps backoff
- * state for a shard until all of its replicas are complete. Thread-safe.
+ * Starts transfers that recover the Dead replicas of one collection from Active ones. Retains a
+ * shard's backoff state until all of its replicas are in sync. Thread-safe.
  */
 public final class Recoveries {
   private static final Logger LOG = LoggerFactory.getLogger(Recoveries.class);
