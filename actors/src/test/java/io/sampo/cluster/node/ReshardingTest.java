@@ -1,10 +1,14 @@
 package io.sampo.cluster.node;
 
 import static io.sampo.cluster.node.TestNode.get;
+import static io.sampo.shard.model.ReplicaState.ACTIVE;
+import static io.sampo.shard.model.ReplicaState.RESHARDING;
+import static io.sampo.shard.model.ReplicaState.RESHARDING_SCALE_DOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.collection.api.NewShardKey;
 import io.sampo.cluster.collection.api.ReshardingChange;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
@@ -16,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
@@ -118,13 +123,13 @@ class ReshardingTest {
     assertThat(get(asked.node().cluster().collection("c")).resharding()).isNull();
   }
 
-  /** Returns a peer that has a replica of the first shard. */
-  private TestNode holder() {
+  /** A peer that has a replica of that shard. */
+  private TestNode holder(int number) {
     return peers.stream()
         .filter(
             peer ->
                 get(peer.node().cluster().collection("c")).local().stream()
-                    .anyMatch(shard -> shard.shard() == 0))
+                    .anyMatch(shard -> shard.shard() == number))
         .findFirst()
         .orElseThrow();
   }
@@ -142,7 +147,7 @@ class ReshardingTest {
       reshard(peers.get(0), true, null);
       reshard(peers.get(1), true, null);
       assertThat(shards()).isEqualTo(4);
-      giveUp(holder(), false);
+      giveUp(holder(0), false);
       while (shards() < 4) {
         reshard(peers.get(0), true, null);
       }
@@ -157,6 +162,46 @@ class ReshardingTest {
       int number = shard;
       assertThat(digests.stream().map(all -> all.get(number)).filter(one -> one != null).distinct())
           .hasSize(1);
+    }
+  }
+
+  /** The migration cannot finish, because the only replica of the last shard is down. */
+  @Test
+  void clientsSeeTheStatesOfReceivingReplicas() throws Exception {
+    TestNode.startAll(folder, 3, peers);
+    create(3, 1, null);
+    for (var peer : peers) { // the other two must be a majority
+      while (!peer.node().cluster().status().orElseThrow().raft().isVoter()) {
+        Thread.sleep(10);
+      }
+    }
+    var down = holder(2);
+    peers.remove(down);
+    down.close();
+    var asked = peers.getFirst();
+
+    ask(asked, new ReshardingChange.Start(true, null, null, null));
+    awaitStates(ACTIVE, ACTIVE, ACTIVE, RESHARDING);
+    ask(asked, new ReshardingChange.Abort());
+    awaitStates(ACTIVE, ACTIVE, ACTIVE);
+
+    ask(asked, new ReshardingChange.Start(false, null, null, null));
+    awaitStates(RESHARDING_SCALE_DOWN, RESHARDING_SCALE_DOWN, ACTIVE);
+    ask(asked, new ReshardingChange.Abort());
+    awaitStates(ACTIVE, ACTIVE, ACTIVE);
+  }
+
+  /** Waits until every peer reports these states, one per shard. */
+  private void awaitStates(ReplicaState... expected) throws InterruptedException {
+    for (var peer : peers) {
+      var states = new TreeMap<Integer, ReplicaState>();
+      while (!List.copyOf(states.values()).equals(List.of(expected))) {
+        Thread.sleep(10);
+        var report = get(peer.node().cluster().collection("c"));
+        states.clear();
+        report.local().forEach(replica -> states.put(replica.shard(), replica.state()));
+        report.remote().forEach(replica -> states.put(replica.shard(), replica.state()));
+      }
     }
   }
 

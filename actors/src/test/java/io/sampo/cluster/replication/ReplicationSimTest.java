@@ -43,15 +43,15 @@ class ReplicationSimTest {
    */
   @ParameterizedTest
   @CsvSource({
-    "TOMBSTONES, 113, ReadsSeeAcked",
+    "TOMBSTONES, 218, ReadsSeeAcked",
     "CAUGHT_UP_CHECK, 24, ReadsSeeAcked",
     "STALL, 4, ReadsSeeAcked",
     "LACKING, 27, ReadsSeeAcked",
     "FILLED, 9, ReadsSeeAcked",
-    "KNOWN, 628, ActiveIsComplete",
+    "KNOWN, 707, ActiveIsComplete",
     "LAST_COPY, 12, LastCopyStays",
     "PARTITION_HEALING, 232, ReadsSeeAcked",
-    "CLAIM, 474, ReadsSeeAcked",
+    "CLAIM, 725, ReadsSeeAcked",
     "HANDOVER, 5, NoResurrection",
     "ANTI_ENTROPY, 251, ReplicasConverge",
   })
