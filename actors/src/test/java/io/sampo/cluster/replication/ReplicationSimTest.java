@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A shard with several replicas under faults, from fixed seeds. {@code ./dev sim replicas} runs
- * others, and shows what happens in one.
+ * Simulates a replicated shard under faults, with fixed seeds. {@code ./dev sim replicas} runs
+ * other seeds and prints traces.
  */
 class ReplicationSimTest {
   private static final int SEEDS = 300;
@@ -38,8 +38,8 @@ class ReplicationSimTest {
   }
 
   /**
-   * Else they could be broken, and nobody would see it. The search begins at a seed that is known
-   * to show it. After a change of the protocol a later one may do so.
+   * Shows that the simulation detects each disabled safety mechanism. The search starts at a seed
+   * known to fail, and tries later seeds because protocol changes alter the schedule.
    */
   @ParameterizedTest
   @CsvSource({
