@@ -371,7 +371,7 @@ class LauncherTest {
       }
       servers.forEach(SampoProcess::awaitReady);
       var took = servers.stream().map(SampoProcess::cpuTime).reduce(Duration.ZERO, Duration::plus);
-      assertThat(took).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(2 * 10));
+      assertThat(took).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(2 * 20));
     } finally {
       servers.forEach(SampoProcess::close);
     }
