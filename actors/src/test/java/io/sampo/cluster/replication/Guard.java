@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /**
  * Safety mechanisms of the replication protocol that a simulation can disable. Each has a case that
  * fails without it: a seed in {@link ReplicationSimTest} or {@link ReshardingSimTest}, or a
- * schedule in {@link TakenAloneTest} or {@link LateClaimTest}.
+ * schedule in {@link TakenAloneTest}, {@link LateClaimTest} or {@link LateSnapshotTest}.
  */
 enum Guard {
   /** Tombstones are retained while older writes may still arrive. */

@@ -47,7 +47,6 @@ class ReplicationSimTest {
     "CAUGHT_UP_CHECK, 24, ReadsSeeAcked",
     "STALL, 4, ReadsSeeAcked",
     "LACKING, 27, ReadsSeeAcked",
-    "FILLED, 9, ReadsSeeAcked",
     "KNOWN, 707, ActiveIsComplete",
     "LAST_COPY, 12, LastCopyStays",
     "PARTITION_HEALING, 232, ReadsSeeAcked",

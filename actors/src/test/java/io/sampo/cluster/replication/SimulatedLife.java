@@ -334,7 +334,7 @@ final class SimulatedLife {
   }
 
   /** Copies a replica from the source peer, modelling {@link io.sampo.transfer.files.FileCopy}. */
-  private CompletionStage<Void> takeFiles(PeerId source, ReplicaId replica) {
+  CompletionStage<Void> takeFiles(PeerId source, ReplicaId replica) {
     if (!isFilled(replica)) {
       return CompletableFuture.failedFuture(new IllegalStateException("it is not filled"));
     }
