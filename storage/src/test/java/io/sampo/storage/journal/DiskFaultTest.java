@@ -341,7 +341,7 @@ class DiskFaultTest {
     var mount = folder.resolve("small");
     Files.createDirectories(mount);
     if (!ran("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", mount.toString())) {
-      System.out.println("SKIPPED a real full disk: mounting a small tmpfs takes root");
+      System.out.println("SKIPPED: a real full disk, because mounting a small tmpfs takes root");
       abort("mounting a small tmpfs takes root");
     }
     try {
