@@ -69,9 +69,6 @@ class CoordinatorTest {
   /** A Raft log operation and its result. */
   private record Seen(LogOperation operation, LogAnswer answer) {}
 
-  /** The peer, if any, that cannot read compressed log entries. */
-  private volatile Optional<String> tooOld = Optional.empty();
-
   private final Metadata metadata = new Metadata(ClusterState.EMPTY);
   private final BlockingQueue<Seen> log = new LinkedBlockingQueue<>();
   private final RaftGroup raft = log(metadata);
@@ -152,7 +149,10 @@ class CoordinatorTest {
             new UUID(5, kit == first ? 1 : 2));
     return kit.spawn(
         Coordinator.create(
-            (moment, _) -> NOW.isAfter(moment), Optional.empty(), _ -> tooOld, Long.MAX_VALUE));
+            (moment, _) -> NOW.isAfter(moment),
+            Optional.empty(),
+            LogReaders.alone(),
+            Long.MAX_VALUE));
   }
 
   private static Command.Execute command(
@@ -292,48 +292,6 @@ class CoordinatorTest {
             refusal -> assertThat(refusal.text()).contains("collection `c`", "too large"));
     assertThat(metadata.catalog().state().collections()).isEmpty();
     assertThat(ask(coordinator, 2, States.collection("c", null)).outcome().result()).isTrue();
-  }
-
-  @Test
-  void whatHasToBePackedWaitsForPeersThatCannotUnpackIt() {
-    var coordinator = coordinator(first);
-    var large = new SetKey("k", "\"" + "x".repeat(70_000) + "\"");
-    tooOld = Optional.of("7 at http://old:6335");
-
-    assertThat(ask(coordinator, 1, large).outcome().refusal())
-        .isInstanceOfSatisfying(
-            Refusal.Precondition.class,
-            refusal -> assertThat(refusal.text()).contains("key `k`", "peer 7 at http://old:6335"));
-    assertThat(log).allSatisfy(seen -> assertThat(isPlain(seen.operation())).isTrue());
-    assertThat(ask(coordinator, 2, new SetKey("k", "1")).outcome().result()).isTrue();
-
-    tooOld = Optional.empty();
-    assertThat(ask(coordinator, 3, large).outcome().result()).isTrue();
-    assertThat(metadata.catalog().state().keys())
-        .containsEntry("k", Objects.requireNonNull(large.json()));
-  }
-
-  @Test
-  void whatIsNotRefusedForPeersOfTheFirstReleaseIsNotPacked() {
-    var coordinator = coordinator(first);
-    tooOld = Optional.of("7 at http://old:6335");
-    int least = 0;
-    int most = 2 * RaftGroup.MAX_OPERATION_BYTES;
-    for (long id = 1; least < most - 1; id++) {
-      int size = (least + most) / 2;
-      if (ask(coordinator, id, new SetKey("k", "\"" + "x".repeat(size) + "\"")).outcome().refusal()
-          == null) {
-        least = size;
-      } else {
-        most = size;
-      }
-    }
-    assertThat(least).isGreaterThan(58_000);
-    assertThat(log).allSatisfy(seen -> assertThat(isPlain(seen.operation())).isTrue());
-  }
-
-  private static boolean isPlain(LogOperation operation) {
-    return LogCodec.write(operation)[0] == '{';
   }
 
   @Test
