@@ -4,7 +4,6 @@ import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.WriteBehind;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.snapshot.Tar.BadHeader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -166,10 +165,6 @@ public final class SnapshotReader {
     if (header.length < Tar.BLOCK) {
       throw cutShort();
     }
-    try {
-      return Tar.isEnd(header) ? null : Tar.entry(header);
-    } catch (BadHeader e) {
-      throw new BadSnapshotException(String.valueOf(e.getMessage()));
-    }
+    return Tar.isEnd(header) ? null : Tar.entry(header);
   }
 }

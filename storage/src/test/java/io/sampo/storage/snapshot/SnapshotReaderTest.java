@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -176,6 +177,30 @@ class SnapshotReaderTest {
     var entry = new Tar.Entry("large", (1L << 33) + 5);
 
     assertThat(Tar.entry(Tar.header(entry))).isEqualTo(entry);
+  }
+
+  /** A link, a folder, and the extension headers of PAX and GNU, whose content is unbounded. */
+  @ParameterizedTest
+  @ValueSource(chars = {'2', '5', 'x', 'g', 'L'})
+  void rejectsEntriesThatAreNotRegularFiles(char type) {
+    var entry = new TarArchiveEntry("a", (byte) type);
+    entry.setSize(1L << 32);
+    var header = new byte[Tar.BLOCK];
+    entry.writeEntryHeader(header);
+
+    assertThatThrownBy(() -> Tar.entry(header)).hasMessage("it holds something else than files");
+  }
+
+  @Test
+  void aDamagedHeaderIsAlwaysReportedAsABadSnapshot() {
+    for (int at = 0; at < Tar.BLOCK; at++) {
+      for (int bit : new int[] {0x01, 0x80}) {
+        var header = Tar.header(new Tar.Entry("a", 1));
+        header[at] ^= (byte) bit;
+
+        assertThatThrownBy(() -> Tar.entry(header)).isInstanceOf(BadSnapshotException.class);
+      }
+    }
   }
 
   @Test
