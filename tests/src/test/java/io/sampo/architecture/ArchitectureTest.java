@@ -14,10 +14,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.FileReader;
@@ -34,7 +31,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Enforces the allowed dependencies between modules and packages. */
@@ -42,23 +38,6 @@ class ArchitectureTest {
   private static final String[] PURE = {
     "io.sampo..model..", "io.sampo..core..", "io.sampo..port..", "io.sampo..placement.."
   };
-
-  private static JavaClasses all;
-
-  @BeforeAll
-  static void readClasses() {
-    all =
-        new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .importPackages(
-                "io.sampo.storage",
-                "io.sampo.shard",
-                "io.sampo.transfer",
-                "io.sampo.cluster",
-                "io.sampo.http",
-                "io.sampo.grpc",
-                "io.sampo.node");
-  }
 
   @Test
   void modulesKnowOnlyTheOnesBelow() {
@@ -91,12 +70,12 @@ class ArchitectureTest {
         .mayOnlyBeAccessedByLayers("cluster", "http", "grpc", "node")
         .whereLayer("shard")
         .mayOnlyBeAccessedByLayers("transfer", "cluster", "http", "grpc", "node")
-        .check(all);
+        .check(ProductClasses.ALL);
   }
 
   @Test
   void packagesHaveNoCycles() {
-    slices().matching("io.sampo.(**)").should().beFreeOfCycles().check(all);
+    slices().matching("io.sampo.(**)").should().beFreeOfCycles().check(ProductClasses.ALL);
   }
 
   @Test
@@ -109,7 +88,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("org.apache.pekko..", "scala..")
-        .check(all);
+        .check(ProductClasses.ALL);
   }
 
   @Test
@@ -134,7 +113,7 @@ class ArchitectureTest {
                     // none.
                     "io.sampo.storage.shard")
                 .or(primitivesAndArrays()))
-        .check(all);
+        .check(ProductClasses.ALL);
   }
 
   @Test
@@ -154,7 +133,7 @@ class ArchitectureTest {
         .beEnums()
         .orShould()
         .beInterfaces()
-        .check(all);
+        .check(ProductClasses.ALL);
   }
 
   @Test
@@ -178,7 +157,7 @@ class ArchitectureTest {
                 FileOutputStream.class,
                 FileReader.class,
                 FileWriter.class))
-        .check(all);
+        .check(ProductClasses.ALL);
   }
 
   @Test
@@ -191,7 +170,7 @@ class ArchitectureTest {
                 describe(
                     "reads the time of day or draws a random number",
                     ArchitectureTest::isTimeOrChance)))
-        .check(all);
+        .check(ProductClasses.ALL);
   }
 
   @Test
@@ -200,7 +179,7 @@ class ArchitectureTest {
         .that(resideInAnyPackage(PURE))
         .should()
         .callMethod(System.class, "nanoTime")
-        .check(all);
+        .check(ProductClasses.ALL);
   }
 
   /**
@@ -216,7 +195,7 @@ class ArchitectureTest {
                     call ->
                         call.getTargetOwner().isEquivalentTo(MemorySegment.class)
                             && call.getName().matches("ofArray|ofBuffer"))))
-        .check(all);
+        .check(ProductClasses.ALL);
   }
 
   @Test
@@ -226,7 +205,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("com.google.protobuf..", "io.qdrant..", "io.grpc..")
-        .check(all);
+        .check(ProductClasses.ALL);
   }
 
   @Test
@@ -242,7 +221,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("com.typesafe.config..")
-        .check(all);
+        .check(ProductClasses.ALL);
   }
 
   /** Code that records a metric does so through an object or interface of its own module. */
@@ -253,7 +232,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("kamon..")
-        .check(all);
+        .check(ProductClasses.ALL);
   }
 
   private static boolean isTimeOrChance(JavaMethodCall call) {

@@ -29,7 +29,7 @@ public final class LocalCluster implements AutoCloseable {
   private static final int LAST_LINES = 60;
   private static final Pattern HOSTED =
       Pattern.compile(
-          "^(\\S+Z) +INFO io\\.sampo\\.cluster\\.coordinator\\S*: .*"
+          "^(\\S+Z) +INFO io\\.sampo\\.cluster\\.(?:control\\.)?coordinator\\S*: .*"
               + "(?:coordinates from here|Coordinator started).*$",
           Pattern.MULTILINE);
 

@@ -13,8 +13,6 @@ import java.util.UUID;
  * Raft keys start with {@link #KEY_PREFIX}; the state machine uses other prefixes.
  */
 public final class RaftBoot {
-  /** The first byte of every Raft key. */
-  public static final byte KEY_PREFIX = RaftKeys.PREFIX;
 
   private RaftBoot() {}
 

@@ -108,10 +108,6 @@ public final class Liveness {
     this.silenceLimit = silenceLimit;
   }
 
-  public Duration silenceLimit() {
-    return silenceLimit;
-  }
-
   /** Returns the peers' wall clocks, as estimated from heartbeats. */
   public PeerClocks clocks() {
     return clocks;

@@ -386,10 +386,6 @@ final class ClusterPlane implements MetadataPlane {
     return peers;
   }
 
-  Liveness liveness() {
-    return liveness;
-  }
-
   /** Completes immediately: stored metadata is served at once, and Raft supplies the rest. */
   @Override
   public CompletionStage<Void> recovered() {

@@ -40,11 +40,6 @@ public final class HashRing {
     owners = Arrays.stream(nodes).map(Node::owner).toArray(ShardId[]::new);
   }
 
-  /** Returns true if the ring has no shards. */
-  public boolean isEmpty() {
-    return owners.length == 0;
-  }
-
   /** Returns the shard that owns a point. The ring must not be empty. */
   public ShardId owner(PointId id) {
     int found = Arrays.binarySearch(positions, RingHash.of(id));

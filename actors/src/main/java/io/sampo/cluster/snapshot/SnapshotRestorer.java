@@ -54,7 +54,6 @@ record SnapshotRestorer(
     LostShards lost,
     LocalFiles files,
     EngineFactory shards) {
-  private static final Disk DISK = LocalDisk.INSTANCE;
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotRestorer.class);
 
   /**

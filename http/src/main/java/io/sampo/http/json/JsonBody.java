@@ -20,9 +20,4 @@ public interface JsonBody {
     }
     return bytes.toByteArray();
   }
-
-  /** {@code true} or {@code false}. */
-  static JsonBody of(boolean value) {
-    return out -> out.writeBoolean(value);
-  }
 }

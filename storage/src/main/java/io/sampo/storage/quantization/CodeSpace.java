@@ -52,11 +52,6 @@ public final class CodeSpace {
     return new CodeSpace(distance, middle, isFar, maxLength);
   }
 
-  /** Returns the dimension of the original vectors. */
-  public int dimension() {
-    return rotation.dimension();
-  }
-
   /** Returns the padded dimension of vectors in this space. */
   public int size() {
     return rotation.size();

@@ -62,10 +62,6 @@ final class SparseSlot extends VectorSlot {
     memory = reservation;
   }
 
-  SparseRows rows() {
-    return rows;
-  }
-
   /** Returns the counts of postings that belong to deleted rows. */
   EndedWeights ended() {
     return ended;

@@ -38,10 +38,6 @@ final class RowLists {
     this.memory = memory;
   }
 
-  int terms() {
-    return terms;
-  }
-
   /** Adds a row to a term, creating the term if its id is the next unused. Rows must ascend. */
   void add(int term, int row) {
     if (term == terms) {
