@@ -4,8 +4,8 @@
   </appender>
   <!-- Failures that a test makes on purpose. -->
   <logger name="io.microraft" level="OFF"/>
-  <logger name="io.sampo.cluster.consensus" level="OFF"/>
-  <logger name="io.sampo.shard.replication.Deactivation" level="OFF"/>
+  <logger name="io.sampo.cluster.control.consensus" level="OFF"/>
+  <logger name="io.sampo.shard.replication.ReplicaDeactivator" level="OFF"/>
   <logger name="io.sampo.transfer.actor" level="OFF"/>
   <root level="WARN"><appender-ref ref="console"/></root>
 </configuration>

@@ -1,15 +1,15 @@
 package io.sampo.grpc;
 
 import io.grpc.ServiceDescriptor;
-import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.cluster.collection.api.PointsApi;
-import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.cluster.snapshot.SnapshotsApi;
-import io.sampo.cluster.telemetry.ResponseRecorder;
-import io.sampo.grpc.call.Method;
-import io.sampo.grpc.call.Router;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.grpc.call.EndpointContext;
+import io.sampo.grpc.call.GrpcMethod;
+import io.sampo.grpc.call.GrpcRouter;
 import io.sampo.grpc.call.UsageReports;
-import io.sampo.grpc.call.Wire;
 import io.sampo.grpc.reflection.ReflectionService;
 import io.sampo.grpc.services.CollectionsService;
 import io.sampo.grpc.services.HealthService;
@@ -17,7 +17,7 @@ import io.sampo.grpc.services.PointsService;
 import io.sampo.grpc.services.QdrantService;
 import io.sampo.grpc.services.QueryService;
 import io.sampo.grpc.services.SnapshotsService;
-import io.sampo.grpc.services.Unserved;
+import io.sampo.grpc.services.UnimplementedMethods;
 import io.sampo.proto.CollectionsGrpc;
 import io.sampo.proto.HealthGrpc;
 import io.sampo.proto.PointsGrpc;
@@ -82,10 +82,10 @@ public final class GrpcServer {
       ResponseRecorder responses,
       Supplier<CompletionStage<Boolean>> ready) {
     var router =
-        new Router(
+        new GrpcRouter(
             methods(settings, collections, points, cluster, snapshots, ready),
             settings.entrance(),
-            new Wire(
+            new EndpointContext(
                 system,
                 settings.maxMessageBytes(),
                 nanoClock,
@@ -109,7 +109,7 @@ public final class GrpcServer {
   }
 
   /** Returns a handler for every method of every service. */
-  static List<Method> methods(
+  static List<GrpcMethod> methods(
       GrpcSettings settings,
       CollectionsApi collections,
       PointsApi points,
@@ -117,7 +117,7 @@ public final class GrpcServer {
       SnapshotsApi snapshots,
       Supplier<CompletionStage<Boolean>> ready) {
     var names = SERVICES.stream().map(ServiceDescriptor::getName).collect(Collectors.toSet());
-    var methods = new ArrayList<Method>();
+    var methods = new ArrayList<GrpcMethod>();
     methods.addAll(CollectionsService.methods(collections, cluster));
     methods.addAll(PointsService.methods(collections, points));
     methods.addAll(QueryService.methods(points));
@@ -128,7 +128,7 @@ public final class GrpcServer {
     methods.addAll(QdrantService.methods(settings.title(), settings.version(), settings.commit()));
     methods.addAll(HealthService.methods(names, ready));
     methods.addAll(ReflectionService.methods(SERVICES));
-    methods.addAll(Unserved.methods(SERVICES, methods));
+    methods.addAll(UnimplementedMethods.methods(SERVICES, methods));
     return methods;
   }
 
@@ -143,7 +143,7 @@ public final class GrpcServer {
         .withMaxConnections(MAX_CONNECTIONS)
         .withParserSettings(
             settings.getParserSettings().withMaxHeaderValueLength(MAX_HEADER_VALUE_BYTES))
-        .withSocketOptions(List.of(new Alive()))
+        .withSocketOptions(List.of(new TcpKeepAlive()))
         .withHttp2Settings(settings.getHttp2Settings().withMinCollectStrictEntitySize(1))
         .withTimeouts(
             settings

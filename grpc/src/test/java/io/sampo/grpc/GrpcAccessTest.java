@@ -12,10 +12,10 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.sampo.cluster.access.ApiKeys;
-import io.sampo.cluster.access.Entrance;
-import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.cluster.telemetry.ResponseRecorder;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.access.ApiKeys;
+import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.storage.memory.MemoryBudget;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -79,7 +79,7 @@ class GrpcAccessTest {
                     "a",
                     1 << 20,
                     MemoryBudget.unlimited(),
-                    Entrance.of(keys)),
+                    ClientSecurity.of(keys)),
                 System::nanoTime,
                 new NoCollections(),
                 new RecordedPoints(),
@@ -112,7 +112,7 @@ class GrpcAccessTest {
   }
 
   @Test
-  void everyMethodAsksForTheKeyItNeeds() {
+  void everyMethodRequiresTheRightKey() {
     var names = new ArrayList<String>();
     for (var service : GrpcServer.SERVICES) {
       for (var method : service.getMethods()) {
@@ -139,7 +139,7 @@ class GrpcAccessTest {
   }
 
   @Test
-  void refusalsAreInTheWordsOfTheReference() {
+  void authErrorsMatchQdrant() {
     assertThat(call("qdrant.Points/Count", null).getDescription())
         .isEqualTo("Must provide an API key or an Authorization bearer token");
     assertThat(call("qdrant.Points/Count", "guess").getDescription())

@@ -18,10 +18,10 @@ import io.qdrant.client.grpc.Points;
 import io.qdrant.client.grpc.PointsGrpc;
 import io.qdrant.client.grpc.QdrantGrpc;
 import io.qdrant.client.grpc.QdrantOuterClass;
-import io.sampo.cluster.access.Entrance;
-import io.sampo.cluster.collection.api.PointsApi;
-import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.cluster.telemetry.ResponseRecorder;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.UpdateResult;
 import java.lang.reflect.Proxy;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 class GrpcLoadTest {
   private static final int MAX_CALLS = 3;
   private static final int MAX_MESSAGE_BYTES = 1 << 20;
-  private static final int PATIENCE_SECONDS = 20;
+  private static final int TIMEOUT_SECONDS = 20;
 
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "grpc-load-test");
 
@@ -68,7 +68,7 @@ class GrpcLoadTest {
                     MAX_MESSAGE_BYTES,
                     MAX_CALLS,
                     memory,
-                    Entrance.OPEN),
+                    ClientSecurity.OPEN),
                 System::nanoTime,
                 new NoCollections(),
                 fake(PointsApi.class),
@@ -77,7 +77,7 @@ class GrpcLoadTest {
                 new ResponseRecorder(InstantSource.system()),
                 () -> CompletableFuture.completedFuture(true))
             .toCompletableFuture()
-            .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     channel.shutdownNow();
     channel =
         NettyChannelBuilder.forAddress("127.0.0.1", binding.localAddress().getPort())
@@ -97,39 +97,39 @@ class GrpcLoadTest {
             type.getClassLoader(),
             new Class<?>[] {type},
             (_, _, _) -> {
-              var answer = new CompletableFuture<UpdateResult>();
-              waiting.add(answer);
-              return answer;
+              var response = new CompletableFuture<UpdateResult>();
+              waiting.add(response);
+              return response;
             }));
   }
 
   /** A client cannot exceed the call limit by cancelling its calls. */
   @Test
-  void callsThatWereTakenBackCountUntilTheirWorkIsDone() throws Exception {
-    var answers = new ArrayList<CompletableFuture<UpdateResult>>();
+  void cancelledCallsCountUntilTheirWorkIsDone() throws Exception {
+    var responses = new ArrayList<CompletableFuture<UpdateResult>>();
     for (int i = 0; i < MAX_CALLS; i++) {
       var call = Context.current().withCancellation();
       call.run(() -> PointsGrpc.newFutureStub(channel).upsert(upsert(10)));
-      answers.add(waiting.poll(PATIENCE_SECONDS, TimeUnit.SECONDS));
+      responses.add(waiting.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS));
       call.cancel(null);
     }
-    assertThat(answers).doesNotContainNull();
+    assertThat(responses).doesNotContainNull();
     assertFails(upsert(10), Status.Code.UNAVAILABLE, "Too many requests");
-    answers.forEach(answer -> answer.complete(done()));
-    assertAnswered(upsert(10));
+    responses.forEach(response -> response.complete(done()));
+    assertResponded(upsert(10));
   }
 
   @Test
-  void messagesTogetherTakeNoMoreThanIsSetAside() throws Exception {
+  void concurrentRequestsStayWithinTheMemoryBudget() throws Exception {
     var first = PointsGrpc.newFutureStub(channel).upsert(upsert(MAX_MESSAGE_BYTES / 2));
-    var answer = waiting.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    var response = waiting.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     var failure =
         assertFails(upsert(MAX_MESSAGE_BYTES - 1000), Status.Code.RESOURCE_EXHAUSTED, "Overloaded");
     assertThat(String.valueOf(failure.getTrailers())).contains("retry-after=1");
-    assertThat(answer).isNotNull();
-    answer.complete(done());
-    first.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    assertAnswered(upsert(MAX_MESSAGE_BYTES - 1000));
+    assertThat(response).isNotNull();
+    response.complete(done());
+    first.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    assertResponded(upsert(MAX_MESSAGE_BYTES - 1000));
   }
 
   @Test
@@ -168,19 +168,19 @@ class GrpcLoadTest {
   private StatusRuntimeException assertFails(
       Points.UpsertPoints upsert, Status.Code code, String text) {
     var points =
-        PointsGrpc.newBlockingStub(channel).withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        PointsGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     var failure = catchThrowableOfType(StatusRuntimeException.class, () -> points.upsert(upsert));
     assertThat(failure.getStatus().getCode()).isEqualTo(code);
     assertThat(failure.getStatus().getDescription()).startsWith(text);
     return failure;
   }
 
-  private void assertAnswered(Points.UpsertPoints upsert) throws Exception {
+  private void assertResponded(Points.UpsertPoints upsert) throws Exception {
     var call = PointsGrpc.newFutureStub(channel).upsert(upsert);
-    var answer = waiting.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    assertThat(answer).isNotNull();
-    answer.complete(done());
-    assertThat(call.get(PATIENCE_SECONDS, TimeUnit.SECONDS).getResult().getOperationId())
+    var response = waiting.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    assertThat(response).isNotNull();
+    response.complete(done());
+    assertThat(call.get(TIMEOUT_SECONDS, TimeUnit.SECONDS).getResult().getOperationId())
         .isEqualTo(7);
   }
 

@@ -41,18 +41,18 @@ import io.qdrant.client.grpc.SnapshotsGrpc;
 import io.qdrant.client.grpc.SnapshotsService;
 import io.qdrant.client.grpc.StorageReadGrpc;
 import io.qdrant.client.grpc.StorageReadService.ListFilesRequest;
-import io.sampo.cluster.access.Entrance;
-import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.cluster.membership.CollectionCluster;
-import io.sampo.cluster.membership.CollectionCluster.LocalShard;
-import io.sampo.cluster.membership.CollectionCluster.RemoteShard;
-import io.sampo.cluster.telemetry.ResponseRecorder;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.control.membership.CollectionClusterInfo;
+import io.sampo.cluster.control.membership.CollectionClusterInfo.LocalShard;
+import io.sampo.cluster.control.membership.CollectionClusterInfo.RemoteShard;
+import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ReadOptions;
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
@@ -107,7 +107,7 @@ class GrpcServerTest {
                     "0".repeat(40),
                     MAX_MESSAGE_BYTES,
                     MemoryBudget.unlimited(),
-                    Entrance.OPEN),
+                    ClientSecurity.OPEN),
                 System::nanoTime,
                 COLLECTIONS,
                 POINTS,
@@ -133,16 +133,16 @@ class GrpcServerTest {
 
   @BeforeEach
   void forget() {
-    POINTS.refusal = null;
+    POINTS.rejection = null;
     POINTS.records = List.of();
   }
 
   @Test
-  void saysWhoItIs() {
-    saysItsTitle();
+  void reportsTitleAndVersion() {
+    assertHealthCheckSucceeds();
   }
 
-  private static void saysItsTitle() {
+  private static void assertHealthCheckSucceeds() {
     var reply =
         QdrantGrpc.newBlockingStub(channel)
             .healthCheck(
@@ -157,7 +157,7 @@ class GrpcServerTest {
   }
 
   @Test
-  void isInGoodHealthAsAWholeAndForEachService() {
+  void reportsServingForTheServerAndEachService() {
     var health = HealthGrpc.newBlockingStub(channel);
     assertThat(health.check(HealthCheckRequest.getDefaultInstance()).getStatus())
         .isEqualTo(ServingStatus.SERVING);
@@ -201,7 +201,8 @@ class GrpcServerTest {
     var call = channel.newCall(method, CallOptions.DEFAULT);
     var requests = ClientCalls.asyncBidiStreamingCall(call, into(statuses));
     requests.onNext(io.grpc.health.v1.HealthCheckRequest.getDefaultInstance());
-    saysItsTitle(); // a round trip, so that the message arrives before the end of the request
+    assertHealthCheckSucceeds(); // a round trip, so that the message arrives before the end of the
+                                 // request
     requests.onCompleted();
 
     assertThat(statuses.poll(20, TimeUnit.SECONDS)).isNotNull();
@@ -209,7 +210,7 @@ class GrpcServerTest {
   }
 
   @Test
-  void letsItsHealthBeWatched() {
+  void watchSendsTheCurrentStatus() {
     // The Qdrant client's health stub has no Watch, so this uses the one of grpc-services.
     Iterator<io.grpc.health.v1.HealthCheckResponse> statuses =
         io.grpc.health.v1.HealthGrpc.newBlockingStub(channel)
@@ -250,22 +251,22 @@ class GrpcServerTest {
         .extracting(service -> service.getName())
         .containsExactlyElementsOf(names);
 
-    var answers = new LinkedBlockingQueue<io.grpc.reflection.v1alpha.ServerReflectionResponse>();
+    var responses = new LinkedBlockingQueue<io.grpc.reflection.v1alpha.ServerReflectionResponse>();
     var alpha =
         io.grpc.reflection.v1alpha.ServerReflectionGrpc.newStub(channel)
-            .serverReflectionInfo(into(answers));
+            .serverReflectionInfo(into(responses));
     alpha.onNext(
         io.grpc.reflection.v1alpha.ServerReflectionRequest.newBuilder()
             .setHost("somewhere")
             .setListServices("*")
             .build());
-    var answer = requireNonNull(answers.poll(20, TimeUnit.SECONDS));
+    var response = requireNonNull(responses.poll(20, TimeUnit.SECONDS));
     alpha.onCompleted();
-    assertThat(answer.getListServicesResponse().getServiceList())
+    assertThat(response.getListServicesResponse().getServiceList())
         .extracting(service -> service.getName())
         .containsExactlyElementsOf(names);
-    assertThat(answer.getValidHost()).isEqualTo("somewhere");
-    assertThat(answer.getOriginalRequest().getListServices()).isEqualTo("*");
+    assertThat(response.getValidHost()).isEqualTo("somewhere");
+    assertThat(response.getOriginalRequest().getListServices()).isEqualTo("*");
   }
 
   @Test
@@ -292,10 +293,10 @@ class GrpcServerTest {
   }
 
   @Test
-  void reflectsNotFoundForWhatItDoesNotHave() throws Exception {
-    var answer =
+  void reflectionReportsUnknownSymbolsAsNotFound() throws Exception {
+    var response =
         reflect(ServerReflectionRequest.newBuilder().setFileContainingSymbol("no.Such").build());
-    assertThat(answer.getErrorResponse().getErrorCode()).isEqualTo(Status.Code.NOT_FOUND.value());
+    assertThat(response.getErrorResponse().getErrorCode()).isEqualTo(Status.Code.NOT_FOUND.value());
   }
 
   @Test
@@ -309,11 +310,11 @@ class GrpcServerTest {
                     .putPayload("n", JsonWithInt.Value.newBuilder().setIntegerValue(3).build())
                     .putPayload("f", JsonWithInt.Value.newBuilder().setDoubleValue(3).build()))
             .build();
-    var answer = PointsGrpc.newBlockingStub(channel).upsert(upsert);
-    assertThat(answer.getResult().getOperationId()).isEqualTo(7);
-    assertThat(answer.getResult().getStatus()).isEqualTo(Points.UpdateStatus.Completed);
-    assertThat(answer.hasUsage()).isTrue();
-    assertThat(answer.getTime()).isBetween(0.0, 60.0);
+    var response = PointsGrpc.newBlockingStub(channel).upsert(upsert);
+    assertThat(response.getResult().getOperationId()).isEqualTo(7);
+    assertThat(response.getResult().getStatus()).isEqualTo(Points.UpdateStatus.Completed);
+    assertThat(response.hasUsage()).isTrue();
+    assertThat(response.getTime()).isBetween(0.0, 60.0);
     var point = requireNonNull((UpdateRequest.Upsert) POINTS.request).points().getFirst();
     assertThat(point.id()).isEqualTo(PointId.num(-1));
     assertThat(requireNonNull((VectorValue.Dense) point.vectors().get("")).values())
@@ -322,7 +323,7 @@ class GrpcServerTest {
   }
 
   @Test
-  void countsAnswersByMethodStatusAndCollection() {
+  void countsResponsesByMethodStatusAndCollection() {
     var method = "/qdrant.Points/Upsert";
     var points = PointsGrpc.newBlockingStub(channel);
     long good = count(method, Status.Code.OK);
@@ -353,7 +354,7 @@ class GrpcServerTest {
   }
 
   @Test
-  void refusesMessagesBeyondTheLimitAndLivesOn() {
+  void rejectsOversizedMessagesAndKeepsServing() {
     var tooLarge =
         Points.UpsertPoints.newBuilder()
             .setCollectionName("c")
@@ -370,7 +371,7 @@ class GrpcServerTest {
         .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
     assertThat(failure(() -> points.withCompression("gzip").upsert(tooLarge)).getStatus().getCode())
         .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-    saysItsTitle();
+    assertHealthCheckSucceeds();
   }
 
   @Test
@@ -378,7 +379,7 @@ class GrpcServerTest {
     var payload = Payloads.encode(Map.of("k", "x".repeat(100_000)));
     POINTS.records = List.of(new PointRecord(PointId.num(1), payload, null, null, null));
     var encodings = new ArrayList<String>();
-    var answer =
+    var response =
         PointsGrpc.newBlockingStub(channel)
             .withCompression("gzip")
             .withInterceptors(new HeaderRecorder(encodings))
@@ -387,12 +388,12 @@ class GrpcServerTest {
                     .setCollectionName("c")
                     .addIds(Common.PointId.newBuilder().setNum(1))
                     .build());
-    assertThat(answer.getResult(0).getPayloadOrThrow("k").getStringValue()).hasSize(100_000);
+    assertThat(response.getResult(0).getPayloadOrThrow("k").getStringValue()).hasSize(100_000);
     assertThat(encodings).containsExactly("gzip");
   }
 
   @Test
-  void answersDenseVectorsInTheNewAndInTheOldField() {
+  void returnsDenseVectorsInBothFields() {
     POINTS.records =
         List.of(
             new PointRecord(
@@ -402,15 +403,15 @@ class GrpcServerTest {
                 null,
                 null),
             new PointRecord(PointId.num(2), null, Map.of(), null, null));
-    var answer =
+    var response =
         PointsGrpc.newBlockingStub(channel)
             .get(Points.GetPoints.newBuilder().setCollectionName("c").build());
-    var vector = answer.getResult(0).getVectors().getVector();
+    var vector = response.getResult(0).getVectors().getVector();
     assertThat(vector.getDense().getDataList()).containsExactly(1f, 2f);
     @SuppressWarnings("deprecation") // the field of older clients
     var old = vector.getDataList();
     assertThat(old).containsExactly(1f, 2f);
-    assertThat(answer.getResult(1).getVectors().hasVectors()).isTrue();
+    assertThat(response.getResult(1).getVectors().hasVectors()).isTrue();
   }
 
   @ParameterizedTest
@@ -420,7 +421,7 @@ class GrpcServerTest {
     "go-client/1.9.0, true",
     "something/1.2.3, false"
   })
-  void answersLargeVectorsOnceInTheFieldThatTheClientReads(String agent, boolean flat) {
+  void returnsLargeVectorsOnlyInTheFieldThatTheClientReads(String agent, boolean flat) {
     int dimension = 65_536;
     var vectors = Map.<String, VectorValue>of("", new VectorValue.Dense(new float[dimension]));
     var points = new ArrayList<PointRecord>();
@@ -456,7 +457,7 @@ class GrpcServerTest {
 
   /** Each official client holds three connections open, even when idle. */
   @Test
-  void idleConnectionsDoNotFillThePort() throws Exception {
+  void acceptsClientsBesideManyIdleConnections() throws Exception {
     var idle = new ArrayList<Socket>();
     var late = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
     try {
@@ -505,8 +506,8 @@ class GrpcServerTest {
   }
 
   @Test
-  void refusesWithCodeTextAndMetadata() {
-    POINTS.refusal = new Refusal.RateLimited("Wörte √ 100 %", Duration.ofMillis(1_200));
+  void rejectsWithCodeTextAndMetadata() {
+    POINTS.rejection = new Rejection.RateLimited("Wörte √ 100 %", Duration.ofMillis(1_200));
     var failure =
         failure(
             () ->
@@ -522,7 +523,7 @@ class GrpcServerTest {
   }
 
   @Test
-  void tellsWhereTheReplicasOfACollectionAre() throws Exception {
+  void returnsCollectionClusterInfo() throws Exception {
     var request = CollectionClusterInfoRequest.newBuilder().setCollectionName("c").build();
     var info = CollectionsGrpc.newBlockingStub(channel).collectionClusterInfo(request);
     var expected = CollectionClusterInfoResponse.newBuilder().setPeerId(1L << 52).setShardCount(1);
@@ -537,7 +538,7 @@ class GrpcServerTest {
 
   private static ClusterApi twoReplicas() {
     var cluster =
-        new CollectionCluster(
+        new CollectionClusterInfo(
             new PeerId(1L << 52),
             1,
             List.of(new LocalShard(0, null, 38, io.sampo.shard.model.ReplicaState.ACTIVE)),
@@ -559,7 +560,7 @@ class GrpcServerTest {
   }
 
   @Test
-  void refusesByNameWhatItDoesNotServe() {
+  void unimplementedMethodsAreNamedInTheError() {
     var collections = CollectionsGrpc.newBlockingStub(channel);
     var files = StorageReadGrpc.newBlockingStub(channel);
     var list = ListFilesRequest.getDefaultInstance();
@@ -578,7 +579,7 @@ class GrpcServerTest {
   }
 
   @Test
-  void makesListsAndRemovesSnapshots() {
+  void createsListsAndDeletesSnapshots() {
     var snapshots = SnapshotsGrpc.newBlockingStub(channel);
 
     var made =
@@ -612,7 +613,7 @@ class GrpcServerTest {
   }
 
   @Test
-  void knowsNoMethodThatIsNotInTheInterface() {
+  void unknownMethodIsUnimplemented() {
     var unknown =
         MethodDescriptor.newBuilder(
                 PointsGrpc.getCountMethod().getRequestMarshaller(),
@@ -633,7 +634,7 @@ class GrpcServerTest {
   }
 
   @Test
-  void answersMissingCollectionsAndBrokenRulesInTheWordsOfTheReference() {
+  void notFoundAndValidationErrorsMatchQdrant() {
     var collections = CollectionsGrpc.newBlockingStub(channel);
     var get = GetCollectionInfoRequest.newBuilder().setCollectionName("nope").build();
     assertThat(failure(() -> collections.get(get)).getStatus())
@@ -665,26 +666,26 @@ class GrpcServerTest {
     return failure;
   }
 
-  private static FileDescriptorProto file(ServerReflectionResponse answer) throws Exception {
+  private static FileDescriptorProto file(ServerReflectionResponse response) throws Exception {
     return FileDescriptorProto.parseFrom(
-        answer.getFileDescriptorResponse().getFileDescriptorProto(0));
+        response.getFileDescriptorResponse().getFileDescriptorProto(0));
   }
 
   private static ServerReflectionResponse reflect(ServerReflectionRequest request)
       throws InterruptedException {
-    var answers = new LinkedBlockingQueue<ServerReflectionResponse>();
-    var requests = ServerReflectionGrpc.newStub(channel).serverReflectionInfo(into(answers));
+    var responses = new LinkedBlockingQueue<ServerReflectionResponse>();
+    var requests = ServerReflectionGrpc.newStub(channel).serverReflectionInfo(into(responses));
     requests.onNext(request);
-    var answer = requireNonNull(answers.poll(20, TimeUnit.SECONDS));
+    var response = requireNonNull(responses.poll(20, TimeUnit.SECONDS));
     requests.onCompleted();
-    return answer;
+    return response;
   }
 
-  private static <A> StreamObserver<A> into(BlockingQueue<A> answers) {
+  private static <A> StreamObserver<A> into(BlockingQueue<A> responses) {
     return new StreamObserver<>() {
       @Override
-      public void onNext(A answer) {
-        answers.add(answer);
+      public void onNext(A response) {
+        responses.add(response);
       }
 
       @Override

@@ -1,16 +1,16 @@
 package io.sampo.grpc;
 
-import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.cluster.collection.api.NewShardKey;
-import io.sampo.cluster.collection.api.Optimizations;
-import io.sampo.cluster.collection.api.ReshardingChange;
-import io.sampo.cluster.collection.api.ShardChange;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.collection.api.Optimizations;
+import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ShardChange;
 import io.sampo.storage.model.Alias;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateResult;
@@ -145,6 +145,6 @@ final class NoCollections implements CollectionsApi {
 
   private static <A> CompletionStage<A> missing(String collection) {
     return CompletableFuture.failedFuture(
-        new RefusedException(Refusal.NotFound.collection(collection)));
+        new RejectedException(Rejection.NotFound.collection(collection)));
   }
 }

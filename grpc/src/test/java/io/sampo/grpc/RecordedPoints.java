@@ -1,6 +1,6 @@
 package io.sampo.grpc;
 
-import io.sampo.cluster.collection.api.PointsApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.storage.model.DistanceMatrix;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetRequest;
@@ -11,8 +11,8 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.model.UpdateRequest;
@@ -28,74 +28,74 @@ final class RecordedPoints implements PointsApi {
   volatile @Nullable Object request;
   volatile @Nullable Object options;
   volatile List<PointRecord> records = List.of();
-  volatile @Nullable Refusal refusal;
+  volatile @Nullable Rejection rejection;
 
-  private <A> CompletionStage<A> answer(Object request, Object options, A answer) {
+  private <A> CompletionStage<A> respond(Object request, Object options, A response) {
     this.request = request;
     this.options = options;
-    var why = refusal;
+    var why = rejection;
     return why == null
-        ? CompletableFuture.completedFuture(answer)
-        : CompletableFuture.failedFuture(new RefusedException(why));
+        ? CompletableFuture.completedFuture(response)
+        : CompletableFuture.failedFuture(new RejectedException(why));
   }
 
   @Override
   public CompletionStage<UpdateResult> update(
       String collection, UpdateRequest request, WriteOptions options) {
-    return answer(request, options, new UpdateResult(7L, UpdateResult.Status.COMPLETED));
+    return respond(request, options, new UpdateResult(7L, UpdateResult.Status.COMPLETED));
   }
 
   @Override
   public CompletionStage<List<UpdateResult>> updateBatch(
       String collection, List<UpdateRequest> requests, WriteOptions options) {
-    return answer(requests, options, List.of());
+    return respond(requests, options, List.of());
   }
 
   @Override
   public CompletionStage<List<PointRecord>> retrieve(
       String collection, ReadRequest.Retrieve request, ReadOptions options) {
-    return answer(request, options, records);
+    return respond(request, options, records);
   }
 
   @Override
   public CompletionStage<ScrollPage> scroll(
       String collection, ReadRequest.Scroll request, ReadOptions options) {
-    return answer(request, options, new ScrollPage(records, null));
+    return respond(request, options, new ScrollPage(records, null));
   }
 
   @Override
   public CompletionStage<Long> count(
       String collection, ReadRequest.Count request, ReadOptions options) {
-    return answer(request, options, (long) records.size());
+    return respond(request, options, (long) records.size());
   }
 
   @Override
   public CompletionStage<List<ScoredPoint>> query(
       String collection, QueryRequest request, ReadOptions options) {
-    return answer(request, options, List.of());
+    return respond(request, options, List.of());
   }
 
   @Override
   public CompletionStage<List<PointGroup>> queryGroups(
       String collection, GroupRequest request, ReadOptions options) {
-    return answer(request, options, List.of());
+    return respond(request, options, List.of());
   }
 
   @Override
   public CompletionStage<List<FacetHit>> facet(
       String collection, FacetRequest request, ReadOptions options) {
-    return answer(request, options, List.of());
+    return respond(request, options, List.of());
   }
 
   @Override
   public CompletionStage<DistanceMatrix> matrix(
       String collection, MatrixRequest request, ReadOptions options) {
-    return answer(request, options, new DistanceMatrix(List.of(), List.of()));
+    return respond(request, options, new DistanceMatrix(List.of(), List.of()));
   }
 
   @Override
   public CompletionStage<List<List<ScoredPoint>>> queryBatch(
       String collection, List<QueryRequest> requests, ReadOptions options) {
-    return answer(requests, options, List.of());
+    return respond(requests, options, List.of());
   }
 }

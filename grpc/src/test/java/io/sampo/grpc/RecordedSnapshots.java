@@ -1,12 +1,12 @@
 package io.sampo.grpc;
 
-import io.sampo.cluster.snapshot.BackupsApi;
-import io.sampo.cluster.snapshot.Recovery;
-import io.sampo.cluster.snapshot.ShardManifest;
-import io.sampo.cluster.snapshot.SnapshotEntry;
-import io.sampo.cluster.snapshot.SnapshotScope;
-import io.sampo.cluster.snapshot.SnapshotSource;
-import io.sampo.cluster.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.snapshot.BackupsApi;
+import io.sampo.cluster.operations.snapshot.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.ShardManifest;
+import io.sampo.cluster.operations.snapshot.SnapshotEntry;
+import io.sampo.cluster.operations.snapshot.SnapshotScope;
+import io.sampo.cluster.operations.snapshot.SnapshotSource;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import java.io.InputStream;
 import java.net.URI;
 import java.time.LocalDateTime;
@@ -29,46 +29,46 @@ final class RecordedSnapshots implements SnapshotsApi {
     return List.copyOf(asked);
   }
 
-  private <T> CompletionStage<T> answer(String question, T answer) {
-    asked.add(question);
-    return CompletableFuture.completedStage(answer);
+  private <T> CompletionStage<T> respond(String request, T response) {
+    asked.add(request);
+    return CompletableFuture.completedStage(response);
   }
 
   @Override
   public CompletionStage<List<SnapshotEntry>> list(SnapshotScope scope) {
-    return answer("list " + scope, List.of(ONE));
+    return respond("list " + scope, List.of(ONE));
   }
 
   @Override
   public CompletionStage<SnapshotEntry> create(SnapshotScope scope) {
-    return answer("create " + scope, ONE);
+    return respond("create " + scope, ONE);
   }
 
   @Override
   public CompletionStage<Download> file(SnapshotScope scope, String name) {
-    return answer("file " + scope + " " + name, download());
+    return respond("file " + scope + " " + name, download());
   }
 
   @Override
-  public CompletionStage<Download> pass(SnapshotScope scope) {
-    return answer("pass " + scope, download());
+  public CompletionStage<Download> createTemporary(SnapshotScope scope) {
+    return respond("pass " + scope, download());
   }
 
   @Override
   public CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard) {
-    return answer("manifest " + shard, new ShardManifest(Set.of(), null));
+    return respond("manifest " + shard, new ShardManifest(Set.of(), null));
   }
 
   @Override
-  public CompletionStage<Optional<Download>> pass(
+  public CompletionStage<Optional<Download>> createTemporary(
       SnapshotScope.OfShard shard, ShardManifest known) {
-    return answer("pass " + shard + " " + known, Optional.empty());
+    return respond("pass " + shard + " " + known, Optional.empty());
   }
 
   @Override
   public CompletionStage<Boolean> follow(
       SnapshotScope.OfShard shard, URI server, @Nullable String apiKey) {
-    return answer("follow " + shard + " " + server, false);
+    return respond("follow " + shard + " " + server, false);
   }
 
   @Override
@@ -82,12 +82,12 @@ final class RecordedSnapshots implements SnapshotsApi {
 
   @Override
   public CompletionStage<Boolean> recover(
-      SnapshotScope scope, SnapshotSource source, Recovery recovery) {
-    return answer("recover " + scope, true);
+      SnapshotScope scope, SnapshotSource source, RestoreOptions recovery) {
+    return respond("recover " + scope, true);
   }
 
   @Override
   public CompletionStage<Boolean> delete(SnapshotScope scope, String name) {
-    return answer("delete " + scope + " " + name, true);
+    return respond("delete " + scope + " " + name, true);
   }
 }

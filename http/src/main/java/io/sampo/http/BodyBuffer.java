@@ -1,8 +1,8 @@
 package io.sampo.http;
 
-import io.sampo.http.error.RequestFault;
-import io.sampo.http.error.RequestFaultException;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.http.error.RequestError;
+import io.sampo.http.error.RequestErrorException;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +23,7 @@ final class BodyBuffer {
   private int size;
 
   /** Set if the budget had no room. The rest is then dropped, so the client sees the error. */
-  private @Nullable RefusedException rejection;
+  private @Nullable RejectedException rejection;
 
   /** A buffer that starts with {@code reservedBytes}, which {@code memory} already holds. */
   BodyBuffer(int reservedBytes, int maxBytes, Reservation memory) {
@@ -40,7 +40,7 @@ final class BodyBuffer {
     int length = part.length();
     try {
       reserve(length);
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       rejection = e;
       bytes = new byte[0];
       memory.shrink(Long.MAX_VALUE);
@@ -81,8 +81,8 @@ final class BodyBuffer {
     }
   }
 
-  private RequestFaultException overflow() {
-    return new RequestFaultException(new RequestFault.BodyOverflow(maxBytes));
+  private RequestErrorException overflow() {
+    return new RequestErrorException(new RequestError.BodyOverflow(maxBytes));
   }
 
   private void resize(int capacity) {

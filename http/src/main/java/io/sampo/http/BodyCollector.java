@@ -1,7 +1,7 @@
 package io.sampo.http;
 
-import io.sampo.http.error.RequestFault;
-import io.sampo.http.error.RequestFaultException;
+import io.sampo.http.error.RequestError;
+import io.sampo.http.error.RequestErrorException;
 import io.sampo.storage.model.Reservation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +39,7 @@ final class BodyCollector {
     long length = request.entity().getContentLengthOption().orElse(0);
     if (length > maxBytes) {
       return CompletableFuture.failedFuture(
-          new RequestFaultException(new RequestFault.BodyTooLarge(length, maxBytes)));
+          new RequestErrorException(new RequestError.BodyTooLarge(length, maxBytes)));
     }
     return memory.growAsync(2 * length + chunkAllowance(request));
   }
@@ -58,7 +58,7 @@ final class BodyCollector {
     var encoding = request.getHeader("content-encoding").map(HttpHeader::value).orElse("");
     return raw.thenApply(
         bytes ->
-            Encodings.ofRequest(encoding)
+            ContentEncoding.ofRequest(encoding)
                 .map(codec -> codec.decode(bytes, new BodyBuffer(0, maxBytes, memory)))
                 .orElse(bytes));
   }

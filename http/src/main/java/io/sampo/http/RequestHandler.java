@@ -1,22 +1,22 @@
 package io.sampo.http;
 
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.access.Rights;
-import io.sampo.cluster.access.Verdict;
-import io.sampo.cluster.response.ResponseMemory;
-import io.sampo.cluster.telemetry.ResponseRecorder;
-import io.sampo.http.error.ErrorAnswer;
-import io.sampo.http.error.RequestFault;
-import io.sampo.http.error.RequestFaultException;
-import io.sampo.http.routes.Answer;
-import io.sampo.http.routes.Call;
+import io.sampo.cluster.data.access.AuthResult;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.data.response.ResponseMemory;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.http.error.ErrorResponse;
+import io.sampo.http.error.RequestError;
+import io.sampo.http.error.RequestErrorException;
+import io.sampo.http.routes.MultipartUpload;
+import io.sampo.http.routes.RequestTarget;
+import io.sampo.http.routes.RestCall;
+import io.sampo.http.routes.RestResponse;
 import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
-import io.sampo.http.routes.Target;
-import io.sampo.http.routes.Upload;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.ReadOptions;
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UsageAccount;
 import java.util.Optional;
@@ -49,7 +49,7 @@ final class RequestHandler {
 
   private final RestSettings settings;
   private final Cors cors;
-  private final Responses answers;
+  private final ResponseBuilder responses;
   private final Router router;
   private final ResponseRecorder recorder;
   private final BodyCollector bodies;
@@ -64,7 +64,7 @@ final class RequestHandler {
       ActorSystem<?> system) {
     this.settings = settings;
     this.cors = new Cors(settings.cors());
-    this.answers = new Responses(settings.nanoClock(), null);
+    this.responses = new ResponseBuilder(settings.nanoClock(), null);
     this.router = router;
     this.recorder = recorder;
     this.bodies = bodies;
@@ -73,36 +73,42 @@ final class RequestHandler {
 
   CompletionStage<HttpResponse> handle(HttpRequest request) {
     long start = settings.nanoClock().getAsLong();
-    var target = Target.parse(rawTarget(request));
+    var target = RequestTarget.parse(rawTarget(request));
     var match = router.find(request.method().name(), target.segments());
     var name = match.map(found -> found.route().name());
     if (match.isEmpty() && cors.isPreflight(request)) {
       return done(request, name, HttpResponse.create(), start);
     }
-    if (match.filter(found -> found.route().access() == Access.OPEN).isPresent()) {
-      return answer(
-          new Asked(request, target, match.get(), Rights.ALL, null, reservation()), start);
+    if (match.filter(found -> found.route().access() == RequiredAccess.OPEN).isPresent()) {
+      return respond(
+          new AuthenticatedRequest(request, target, match.get(), Rights.ALL, null, reservation()),
+          start);
     }
-    return judge(request)
+    return authenticate(request)
         .thenCompose(
             verdict ->
                 switch (verdict) {
-                  case Verdict.Unknown(var text) ->
-                      done(request, name, Responses.plain(StatusCodes.UNAUTHORIZED, text), start);
-                  case Verdict.Rejected(var text) ->
-                      done(request, name, Responses.plain(StatusCodes.FORBIDDEN, text), start);
-                  case Verdict.LookupFailed(var failure) ->
+                  case AuthResult.Unauthenticated(var text) ->
                       done(
                           request,
                           name,
-                          answers.error(request, ErrorAnswer.of(failure), start),
+                          ResponseBuilder.plain(StatusCodes.UNAUTHORIZED, text),
                           start);
-                  case Verdict.Admitted(var rights) ->
+                  case AuthResult.Rejected(var text) ->
+                      done(
+                          request, name, ResponseBuilder.plain(StatusCodes.FORBIDDEN, text), start);
+                  case AuthResult.LookupFailed(var failure) ->
+                      done(
+                          request,
+                          name,
+                          responses.error(request, ErrorResponse.of(failure), start),
+                          start);
+                  case AuthResult.Authenticated(var rights) ->
                       match
                           .map(
                               found ->
-                                  answer(
-                                      new Asked(
+                                  respond(
+                                      new AuthenticatedRequest(
                                           request,
                                           target,
                                           found,
@@ -121,9 +127,9 @@ final class RequestHandler {
   }
 
   /** An authenticated request with its route and memory reservation. */
-  private record Asked(
+  private record AuthenticatedRequest(
       HttpRequest request,
-      Target target,
+      RequestTarget target,
       Route.Match match,
       Rights rights,
       @Nullable UsageAccount usage,
@@ -132,7 +138,7 @@ final class RequestHandler {
       return match.variables().get("collection_name");
     }
 
-    CompletionStage<Answer> answer(byte[] body, Upload upload) {
+    CompletionStage<RestResponse> answer(byte[] body, MultipartUpload upload) {
       var given = request.entity().getContentType();
       var contentType =
           given.equals(ContentTypes.NO_CONTENT_TYPE) ? "" : given.mediaType().toString();
@@ -141,8 +147,8 @@ final class RequestHandler {
       return match
           .route()
           .endpoint()
-          .answer(
-              new Call(
+          .handle(
+              new RestCall(
                   match.variables(),
                   target.query(),
                   contentType,
@@ -155,30 +161,32 @@ final class RequestHandler {
     }
   }
 
-  private CompletionStage<HttpResponse> answer(Asked asked, long start) {
-    var request = asked.request();
-    var route = asked.match().route();
-    var refusal = asked.rights().refusal(route.access(), asked.collection());
-    if (refusal.isPresent()) {
-      var fault = ErrorAnswer.of(new Refusal.Forbidden(refusal.get()));
+  private CompletionStage<HttpResponse> respond(AuthenticatedRequest call, long start) {
+    var request = call.request();
+    var route = call.match().route();
+    var rejection = call.rights().rejection(route.access(), call.collection());
+    if (rejection.isPresent()) {
+      var fault = ErrorResponse.of(new Rejection.Forbidden(rejection.get()));
       return done(
           request,
           Optional.of(route.name()),
-          asked.collection(),
-          answers.error(request, fault, start),
+          call.collection(),
+          responses.error(request, fault, start),
           start);
     }
-    return serve(asked)
+    return serve(call)
         .thenApply(
-            answer ->
-                new Responses(settings.nanoClock(), asked.usage()).success(request, answer, start))
-        .exceptionally(failure -> answers.error(request, ErrorAnswer.of(failure), start))
-        .thenApply(response -> Responses.framedFor(request, releasing(response, asked.memory())))
+            reply ->
+                new ResponseBuilder(settings.nanoClock(), call.usage())
+                    .success(request, reply, start))
+        .exceptionally(failure -> responses.error(request, ErrorResponse.of(failure), start))
+        .thenApply(
+            response -> ResponseBuilder.framedFor(request, releasing(response, call.memory())))
         .thenApply(
             response -> {
-              record(route.name(), asked.collection(), response, start);
-              if (route.access() != Access.OPEN) {
-                audit(request, route.name(), asked.collection(), response);
+              record(route.name(), call.collection(), response, start);
+              if (route.access() != RequiredAccess.OPEN) {
+                audit(request, route.name(), call.collection(), response);
               }
               return cors.allow(request, response);
             });
@@ -186,27 +194,27 @@ final class RequestHandler {
 
   /** Completes a request with a response that does not depend on its body. */
   private CompletionStage<HttpResponse> done(
-      HttpRequest request, Optional<String> route, HttpResponse answer, long start) {
-    return done(request, route, null, answer, start);
+      HttpRequest request, Optional<String> route, HttpResponse response, long start) {
+    return done(request, route, null, response, start);
   }
 
   private CompletionStage<HttpResponse> done(
       HttpRequest request,
       Optional<String> route,
       @Nullable String collection,
-      HttpResponse answer,
+      HttpResponse reply,
       long start) {
-    var response = cors.allow(request, answer);
+    var response = cors.allow(request, reply);
     var endpoint = route.orElse(request.method().name() + " unknown");
     record(endpoint, collection, response, start);
     audit(request, endpoint, collection, response);
     return discardUnadmitted(request).thenApply(_ -> response);
   }
 
-  private CompletionStage<Verdict> judge(HttpRequest request) {
+  private CompletionStage<AuthResult> authenticate(HttpRequest request) {
     return settings
         .entrance()
-        .judge(
+        .authenticate(
             request.getHeader("api-key").map(HttpHeader::value),
             request.getHeader("authorization").map(HttpHeader::value));
   }
@@ -231,81 +239,84 @@ final class RequestHandler {
     recorder.record(endpoint, status, nanos, status < FIRST_FAILURE, collection);
   }
 
-  private CompletionStage<Answer> serve(Asked asked) {
+  private CompletionStage<RestResponse> serve(AuthenticatedRequest call) {
     if (inFlight.incrementAndGet() > settings.maxRequests()) {
       inFlight.decrementAndGet();
-      return refuse(asked, new RequestFaultException(new RequestFault.TooBusy("requests")));
+      return reject(call, new RequestErrorException(new RequestError.TooBusy("requests")));
     }
-    CompletionStage<Answer> answer;
+    CompletionStage<RestResponse> response;
     try {
-      answer =
-          switch (asked.match().route().body()) {
-            case IGNORED -> bare(asked);
-            case WHOLE -> withBody(asked);
-            case STREAMED -> withForm(asked);
+      response =
+          switch (call.match().route().body()) {
+            case IGNORED -> bare(call);
+            case WHOLE -> withBody(call);
+            case STREAMED -> withForm(call);
           };
     } catch (RuntimeException e) {
-      answer = fail(e);
+      response = fail(e);
     }
-    return answer.whenComplete((_, _) -> inFlight.decrementAndGet());
+    return response.whenComplete((_, _) -> inFlight.decrementAndGet());
   }
 
-  private CompletionStage<Answer> bare(Asked asked) {
-    var request = asked.request();
-    if (asked.match().route().access() != Access.OPEN) {
+  private CompletionStage<RestResponse> bare(AuthenticatedRequest call) {
+    var request = call.request();
+    if (call.match().route().access() != RequiredAccess.OPEN) {
       return bodies
-          .discard(request, asked.memory())
-          .thenCompose(_ -> asked.answer(new byte[0], Upload.NONE));
+          .discard(request, call.memory())
+          .thenCompose(_ -> call.answer(new byte[0], MultipartUpload.NONE));
     }
     var discarded = discardUnadmitted(request);
-    return request.entity().getContentLengthOption().orElse(0) > Access.MAX_OPEN_REQUEST_BYTES
+    return request.entity().getContentLengthOption().orElse(0)
+            > RequiredAccess.MAX_OPEN_REQUEST_BYTES
         ? discarded.thenCompose(
-            _ -> fail(new RequestFaultException(new RequestFault.BodyWithoutKey())))
-        : asked.answer(new byte[0], Upload.NONE);
+            _ -> fail(new RequestErrorException(new RequestError.BodyWithoutKey())))
+        : call.answer(new byte[0], MultipartUpload.NONE);
   }
 
-  private CompletionStage<Answer> withForm(Asked asked) {
-    var request = asked.request();
+  private CompletionStage<RestResponse> withForm(AuthenticatedRequest call) {
+    var request = call.request();
     if (!request.entity().getContentType().mediaType().isMultipart()) {
-      return bare(asked);
+      return bare(call);
     }
-    var upload = new FormUpload(request, settings.keepAlive(), Materializer.matFromSystem(system));
+    var upload =
+        new StreamingFormUpload(request, settings.keepAlive(), Materializer.matFromSystem(system));
     return once(
-        asked.memory().growAsync(bodies.chunkAllowance(request)),
-        asked,
-        () -> asked.answer(new byte[0], upload));
+        call.memory().growAsync(bodies.chunkAllowance(request)),
+        call,
+        () -> call.answer(new byte[0], upload));
   }
 
-  private CompletionStage<Answer> withBody(Asked asked) {
+  private CompletionStage<RestResponse> withBody(AuthenticatedRequest call) {
     return once(
-        bodies.admit(asked.request(), asked.memory()),
-        asked,
+        bodies.admit(call.request(), call.memory()),
+        call,
         () ->
             bodies
-                .collect(asked.request(), asked.memory())
+                .collect(call.request(), call.memory())
                 .thenComposeAsync(
-                    body -> asked.answer(body, Upload.NONE),
+                    body -> call.answer(body, MultipartUpload.NONE),
                     // Without an explicit executor, a Scala-backed stage would use the JVM's common
                     // pool.
                     system.executionContext()));
   }
 
   /** Runs {@code work} when the request has been admitted, or else drops its body and fails. */
-  private CompletionStage<Answer> once(
-      CompletableFuture<Void> admitted, Asked asked, Supplier<CompletionStage<Answer>> work) {
+  private CompletionStage<RestResponse> once(
+      CompletableFuture<Void> admitted,
+      AuthenticatedRequest call,
+      Supplier<CompletionStage<RestResponse>> work) {
     Executor executor = admitted.isDone() ? Runnable::run : system.executionContext();
     return admitted
-        .handleAsync(
-            (_, failure) -> failure == null ? work.get() : refuse(asked, failure), executor)
-        .thenCompose(answer -> answer);
+        .handleAsync((_, failure) -> failure == null ? work.get() : reject(call, failure), executor)
+        .thenCompose(response -> response);
   }
 
-  private static CompletionStage<Answer> fail(Throwable failure) {
+  private static CompletionStage<RestResponse> fail(Throwable failure) {
     return CompletableFuture.failedFuture(failure);
   }
 
-  private CompletionStage<Answer> refuse(Asked asked, Throwable failure) {
-    return bodies.discard(asked.request(), asked.memory()).thenCompose(_ -> fail(failure));
+  private CompletionStage<RestResponse> reject(AuthenticatedRequest call, Throwable failure) {
+    return bodies.discard(call.request(), call.memory()).thenCompose(_ -> fail(failure));
   }
 
   /**

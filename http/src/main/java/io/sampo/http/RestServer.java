@@ -1,18 +1,18 @@
 package io.sampo.http;
 
-import io.sampo.cluster.telemetry.NodeTelemetry;
-import io.sampo.cluster.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.NodeTelemetry;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.routes.BackupRoutes;
 import io.sampo.http.routes.ClusterRoutes;
 import io.sampo.http.routes.CollectionRoutes;
 import io.sampo.http.routes.PointRoutes;
+import io.sampo.http.routes.QuotaAndIssueRoutes;
 import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
 import io.sampo.http.routes.ServiceRoutes;
 import io.sampo.http.routes.ShardRoutes;
 import io.sampo.http.routes.SnapshotRoutes;
 import io.sampo.http.routes.TelemetryRoutes;
-import io.sampo.http.routes.UpkeepRoutes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +66,7 @@ public final class RestServer {
     routes.addAll(ShardRoutes.of(apis.collections(), apis.cluster()));
     routes.addAll(SnapshotRoutes.of(apis.snapshots()));
     routes.addAll(BackupRoutes.of(apis.snapshots()));
-    routes.addAll(UpkeepRoutes.of(apis.upkeep()));
+    routes.addAll(QuotaAndIssueRoutes.of(apis.upkeep()));
     routes.addAll(TelemetryRoutes.of(telemetry, settings.metricsPrefix()));
     return routes;
   }
@@ -102,7 +102,7 @@ public final class RestServer {
         .map(engines -> builder.enableHttps(ConnectionContext.httpsServer(engines::get)))
         .orElse(builder)
         .bindFlow(
-            BidiFlow.fromGraph(new IdleConnections(settings.keepAlive(), settings.serving()))
+            BidiFlow.fromGraph(new IdleConnectionTimeout(settings.keepAlive(), settings.serving()))
                 .join(Flow.of(HttpRequest.class).mapAsync(PIPELINED_REQUESTS, handler::handle)));
   }
 

@@ -1,6 +1,6 @@
 package io.sampo.http;
 
-import io.sampo.cluster.access.Entrance;
+import io.sampo.cluster.data.access.ClientSecurity;
 import io.sampo.http.routes.ServiceRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
 import java.time.Duration;
@@ -36,7 +36,7 @@ public record RestSettings(
     BooleanSupplier serving,
     LongSupplier nanoClock,
     String metricsPrefix,
-    Entrance entrance) {
+    ClientSecurity entrance) {
 
   /** 32 MiB, as in Qdrant. */
   public static final int DEFAULT_MAX_BODY_BYTES = 32 << 20;
@@ -77,7 +77,7 @@ public record RestSettings(
         serving,
         nanoClock,
         "",
-        Entrance.OPEN);
+        ClientSecurity.OPEN);
   }
 
   /** Returns a copy with another body limit, capped at the maximum array size. */
@@ -133,7 +133,7 @@ public record RestSettings(
   }
 
   /** Returns a copy with other TLS, authentication and audit settings. */
-  public RestSettings withEntrance(Entrance wanted) {
+  public RestSettings withEntrance(ClientSecurity wanted) {
     return new RestSettings(
         host,
         port,

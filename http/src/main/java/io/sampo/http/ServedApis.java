@@ -1,10 +1,10 @@
 package io.sampo.http;
 
-import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.cluster.collection.api.PointsApi;
-import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.cluster.snapshot.SnapshotsApi;
-import io.sampo.cluster.upkeep.Upkeep;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
 
 /** The node APIs that the REST server exposes. */
 public record ServedApis(
@@ -12,4 +12,4 @@ public record ServedApis(
     PointsApi points,
     ClusterApi cluster,
     SnapshotsApi snapshots,
-    Upkeep upkeep) {}
+    QuotasAndIssues upkeep) {}

@@ -1,11 +1,11 @@
 package io.sampo.http;
 
-import io.sampo.cluster.balance.Auto;
-import io.sampo.cluster.balance.BalanceReport;
-import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.cluster.membership.ClusterStatus;
-import io.sampo.cluster.membership.ClusterTelemetry;
-import io.sampo.cluster.membership.CollectionCluster;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.control.membership.ClusterTelemetry;
+import io.sampo.cluster.control.membership.CollectionClusterInfo;
+import io.sampo.cluster.operations.balance.BalanceMode;
+import io.sampo.cluster.operations.balance.BalanceReport;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -23,7 +23,7 @@ public final class FakeCluster implements ClusterApi {
   public final SortedMap<String, String> metadata = new TreeMap<>();
   public Optional<ClusterStatus> status = Optional.empty();
   public @Nullable ClusterTelemetry telemetry;
-  public @Nullable CollectionCluster collection;
+  public @Nullable CollectionClusterInfo collection;
   public @Nullable BalanceReport plan;
   public boolean ready;
   public String asked = "";
@@ -53,7 +53,7 @@ public final class FakeCluster implements ClusterApi {
   }
 
   @Override
-  public CompletionStage<Boolean> keepPeer(PeerId peer) {
+  public CompletionStage<Boolean> cancelDrain(PeerId peer) {
     asked = "keep " + peer;
     return CompletableFuture.completedFuture(true);
   }
@@ -65,7 +65,7 @@ public final class FakeCluster implements ClusterApi {
   }
 
   @Override
-  public CompletionStage<Boolean> balance(@Nullable Auto auto) {
+  public CompletionStage<Boolean> balance(@Nullable BalanceMode auto) {
     asked = "balance " + auto;
     return CompletableFuture.completedFuture(true);
   }
@@ -105,7 +105,7 @@ public final class FakeCluster implements ClusterApi {
   }
 
   @Override
-  public CompletionStage<CollectionCluster> collection(String name) {
+  public CompletionStage<CollectionClusterInfo> collection(String name) {
     asked = "collection " + name;
     return CompletableFuture.completedFuture(collection);
   }

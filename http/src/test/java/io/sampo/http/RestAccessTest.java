@@ -3,13 +3,13 @@ package io.sampo.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.cluster.access.ApiKeys;
-import io.sampo.cluster.access.Entrance;
-import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.cluster.collection.api.PointsApi;
-import io.sampo.cluster.snapshot.SnapshotsApi;
-import io.sampo.cluster.telemetry.NodeTelemetry;
-import io.sampo.cluster.telemetry.ResponseRecorder;
+import io.sampo.cluster.data.access.ApiKeys;
+import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.telemetry.NodeTelemetry;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.routes.Route;
 import io.sampo.http.routes.ServiceRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
@@ -41,7 +41,7 @@ class RestAccessTest {
       Set.of("GET /", "GET /healthz", "GET /livez", "GET /readyz");
 
   /** Read-only POST routes. Every other non-GET route modifies data. */
-  private static final Pattern QUESTIONS =
+  private static final Pattern REQUESTS =
       Pattern.compile(
           "POST /collections/\\{collection_name}/(facet|points"
               + "|points/(scroll|count|query|search|recommend|discover).*)");
@@ -64,7 +64,7 @@ class RestAccessTest {
               () -> true,
               System::nanoTime)
           .withEntrance(
-              Entrance.of(ApiKeys.of(List.of("full", "next"), Optional.of("reader"), false)));
+              ClientSecurity.of(ApiKeys.of(List.of("full", "next"), Optional.of("reader"), false)));
 
   private static ActorSystem<Void> system = start();
   private static int port;
@@ -99,7 +99,7 @@ class RestAccessTest {
       boolean reads =
           open
               || (name.startsWith("GET ") && !name.equals(STREAM_SHARD))
-              || QUESTIONS.matcher(name).matches();
+              || REQUESTS.matcher(name).matches();
       var without = ask(name, null);
       var wrong = ask(name, "guess");
       var reader = ask(name, "reader");
@@ -119,7 +119,7 @@ class RestAccessTest {
   }
 
   @Test
-  void whoIsNotKnownIsToldSoInPlainText() throws Exception {
+  void anUnauthenticatedClientGetsAPlainTextError() throws Exception {
     var without = ask("GET /collections", null);
     assertThat(without.body())
         .isEqualTo("Must provide an API key or an Authorization bearer token");
@@ -131,7 +131,7 @@ class RestAccessTest {
   }
 
   @Test
-  void pagesMayAskWhetherTheyMayAsk() throws Exception {
+  void corsPreflightNeedsNoKey() throws Exception {
     var preflight =
         request("OPTIONS /collections")
             .header("Origin", "http://a")
@@ -143,9 +143,9 @@ class RestAccessTest {
             .header("Origin", "http://a")
             .header("Authorization", "Bearer guess")
             .build();
-    var refused = CLIENT.send(bearer, BodyHandlers.ofString());
-    assertThat(refused.statusCode()).isEqualTo(401);
-    assertThat(refused.headers().firstValue("access-control-allow-origin")).contains("*");
+    var rejected = CLIENT.send(bearer, BodyHandlers.ofString());
+    assertThat(rejected.statusCode()).isEqualTo(401);
+    assertThat(rejected.headers().firstValue("access-control-allow-origin")).contains("*");
   }
 
   @Test

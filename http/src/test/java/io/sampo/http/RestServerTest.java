@@ -6,18 +6,18 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.access.Entrance;
-import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.cluster.collection.api.PointsApi;
-import io.sampo.cluster.collection.api.ResultPage;
-import io.sampo.cluster.snapshot.SnapshotsApi;
-import io.sampo.cluster.telemetry.ResponseRecorder;
+import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.routes.ServiceRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScrollPage;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
@@ -98,7 +98,7 @@ class RestServerTest {
             SERVING::get,
             System::nanoTime,
             "",
-            Entrance.OPEN);
+            ClientSecurity.OPEN);
     ServerBinding binding =
         RestServer.start(
                 system,
@@ -128,10 +128,10 @@ class RestServerTest {
 
   @Test
   void resultsComeInAnEnvelope() throws Exception {
-    var answer = put("{\"points\":[{\"id\":1,\"vector\":[1]}]}");
-    assertThat(answer.statusCode()).isEqualTo(200);
-    assertThat(answer.headers().firstValue("content-type")).contains("application/json");
-    assertThat(answer.body())
+    var response = put("{\"points\":[{\"id\":1,\"vector\":[1]}]}");
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(response.headers().firstValue("content-type")).contains("application/json");
+    assertThat(response.body())
         .startsWith(
             "{\"result\":{\"operation_id\":7,\"status\":\"completed\"},\"status\":\"ok\",\"time\":")
         .endsWith("}");
@@ -139,9 +139,10 @@ class RestServerTest {
 
   @Test
   void partsOfAPageAreOneAnswer() throws Exception {
-    var answer = send(request("/collections/c/points/scroll").POST(BodyPublishers.ofString("{}")));
-    assertThat(answer.headers().firstValue("transfer-encoding")).contains("chunked");
-    assertThat(answer.body())
+    var response =
+        send(request("/collections/c/points/scroll").POST(BodyPublishers.ofString("{}")));
+    assertThat(response.headers().firstValue("transfer-encoding")).contains("chunked");
+    assertThat(response.body())
         .startsWith(
             "{\"result\":{\"points\":[{\"id\":1},{\"id\":2}],\"next_page_offset\":3},\"status\":\"ok\"")
         .endsWith("}");
@@ -149,7 +150,7 @@ class RestServerTest {
 
   @Test
   void aStreamedResultIsCompressedOnRequest() throws Exception {
-    for (var encoding : List.of(Encodings.GZIP, Encodings.DEFLATE)) {
+    for (var encoding : List.of(ContentEncoding.GZIP, ContentEncoding.DEFLATE)) {
       var scroll =
           request("/collections/c/points/scroll")
               .header("Accept-Encoding", encoding.token())
@@ -158,7 +159,7 @@ class RestServerTest {
       var response = CLIENT.send(scroll.build(), BodyHandlers.ofByteArray());
 
       assertThat(response.headers().firstValue("content-encoding")).contains(encoding.token());
-      assertThat(new String(EncodingsTest.decode(encoding, response.body(), 1 << 20), UTF_8))
+      assertThat(new String(ContentEncodingTest.decode(encoding, response.body(), 1 << 20), UTF_8))
           .contains("[{\"id\":1},{\"id\":2}]");
     }
   }
@@ -221,16 +222,16 @@ class RestServerTest {
   @Test
   void whatIsNotServedIsNotFoundWithoutABody() throws Exception {
     for (var method : List.of("GET", "HEAD", "OPTIONS", "DELETE")) {
-      var answer = send(request("/nope").method(method, BodyPublishers.noBody()));
-      assertThat(answer.statusCode()).as(method).isEqualTo(404);
-      assertThat(answer.body()).isEmpty();
+      var response = send(request("/nope").method(method, BodyPublishers.noBody()));
+      assertThat(response.statusCode()).as(method).isEqualTo(404);
+      assertThat(response.body()).isEmpty();
     }
     var withBody = send(request("/nope").POST(BodyPublishers.ofByteArray(new byte[1 << 20])));
     assertThat(withBody.statusCode()).isEqualTo(404);
   }
 
   @Test
-  void bodiesUpToTheLimitAreTakenAndLargerOnesRefusedWithTheirSize() throws Exception {
+  void bodiesUpToTheLimitAreTakenAndLargerOnesRejectedWithTheirSize() throws Exception {
     var body = "{\"points\":[{\"id\":1,\"vector\":[1]}]}";
     assertThat(put(body + " ".repeat(MAX_BODY_BYTES - body.length())).statusCode()).isEqualTo(200);
     var tooLarge = put(body + " ".repeat(MAX_BODY_BYTES - body.length() + 1));
@@ -267,13 +268,14 @@ class RestServerTest {
   @Test
   void encodedBodiesAreDecodedAndBombsAreNot() throws Exception {
     var body = "{\"points\":[{\"id\":1,\"vector\":[1]}]}".getBytes(UTF_8);
-    for (var encoding : List.of(Encodings.GZIP, Encodings.DEFLATE, Encodings.ZSTD)) {
-      var encoded = EncodingsTest.encoded(encoding, body);
+    for (var encoding :
+        List.of(ContentEncoding.GZIP, ContentEncoding.DEFLATE, ContentEncoding.ZSTD)) {
+      var encoded = ContentEncodingTest.encoded(encoding, body);
       assertThat(putEncoded(encoding.token(), encoded).statusCode()).isEqualTo(200);
-      var bomb = EncodingsTest.encoded(encoding, new byte[10 * MAX_BODY_BYTES]);
-      var refused = putEncoded(encoding.token(), bomb);
-      assertThat(refused.statusCode()).isEqualTo(400);
-      assertThat(refused.body()).contains("exceeded limit");
+      var bomb = ContentEncodingTest.encoded(encoding, new byte[10 * MAX_BODY_BYTES]);
+      var rejected = putEncoded(encoding.token(), bomb);
+      assertThat(rejected.statusCode()).isEqualTo(400);
+      assertThat(rejected.body()).contains("exceeded limit");
     }
     assertThat(putEncoded("br", Base64.getDecoder().decode(BROTLI_POINT)).statusCode())
         .isEqualTo(200);
@@ -289,14 +291,14 @@ class RestServerTest {
       assertThat(send(marked).statusCode()).as(charset.name()).isEqualTo(200);
     }
     var legacy = body.substring(1).getBytes(ISO_8859_1);
-    var refused = send(pointsRequest().PUT(BodyPublishers.ofByteArray(legacy)));
-    assertThat(refused.statusCode()).isEqualTo(400);
-    assertThat(refused.body()).contains("the body is not UTF-8 at line 2");
+    var rejected = send(pointsRequest().PUT(BodyPublishers.ofByteArray(legacy)));
+    assertThat(rejected.statusCode()).isEqualTo(400);
+    assertThat(rejected.body()).contains("the body is not UTF-8 at line 2");
   }
 
   @Test
   void largeAnswersAreCompressedForWhomItSuits() throws Exception {
-    ON_UPDATE.set(_ -> refuse(new Refusal.BadInput("x".repeat(5000))));
+    ON_UPDATE.set(_ -> reject(new Rejection.BadInput("x".repeat(5000))));
     var plain = put("{\"points\":[]}");
     assertThat(plain.headers().firstValue("content-encoding")).isEmpty();
     var request =
@@ -305,7 +307,10 @@ class RestServerTest {
             .PUT(BodyPublishers.ofString("{\"points\":[]}"));
     var compressed = CLIENT.send(request.build(), BodyHandlers.ofByteArray());
     assertThat(compressed.headers().firstValue("content-encoding")).contains("gzip");
-    assertThat(new String(EncodingsTest.decode(Encodings.GZIP, compressed.body(), 1 << 20), UTF_8))
+    assertThat(
+            new String(
+                ContentEncodingTest.decode(ContentEncoding.GZIP, compressed.body(), 1 << 20),
+                UTF_8))
         .contains("x".repeat(5000));
   }
 
@@ -317,7 +322,7 @@ class RestServerTest {
     assertThat(format.body()).doesNotContain("result");
     var rule = put("{\"points\":[{\"id\":1,\"vector\":[]}]}");
     assertThat(rule.statusCode()).isEqualTo(422);
-    ON_UPDATE.set(_ -> refuse(new Refusal.RateLimited("slow down", Duration.ofMillis(1500))));
+    ON_UPDATE.set(_ -> reject(new Rejection.RateLimited("slow down", Duration.ofMillis(1500))));
     var limited = put("{\"points\":[]}");
     assertThat(limited.statusCode()).isEqualTo(429);
     assertThat(limited.headers().firstValue("retry-after")).contains("2");
@@ -330,12 +335,12 @@ class RestServerTest {
 
   @Test
   void moreRequestsThanItBearsAreTurnedAway() throws Exception {
-    var answer = new CompletableFuture<UpdateResult>();
+    var response = new CompletableFuture<UpdateResult>();
     var arrived = new CountDownLatch(MAX_REQUESTS);
     ON_UPDATE.set(
         _ -> {
           arrived.countDown();
-          return answer;
+          return response;
         });
     var waiting =
         List.of(
@@ -345,7 +350,7 @@ class RestServerTest {
     var turnedAway = put("{\"points\":[]}");
     assertThat(turnedAway.statusCode()).isEqualTo(503);
     assertThat(turnedAway.headers().firstValue("retry-after")).contains("1");
-    answer.complete(DONE);
+    response.complete(DONE);
     for (var request : waiting) {
       assertThat(request.join().statusCode()).isEqualTo(200);
     }
@@ -353,9 +358,9 @@ class RestServerTest {
   }
 
   @Test
-  void pagesFromElsewhereMayCall() throws Exception {
-    var answer = send(request("/collections").header("Origin", "http://a").GET());
-    assertThat(answer.headers().firstValue("access-control-allow-origin")).contains("*");
+  void crossOriginRequestsAreAllowed() throws Exception {
+    var response = send(request("/collections").header("Origin", "http://a").GET());
+    assertThat(response.headers().firstValue("access-control-allow-origin")).contains("*");
     assertThat(get("/collections").headers().firstValue("access-control-allow-origin")).isEmpty();
     var preflight =
         send(
@@ -380,7 +385,7 @@ class RestServerTest {
         out.write((method + " " + target + " HTTP/1.1\r\nHost: x\r\n\r\n").getBytes(UTF_8));
         out.flush();
         assertThat(firstLine(socket.getInputStream())).as(target).contains(" 200 ");
-        skipAnswer(socket.getInputStream());
+        skipResponse(socket.getInputStream());
       }
     }
   }
@@ -393,7 +398,7 @@ class RestServerTest {
     return line.toString().strip();
   }
 
-  private static void skipAnswer(InputStream in) throws IOException {
+  private static void skipResponse(InputStream in) throws IOException {
     int length = 0;
     for (var line = firstLine(in); !line.isEmpty(); line = firstLine(in)) {
       if (line.startsWith("Content-Length: ")) {
@@ -491,8 +496,8 @@ class RestServerTest {
         pointsRequest().header("Content-Encoding", encoding).PUT(BodyPublishers.ofByteArray(body)));
   }
 
-  private static <T> CompletionStage<T> refuse(Refusal refusal) {
-    return CompletableFuture.failedFuture(new RefusedException(refusal));
+  private static <T> CompletionStage<T> reject(Rejection rejection) {
+    return CompletableFuture.failedFuture(new RejectedException(rejection));
   }
 
   private static CollectionsApi collections() {
@@ -533,11 +538,11 @@ class RestServerTest {
             () -> CompletableFuture.completedFuture(page(id + 1, last)));
   }
 
-  private static <T> T fake(Class<T> type, Function<String, Object> answers) {
+  private static <T> T fake(Class<T> type, Function<String, Object> responses) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (_, method, _) -> answers.apply(method.getName())));
+            (_, method, _) -> responses.apply(method.getName())));
   }
 }

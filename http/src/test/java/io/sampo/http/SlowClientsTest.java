@@ -3,10 +3,10 @@ package io.sampo.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.cluster.collection.api.PointsApi;
-import io.sampo.cluster.snapshot.SnapshotsApi;
-import io.sampo.cluster.telemetry.ResponseRecorder;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
 import io.sampo.http.routes.ServiceRoutes.Identity;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.UpdateResult;
@@ -47,11 +47,12 @@ class SlowClientsTest {
   private final MemoryBudget memory = new MemoryBudget(32 << 20, Duration.ZERO);
 
   /** The result that the fake API returns for updates. */
-  private CompletableFuture<UpdateResult> answer = new CompletableFuture<>();
+  private CompletableFuture<UpdateResult> response = new CompletableFuture<>();
 
   @BeforeEach
-  void answerAtOnce() {
-    answer = CompletableFuture.completedFuture(new UpdateResult(7L, UpdateResult.Status.COMPLETED));
+  void responseAtOnce() {
+    response =
+        CompletableFuture.completedFuture(new UpdateResult(7L, UpdateResult.Status.COMPLETED));
   }
 
   @AfterEach
@@ -80,7 +81,7 @@ class SlowClientsTest {
                 () -> true,
                 System::nanoTime,
                 "",
-                io.sampo.cluster.access.Entrance.OPEN),
+                io.sampo.cluster.data.access.ClientSecurity.OPEN),
             new ServedApis(
                 fake(CollectionsApi.class),
                 fake(PointsApi.class),
@@ -175,7 +176,7 @@ class SlowClientsTest {
 
   @Test
   void aConnectionIsNotCutWhileItsRequestIsAnswered() throws Exception {
-    answer = new CompletableFuture<>();
+    response = new CompletableFuture<>();
     int port = start(SILENCE);
     var client = connect(port);
     var idle = connect(port);
@@ -186,7 +187,7 @@ class SlowClientsTest {
       assertThat(idle.getInputStream().read()).isEqualTo(-1);
       idle = connect(port);
     }
-    answer.complete(new UpdateResult(7L, UpdateResult.Status.COMPLETED));
+    response.complete(new UpdateResult(7L, UpdateResult.Status.COMPLETED));
     assertThat(firstLine(client)).contains(" 200 ");
   }
 
@@ -194,8 +195,8 @@ class SlowClientsTest {
   void aConnectionIsCutWhereNothingIsAskedAnyMore() throws IOException {
     var client = connect(start(SILENCE));
     write(client, "GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n");
-    var answer = new String(client.getInputStream().readAllBytes(), UTF_8);
-    assertThat(answer).startsWith("HTTP/1.1 200 ").endsWith("healthz check passed");
+    var response = new String(client.getInputStream().readAllBytes(), UTF_8);
+    assertThat(response).startsWith("HTTP/1.1 200 ").endsWith("healthz check passed");
   }
 
   @Test
@@ -229,7 +230,7 @@ class SlowClientsTest {
             new Class<?>[] {type},
             (_, method, _) -> {
               if (method.getName().equals("update")) {
-                return answer.orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS);
+                return response.orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS);
               }
               throw new UnsupportedOperationException(method.getName());
             }));

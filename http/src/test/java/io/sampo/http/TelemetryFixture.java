@@ -1,24 +1,24 @@
 package io.sampo.http;
 
-import io.sampo.cluster.catalog.TransferEntry;
-import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.cluster.membership.ClusterStatus;
-import io.sampo.cluster.telemetry.CollectionTelemetry;
-import io.sampo.cluster.telemetry.CollectionTelemetry.Local;
-import io.sampo.cluster.telemetry.CollectionTelemetry.Remote;
-import io.sampo.cluster.telemetry.CollectionTelemetry.Shard;
-import io.sampo.cluster.telemetry.DurationRecorder;
-import io.sampo.cluster.telemetry.HostTelemetry;
-import io.sampo.cluster.telemetry.NodeFacts;
-import io.sampo.cluster.telemetry.NodeTelemetry;
-import io.sampo.cluster.telemetry.NodeTelemetry.View;
-import io.sampo.cluster.telemetry.ProcessTelemetry;
-import io.sampo.cluster.telemetry.ReplicaCalls;
-import io.sampo.cluster.telemetry.ResponseRecorder;
-import io.sampo.cluster.telemetry.TelemetrySource;
-import io.sampo.cluster.upkeep.QuotaConfig;
-import io.sampo.cluster.upkeep.Quotas;
-import io.sampo.cluster.upkeep.ResourceUsage;
+import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Local;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Remote;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;
+import io.sampo.cluster.operations.telemetry.DurationRecorder;
+import io.sampo.cluster.operations.telemetry.HostTelemetry;
+import io.sampo.cluster.operations.telemetry.NodeFacts;
+import io.sampo.cluster.operations.telemetry.NodeTelemetry;
+import io.sampo.cluster.operations.telemetry.NodeTelemetry.View;
+import io.sampo.cluster.operations.telemetry.ProcessTelemetry;
+import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.telemetry.TelemetrySource;
+import io.sampo.cluster.operations.upkeep.QuotaConfig;
+import io.sampo.cluster.operations.upkeep.Quotas;
+import io.sampo.cluster.operations.upkeep.ResourceUsage;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
@@ -32,14 +32,14 @@ import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
-import io.sampo.storage.shard.ShardFigures;
-import io.sampo.storage.shard.ShardFigures.FieldIndexFigures;
-import io.sampo.storage.shard.ShardFigures.GraphFigures;
-import io.sampo.storage.shard.ShardFigures.Optimizations;
-import io.sampo.storage.shard.ShardFigures.SegmentFigures;
-import io.sampo.storage.shard.ShardFigures.Usage;
-import io.sampo.storage.shard.ShardFigures.VectorFigures;
 import io.sampo.storage.shard.ShardInfo;
+import io.sampo.storage.shard.ShardStats;
+import io.sampo.storage.shard.ShardStats.FieldIndexStats;
+import io.sampo.storage.shard.ShardStats.GraphStats;
+import io.sampo.storage.shard.ShardStats.Optimizations;
+import io.sampo.storage.shard.ShardStats.SegmentStats;
+import io.sampo.storage.shard.ShardStats.Usage;
+import io.sampo.storage.shard.ShardStats.VectorStats;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.time.Instant;
@@ -230,25 +230,25 @@ public final class TelemetryFixture {
   private static Local local() {
     return new Local(
         new ShardInfo(CollectionInfo.Status.GREEN, null, 42, 0, 1, Map.of(), 5),
-        new ShardFigures(
+        new ShardStats(
             1,
             new Optimizations(2, 900, Duration.ofMillis(3), NOW),
             List.of(
-                new SegmentFigures(
+                new SegmentStats(
                     1,
                     false,
                     42,
                     3,
                     Map.of(
                         "body",
-                        VectorFigures.of(4, Distance.DOT, 40, 3).in(new GraphFigures(38, 16, 100)),
+                        VectorStats.of(4, Distance.DOT, 40, 3).in(new GraphStats(38, 16, 100)),
                         "title",
-                        VectorFigures.of(2, Distance.DOT, 7, 0).leftOut()),
+                        VectorStats.of(2, Distance.DOT, 7, 0).leftOut()),
                     1234,
                     5678,
                     Map.of(
                         JsonPath.parse("color").orElseThrow(),
-                        new FieldIndexFigures(FieldSchema.of(FieldSchema.FieldType.KEYWORD), 30)))),
+                        new FieldIndexStats(FieldSchema.of(FieldSchema.FieldType.KEYWORD), 30)))),
             new Usage(1, 2, 3, 4, 5, 6, 7)),
         9,
         77);
@@ -260,7 +260,7 @@ public final class TelemetryFixture {
     updates.record(1_000_000, false);
     return new Remote(
         OTHER,
-        new ReplicaCalls.Calls(
+        new RemoteCallRecorder.Calls(
             new DurationRecorder(InstantSource.fixed(NOW)).durations(), updates.durations()));
   }
 }

@@ -1,12 +1,12 @@
 package io.sampo.http;
 
-import io.sampo.cluster.catalog.CatalogState;
-import io.sampo.cluster.upkeep.Issues;
-import io.sampo.cluster.upkeep.PeerQuotas;
-import io.sampo.cluster.upkeep.QuotaConfig;
-import io.sampo.cluster.upkeep.Quotas;
-import io.sampo.cluster.upkeep.ResourceUsage;
-import io.sampo.cluster.upkeep.Upkeep;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.operations.upkeep.IssueRegistry;
+import io.sampo.cluster.operations.upkeep.PeerQuotas;
+import io.sampo.cluster.operations.upkeep.QuotaConfig;
+import io.sampo.cluster.operations.upkeep.Quotas;
+import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.cluster.operations.upkeep.ResourceUsage;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class UpkeepFixture {
   private UpkeepFixture() {}
 
-  static Upkeep upkeep() {
+  static QuotasAndIssues upkeep() {
     var kept = new AtomicReference<@Nullable String>();
     var store =
         new Quotas.Store() {
@@ -36,10 +36,10 @@ final class UpkeepFixture {
           }
         };
     var quotas = new Quotas(QuotaConfig.NONE, store, () -> ResourceUsage.UNKNOWN, System::nanoTime);
-    return new Upkeep(
+    return new QuotasAndIssues(
         quotas,
         new PeerQuotas(quotas, () -> CompletableFuture.completedFuture(Map.of()), System::nanoTime),
-        new Issues(
+        new IssueRegistry(
             () -> CatalogState.EMPTY,
             _ -> Optional.empty(),
             InstantSource.system(),

@@ -23,16 +23,16 @@ record ClusterArguments(
   }
 
   /** How a peer enters its cluster at startup. */
-  sealed interface Beginning {
+  sealed interface StartMode {
     /** It forms a new cluster as its first peer. */
-    record First(PeerUri uri) implements Beginning {}
+    record First(PeerUri uri) implements StartMode {}
 
     /**
      * It joins an existing cluster, with no consensus state or after discarding it.
      *
      * @param uri if empty, the local address of its connection to the bootstrap peer
      */
-    record Joining(PeerUri bootstrap, Optional<PeerUri> uri) implements Beginning {}
+    record Joining(PeerUri bootstrap, Optional<PeerUri> uri) implements StartMode {}
 
     /**
      * It restarts as an existing member, and rejoins only if it was removed and has a bootstrap
@@ -40,14 +40,14 @@ record ClusterArguments(
      *
      * @param uri if empty, the stored address
      */
-    record Returning(Optional<PeerUri> uri) implements Beginning {}
+    record Restarting(Optional<PeerUri> uri) implements StartMode {}
 
     /**
      * It restarts as the only remaining member of its former cluster.
      *
      * @param uri if empty, the stored address
      */
-    record Alone(Optional<PeerUri> uri) implements Beginning {}
+    record SoleSurvivor(Optional<PeerUri> uri) implements StartMode {}
   }
 
   /** Validates the options. If cluster mode is disabled, they are ignored with a warning. */
@@ -103,14 +103,14 @@ record ClusterArguments(
    *
    * @param hasState whether the storage holds consensus state from an earlier run
    */
-  Beginning beginning(boolean hasState) throws StartFailure {
+  StartMode startMode(boolean hasState) throws StartFailure {
     if (bootstrap.isPresent() && (reinit || !hasState)) {
-      return new Beginning.Joining(bootstrap.get(), uri);
+      return new StartMode.Joining(bootstrap.get(), uri);
     }
     if (hasState) {
-      return reinit ? new Beginning.Alone(uri) : new Beginning.Returning(uri);
+      return reinit ? new StartMode.SoleSurvivor(uri) : new StartMode.Restarting(uri);
     }
-    return new Beginning.First(
+    return new StartMode.First(
         uri.orElseThrow(() -> StartFailure.consensus("First peer should specify its uri.")));
   }
 }

@@ -22,10 +22,10 @@ final class CommandLineParser {
     record Start(Arguments arguments) implements Outcome {}
 
     /** Print the help or version text and exit. */
-    record Say(String text) implements Outcome {}
+    record PrintAndExit(String text) implements Outcome {}
 
     /** The command line is invalid. */
-    record Misused(String reason) implements Outcome {}
+    record UsageError(String reason) implements Outcome {}
   }
 
   /**
@@ -38,10 +38,10 @@ final class CommandLineParser {
     try {
       var parsed = line.parseArgs(arguments);
       if (parsed.hasMatchedOption("--help")) {
-        return new Outcome.Say(line.getUsageMessage().stripTrailing());
+        return new Outcome.PrintAndExit(line.getUsageMessage().stripTrailing());
       }
       if (parsed.hasMatchedOption("--version")) {
-        return new Outcome.Say(
+        return new Outcome.PrintAndExit(
             "sampo %s (%s), serves the interface of qdrant %s"
                 .formatted(Version.SAMPO, Version.commit().substring(0, 10), Version.WIRE));
       }
@@ -59,7 +59,7 @@ final class CommandLineParser {
               parsed.hasMatchedOption("--force-snapshot"),
               parsed.hasMatchedOption("--reinit")));
     } catch (ParameterException e) {
-      return new Outcome.Misused(
+      return new Outcome.UsageError(
           "error: %s%n%nUsage: sampo [OPTIONS]%n%nFor more information, try '--help'."
               .formatted(e.getMessage()));
     }

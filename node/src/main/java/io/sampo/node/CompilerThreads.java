@@ -22,17 +22,17 @@ final class CompilerThreads {
    * Lowers the priority of the compiler threads that exist now. Only large machines start more
    * later.
    */
-  static void giveWay() {
+  static void lowerPriority() {
     try (var threads = Files.newDirectoryStream(THREADS)) {
       for (var thread : threads) {
-        giveWay(thread);
+        lowerPriority(thread);
       }
     } catch (IOException | DirectoryIteratorException e) {
       LOG.debug("the compilers keep their priority: {}", e.toString());
     }
   }
 
-  private static void giveWay(Path thread) {
+  private static void lowerPriority(Path thread) {
     try {
       var name = Files.readString(thread.resolve("comm"));
       long id = Long.parseLong(String.valueOf(thread.getFileName()));

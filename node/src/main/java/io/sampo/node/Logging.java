@@ -87,7 +87,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     var filter = new ThresholdFilter();
     filter.setLevel(level(level).toString());
     filter.start();
-    var encoder = new LogLines(format);
+    var encoder = new LogEncoder(format);
     encoder.setContext(context);
     encoder.start();
     appender.setContext(context);

@@ -1,7 +1,7 @@
 package io.sampo.node;
 
 import io.sampo.node.config.Configuration;
-import io.sampo.node.config.Loaded;
+import io.sampo.node.config.LoadResult;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
@@ -16,8 +16,8 @@ public final class Main {
   /** Starts a node and returns; its actor system keeps the process alive. */
   public static void main(String[] arguments) {
     switch (CommandLineParser.parse(arguments, System.getenv())) {
-      case CommandLineParser.Outcome.Say(var text) -> System.out.println(text);
-      case CommandLineParser.Outcome.Misused(var reason) -> {
+      case CommandLineParser.Outcome.PrintAndExit(var text) -> System.out.println(text);
+      case CommandLineParser.Outcome.UsageError(var reason) -> {
         System.err.println(reason);
         System.exit(ExitCode.USAGE.number());
       }
@@ -38,22 +38,22 @@ public final class Main {
   private static void run(Arguments arguments) {
     var workingFolder = Path.of("").toAbsolutePath();
     switch (Configuration.load(workingFolder, System.getenv(), arguments.configPath())) {
-      case Loaded.Faulty(var faults) -> {
+      case LoadResult.Invalid(var faults) -> {
         faults.forEach(fault -> System.err.println("Error: " + fault.text()));
         System.exit(ExitCode.FAILED.number());
       }
-      case Loaded.Usable usable -> {
+      case LoadResult.Valid usable -> {
         Logging.configure(usable.settings().log());
         start(arguments, usable, workingFolder);
       }
     }
   }
 
-  private static void start(Arguments arguments, Loaded.Usable loaded, Path workingFolder) {
+  private static void start(Arguments arguments, LoadResult.Valid loaded, Path workingFolder) {
     var log = LoggerFactory.getLogger(Main.class);
     log.info("Sampo {}, built from {}", Version.SAMPO, Version.commit());
     log.info("The JVM's warning about incubator modules is expected: Sampo uses the Vector API");
-    if (lacksItsCache()) {
+    if (ignoresAotCache()) {
       log.info(
           "This start is slow: the AOT cache does not fit the JVM's options or the jars, of which"
               + " also the times count");
@@ -64,7 +64,7 @@ public final class Main {
     var shutdown = Shutdown.onSignal();
     var initFile = new InitFile(workingFolder, System.getenv());
     try {
-      var snapshots = StartSnapshots.of(arguments, workingFolder);
+      var snapshots = StartupSnapshots.of(arguments, workingFolder);
       var cluster = ClusterArguments.of(arguments, loaded.settings().cluster().enabled());
       cluster.warnings().forEach(log::warn);
       initFile.remove();
@@ -81,7 +81,7 @@ public final class Main {
   }
 
   /** Returns true if the launcher passed an AOT cache that the JVM is not using. */
-  private static boolean lacksItsCache() {
+  private static boolean ignoresAotCache() {
     return Boolean.getBoolean("sampo.aot")
         && !System.getProperty("java.vm.info", "").contains("sharing");
   }

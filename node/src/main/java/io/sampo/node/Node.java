@@ -1,12 +1,12 @@
 package io.sampo.node;
 
-import io.sampo.cluster.access.AuditLog;
-import io.sampo.cluster.access.Existence;
+import io.sampo.cluster.data.access.AuditLog;
+import io.sampo.cluster.data.access.ValueExistsLookup;
 import io.sampo.cluster.node.ClusterSetup;
 import io.sampo.cluster.node.JoinFailure;
 import io.sampo.cluster.node.LocalNode;
 import io.sampo.cluster.node.NodeMetrics;
-import io.sampo.cluster.wire.NetworkFailure;
+import io.sampo.cluster.wire.PeerBindException;
 import io.sampo.grpc.GrpcServer;
 import io.sampo.http.RestServer;
 import io.sampo.http.ServedApis;
@@ -40,18 +40,18 @@ final class Node {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
   /** Grace period for in-flight requests at shutdown, after which their connections are closed. */
-  private static final Duration LONGEST_REQUEST_AT_STOP = Duration.ofSeconds(5);
+  private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(5);
 
   /** Time between unbinding the ports and closing idle connections. */
   private static final Duration LAST_REQUESTS = Duration.ofMillis(200);
 
   /** Timeout of each shutdown step, shorter than the usual grace period of a supervisor. */
-  private static final Duration LONGEST_STEP = Duration.ofSeconds(20);
+  private static final Duration STOP_STEP_TIMEOUT = Duration.ofSeconds(20);
 
   private final StorageLock storageLock;
   private final ActorSystem<Void> system;
   private final List<ServerBinding> servers = new ArrayList<>();
-  private final OwnMetrics metrics = OwnMetrics.start();
+  private final KamonRegistry metrics = KamonRegistry.start();
   private @Nullable LocalNode local;
   private AuditLog audit = AuditLog.NONE;
 
@@ -67,21 +67,21 @@ final class Node {
 
   /** Starts a node without restoring snapshots. */
   static Node start(NodeSettings settings, ClusterArguments arguments) throws StartFailure {
-    return start(settings, arguments, StartSnapshots.NONE);
+    return start(settings, arguments, StartupSnapshots.NONE);
   }
 
   /**
    * Starts a node. Health checks succeed as soon as the metadata is loaded. A standalone node
    * returns when all shards serve.
    */
-  static Node start(NodeSettings settings, ClusterArguments arguments, StartSnapshots snapshots)
+  static Node start(NodeSettings settings, ClusterArguments arguments, StartupSnapshots snapshots)
       throws StartFailure {
     var storageLock = StorageLock.take(settings.storage().storagePath());
     // In parallel, because reading the metadata takes about as long as starting the actor system.
     var system =
         CompletableFuture.supplyAsync(
             () -> dataPlane(settings), task -> new Thread(task, "sampo-start").start());
-    Optional<Peering> peering;
+    Optional<JoinSettings> peering;
     try {
       peering =
           settings.cluster().enabled()
@@ -99,7 +99,7 @@ final class Node {
               ? Optional.of(Wiring.cluster(settings, peering.get()))
               : Optional.empty(),
           snapshots);
-      CompilerThreads.giveWay();
+      CompilerThreads.lowerPriority();
       return node;
     } catch (StartFailure | RuntimeException e) {
       node.stop();
@@ -111,27 +111,28 @@ final class Node {
     return ActorSystem.create(Behaviors.empty(), "sampo-data", PekkoConfig.data(settings));
   }
 
-  private static Peering peering(NodeSettings settings, ClusterArguments arguments)
+  private static JoinSettings peering(NodeSettings settings, ClusterArguments arguments)
       throws StartFailure {
     try {
-      return Peering.of(arguments, settings.cluster(), settings.storage().storagePath());
+      return JoinSettings.of(arguments, settings.cluster(), settings.storage().storagePath());
     } catch (StorageException e) {
       throw unreadable(settings.storage(), e);
     }
   }
 
-  private void open(NodeSettings settings, Optional<ClusterSetup> cluster, StartSnapshots snapshots)
+  private void open(
+      NodeSettings settings, Optional<ClusterSetup> cluster, StartupSnapshots snapshots)
       throws StartFailure {
-    OwnPorts.check(settings);
+    PortCheck.check(settings);
     var recorded = new NodeMetrics(metrics.instruments());
     metrics.beforeEach(recorded::refresh);
     var memory = Wiring.memory(settings.service());
     var opened = opened(system, settings, Wiring.local(settings, cluster, recorded, memory));
     local = opened;
     var service = settings.service();
-    var existence = Existence.among(opened.internalPoints());
+    var existence = ValueExistsLookup.among(opened.internalPoints());
     if (service.audit().isPresent()) {
-      audit = AuditFiles.open(service.audit().get(), InstantSource.system());
+      audit = FileAuditLog.open(service.audit().get(), InstantSource.system());
     }
     var telemetry = Wiring.telemetry(settings, opened, metrics, audit);
     // gRPC binds first, so that both APIs are available once /healthz responds.
@@ -217,7 +218,7 @@ final class Node {
     } catch (CompletionException e) {
       var cause = cause(e, BindException.class);
       if (cause != null) {
-        throw OwnPorts.taken(key, port, cause);
+        throw PortCheck.taken(key, port, cause);
       }
       throw e;
     }
@@ -229,7 +230,7 @@ final class Node {
       return LocalNode.start(system, local).toCompletableFuture().join();
     } catch (JoinFailure e) {
       throw StartFailure.consensus(String.valueOf(e.getMessage()), e);
-    } catch (NetworkFailure e) {
+    } catch (PeerBindException e) {
       throw StartFailure.consensus(
           "cluster.p2p.port %d cannot be listened on: another process may use it"
               .formatted(settings.cluster().port()),
@@ -269,7 +270,7 @@ final class Node {
   }
 
   /** Returns the node's Kamon metrics. */
-  OwnMetrics metrics() {
+  KamonRegistry metrics() {
     return metrics;
   }
 
@@ -298,7 +299,7 @@ final class Node {
     // only now: clients would reconnect, and connections made during the unbind are lost
     serving = false;
     awaitLastRequests();
-    endAll(server -> server.terminate(LONGEST_REQUEST_AT_STOP));
+    endAll(server -> server.terminate(SHUTDOWN_GRACE));
     audit.close();
     if (opened != null) {
       await(opened.stop(), "the storage");
@@ -331,7 +332,7 @@ final class Node {
 
   private static void await(CompletionStage<?> end, String what) {
     try {
-      end.toCompletableFuture().get(LONGEST_STEP.toSeconds(), TimeUnit.SECONDS);
+      end.toCompletableFuture().get(STOP_STEP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (TimeoutException e) {
       LOG.error("Stopping {} takes too long; it is cut off, and what is logged is safe", what);
     } catch (ExecutionException e) {

@@ -1,7 +1,7 @@
 package io.sampo.node;
 
-import io.sampo.cluster.telemetry.Anonymity;
-import io.sampo.cluster.telemetry.CollectionTelemetry;
+import io.sampo.cluster.operations.telemetry.Anonymization;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
 import java.util.List;
 import kamon.metric.MetricBuilding;
 import kamon.tag.TagSet;
@@ -21,7 +21,7 @@ final class ReplicaMetrics {
   }
 
   static void record(
-      MetricBuilding kamon, List<CollectionTelemetry> collections, Anonymity anonymity) {
+      MetricBuilding kamon, List<CollectionTelemetry> collections, Anonymization anonymity) {
     if (collections.isEmpty()) {
       return;
     }

@@ -25,12 +25,12 @@ import javax.net.ssl.TrustManagerFactory;
 final class ScaleDown {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
-  private static final Duration LONGEST_ANSWER = Duration.ofSeconds(30);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
   /** How long each drain request waits for the drain to finish. */
   private static final int WAIT_SECONDS = 10;
 
-  private static final int MOST_FAILURES = 60;
+  private static final int MAX_FAILURES = 60;
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final Map<String, String> environment;
@@ -77,13 +77,13 @@ final class ScaleDown {
       try {
         if (ask("DELETE", "/cluster/peer/%s?drain=true&timeout=%d".formatted(peer, WAIT_SECONDS))
             .asBoolean()) {
-          awaitFarewell();
+          awaitRemoval();
           return "peer " + peer + " is emptied and has left the cluster";
         }
         failures = 0;
         System.out.println("pod: peer " + peer + " is being emptied");
       } catch (IOException e) {
-        if (++failures == MOST_FAILURES) {
+        if (++failures == MAX_FAILURES) {
           throw e;
         }
         Thread.sleep(PAUSE);
@@ -95,9 +95,9 @@ final class ScaleDown {
    * Waits until the node knows that it was removed, so that it can later rejoin with the same
    * volume.
    */
-  private void awaitFarewell() throws IOException, InterruptedException {
+  private void awaitRemoval() throws IOException, InterruptedException {
     var status = "consensus_thread_status";
-    for (int i = 0; i < MOST_FAILURES; i++) {
+    for (int i = 0; i < MAX_FAILURES; i++) {
       if (ask("GET", "/cluster").path(status).path(status).asText().equals("stopped")) {
         return;
       }
@@ -164,12 +164,12 @@ final class ScaleDown {
 
   private static JsonNode send(HttpClient client, HttpRequest.Builder request)
       throws IOException, InterruptedException {
-    var sent = request.timeout(LONGEST_ANSWER).build();
-    var answer = client.send(sent, BodyHandlers.ofString());
-    if (answer.statusCode() != 200) {
+    var sent = request.timeout(REQUEST_TIMEOUT).build();
+    var response = client.send(sent, BodyHandlers.ofString());
+    if (response.statusCode() != 200) {
       throw new IOException(
-          "%s answers %d: %s".formatted(sent.uri(), answer.statusCode(), answer.body()));
+          "%s answers %d: %s".formatted(sent.uri(), response.statusCode(), response.body()));
     }
-    return JSON.readTree(answer.body());
+    return JSON.readTree(response.body());
   }
 }

@@ -27,7 +27,7 @@ final class StorageLock implements AutoCloseable {
    * Creates the directory if needed and locks it. Fails without writing if it holds Qdrant's data.
    */
   static StorageLock take(Path folder) throws StartFailure {
-    QdrantStorage.reject(folder);
+    QdrantStorageDetector.reject(folder);
     try {
       LocalDisk.INSTANCE.createFolder(folder);
       var channel =

@@ -1,24 +1,24 @@
 package io.sampo.node;
 
-import io.sampo.cluster.access.AuditLog;
-import io.sampo.cluster.access.Entrance;
-import io.sampo.cluster.access.Existence;
+import io.sampo.cluster.data.access.AuditLog;
+import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.access.ValueExistsLookup;
 import io.sampo.cluster.node.ClusterSetup;
 import io.sampo.cluster.node.LocalNode;
 import io.sampo.cluster.node.NodeMetrics;
 import io.sampo.cluster.node.NodeMode;
-import io.sampo.cluster.snapshot.SnapshotSettings;
-import io.sampo.cluster.telemetry.NodeFacts;
-import io.sampo.cluster.telemetry.NodeTelemetry;
-import io.sampo.cluster.telemetry.ResponseRecorder;
-import io.sampo.cluster.upkeep.Upkeep;
-import io.sampo.cluster.wire.LineSecurity;
+import io.sampo.cluster.operations.snapshot.SnapshotSettings;
+import io.sampo.cluster.operations.telemetry.NodeFacts;
+import io.sampo.cluster.operations.telemetry.NodeTelemetry;
+import io.sampo.cluster.operations.telemetry.ResponseRecorder;
+import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerAuth;
+import io.sampo.cluster.wire.PeerTlsEngines;
 import io.sampo.grpc.GrpcSettings;
 import io.sampo.http.RestSettings;
-import io.sampo.http.json.ConfigWriter;
+import io.sampo.http.json.response.ConfigWriter;
 import io.sampo.http.routes.ServiceRoutes.Identity;
 import io.sampo.node.config.ClusterSettings;
 import io.sampo.node.config.NodeSettings;
@@ -93,7 +93,7 @@ final class Wiring {
             settings.cluster().resharding(),
             storage.transfers(),
             storage.optimizersOverwrite(),
-            new Upkeep.Settings(
+            new QuotasAndIssues.Settings(
                 storage.quotas(),
                 new UsageMeter(storage.storagePath()),
                 settings.service().slowRead())),
@@ -103,7 +103,7 @@ final class Wiring {
   }
 
   /** Returns the cluster setup of this peer. Its control plane is a separate actor system. */
-  static ClusterSetup cluster(NodeSettings settings, Peering peering) throws StartFailure {
+  static ClusterSetup cluster(NodeSettings settings, JoinSettings peering) throws StartFailure {
     var cluster = settings.cluster();
     var network = network(settings, peering.self());
     return new ClusterSetup(
@@ -139,7 +139,7 @@ final class Wiring {
             : new PeerAuth(cluster.keys(), cluster.enforceKeys(), System::nanoTime));
   }
 
-  private static LineSecurity security(ClusterSettings.Tls tls) throws StartFailure {
+  private static PeerTlsEngines security(ClusterSettings.Tls tls) throws StartFailure {
     try {
       return new PeerTls(
           new PeerTls.Files(tls.certificate(), tls.key(), tls.authority()),
@@ -171,16 +171,16 @@ final class Wiring {
    * Returns the TLS, authentication and audit settings for clients. As in Qdrant, only REST
    * verifies client certificates.
    */
-  static Entrance entrance(
-      ServiceSettings service, Existence existence, AuditLog audit, boolean rest)
+  static ClientSecurity entrance(
+      ServiceSettings service, ValueExistsLookup existence, AuditLog audit, boolean rest)
       throws StartFailure {
     if (service.tls().isEmpty()) {
-      return new Entrance(
+      return new ClientSecurity(
           service.keys(), existence, Optional.empty(), audit, service.reportsUsage());
     }
     var tls = service.tls().get();
     try {
-      return new Entrance(
+      return new ClientSecurity(
           service.keys(),
           existence,
           Optional.of(
@@ -200,7 +200,7 @@ final class Wiring {
   static RestSettings rest(
       ServiceSettings service,
       MemoryBudget memory,
-      Existence existence,
+      ValueExistsLookup existence,
       AuditLog audit,
       BooleanSupplier serving)
       throws StartFailure {
@@ -231,7 +231,7 @@ final class Wiring {
 
   /** Creates the node's telemetry. */
   static NodeTelemetry telemetry(
-      NodeSettings settings, LocalNode node, OwnMetrics metrics, AuditLog audit) {
+      NodeSettings settings, LocalNode node, KamonRegistry metrics, AuditLog audit) {
     var clock = InstantSource.system();
     var storage = settings.storage();
     var cluster = settings.cluster();
@@ -275,7 +275,11 @@ final class Wiring {
   }
 
   static GrpcSettings grpc(
-      ServiceSettings service, MemoryBudget memory, Existence existence, AuditLog audit, int port)
+      ServiceSettings service,
+      MemoryBudget memory,
+      ValueExistsLookup existence,
+      AuditLog audit,
+      int port)
       throws StartFailure {
     return GrpcSettings.of(
         service.host(),

@@ -3,7 +3,7 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.sampo.node.ClusterArguments.Beginning;
+import io.sampo.node.ClusterArguments.StartMode;
 import io.sampo.node.config.PeerUri;
 import java.util.List;
 import java.util.Optional;
@@ -18,14 +18,14 @@ class ClusterArgumentsTest {
 
   @Test
   void aPeerWithNobodyToJoinIsTheFirst() throws StartFailure {
-    assertThat(of(ME, null, false).beginning(false)).isEqualTo(new Beginning.First(MY_URI));
+    assertThat(of(ME, null, false).startMode(false)).isEqualTo(new StartMode.First(MY_URI));
   }
 
   @Test
   void aPeerThatIsToJoinItselfIsTheFirstWithOneWarning() throws StartFailure {
     var arguments = of(ME, "HTTP://A", false);
 
-    assertThat(arguments.beginning(false)).isEqualTo(new Beginning.First(MY_URI));
+    assertThat(arguments.startMode(false)).isEqualTo(new StartMode.First(MY_URI));
     assertThat(arguments.warnings())
         .containsExactly(
             "Bootstrap URI is the same as this peer URI. Consider this peer as a first in a new"
@@ -36,7 +36,7 @@ class ClusterArgumentsTest {
   void theFirstPeerMustSayWhereItIs() throws StartFailure {
     var arguments = of(null, null, false);
 
-    var failure = catchThrowableOfType(StartFailure.class, () -> arguments.beginning(false));
+    var failure = catchThrowableOfType(StartFailure.class, () -> arguments.startMode(false));
 
     assertThat(failure.reason())
         .isEqualTo("Can't initialize consensus: First peer should specify its uri.");
@@ -45,31 +45,31 @@ class ClusterArgumentsTest {
 
   @Test
   void aNewPeerJoinsWithOrWithoutSayingWhereItIs() throws StartFailure {
-    assertThat(of(ME, OTHER, false).beginning(false))
-        .isEqualTo(new Beginning.Joining(OTHER_URI, Optional.of(MY_URI)));
-    assertThat(of(null, OTHER, false).beginning(false))
-        .isEqualTo(new Beginning.Joining(OTHER_URI, Optional.empty()));
+    assertThat(of(ME, OTHER, false).startMode(false))
+        .isEqualTo(new StartMode.Joining(OTHER_URI, Optional.of(MY_URI)));
+    assertThat(of(null, OTHER, false).startMode(false))
+        .isEqualTo(new StartMode.Joining(OTHER_URI, Optional.empty()));
   }
 
   @Test
   void aPeerWithStateReturnsWhateverItIsToJoin() throws StartFailure {
     for (var bootstrap : new @Nullable String[] {null, OTHER}) {
-      assertThat(of(ME, bootstrap, false).beginning(true))
-          .isEqualTo(new Beginning.Returning(Optional.of(MY_URI)));
-      assertThat(of(null, bootstrap, false).beginning(true))
-          .isEqualTo(new Beginning.Returning(Optional.empty()));
+      assertThat(of(ME, bootstrap, false).startMode(true))
+          .isEqualTo(new StartMode.Restarting(Optional.of(MY_URI)));
+      assertThat(of(null, bootstrap, false).startMode(true))
+          .isEqualTo(new StartMode.Restarting(Optional.empty()));
     }
   }
 
   @Test
   void aPeerThatDropsItsStateJoinsAgainOrGoesOnAlone() throws StartFailure {
-    assertThat(of(ME, OTHER, true).beginning(true))
-        .isEqualTo(new Beginning.Joining(OTHER_URI, Optional.of(MY_URI)));
-    assertThat(of(null, null, true).beginning(true))
-        .isEqualTo(new Beginning.Alone(Optional.empty()));
-    assertThat(of(ME, ME, true).beginning(true))
-        .isEqualTo(new Beginning.Alone(Optional.of(MY_URI)));
-    assertThat(of(ME, null, true).beginning(false)).isEqualTo(new Beginning.First(MY_URI));
+    assertThat(of(ME, OTHER, true).startMode(true))
+        .isEqualTo(new StartMode.Joining(OTHER_URI, Optional.of(MY_URI)));
+    assertThat(of(null, null, true).startMode(true))
+        .isEqualTo(new StartMode.SoleSurvivor(Optional.empty()));
+    assertThat(of(ME, ME, true).startMode(true))
+        .isEqualTo(new StartMode.SoleSurvivor(Optional.of(MY_URI)));
+    assertThat(of(ME, null, true).startMode(false)).isEqualTo(new StartMode.First(MY_URI));
   }
 
   @Test

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class CommandLineParserTest {
   @Test
-  void allFlagsOfTheReferenceAreUnderstood() {
+  void allFlagsOfQdrantAreUnderstood() {
     var outcome =
         parse(
             "--uri",
@@ -54,7 +54,7 @@ class CommandLineParserTest {
   void anUnknownFlagIsMisuseWithAUsageLine() {
     assertThat(parse("--nonsense"))
         .isInstanceOfSatisfying(
-            Outcome.Misused.class,
+            Outcome.UsageError.class,
             misused -> assertThat(misused.reason()).contains("--nonsense", "Usage: sampo"));
   }
 
@@ -62,7 +62,7 @@ class CommandLineParserTest {
   void theVersionSaysWhoseInterfaceIsServed() {
     assertThat(parse("--version"))
         .isInstanceOfSatisfying(
-            Outcome.Say.class, say -> assertThat(say.text()).startsWith("sampo 0.1.0"));
+            Outcome.PrintAndExit.class, say -> assertThat(say.text()).startsWith("sampo 0.1.0"));
   }
 
   private static Outcome parse(String... arguments) {

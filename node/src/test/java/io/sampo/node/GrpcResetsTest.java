@@ -47,7 +47,7 @@ class GrpcResetsTest {
   @TempDir Path folder = Path.of(".");
 
   @Test
-  void someAreBorneAndManyEndTheirConnectionAlone() throws Exception {
+  void aFewResetsAreToleratedAndAFloodClosesOnlyItsConnection() throws Exception {
     try (var node = StartedNode.start(folder, Map.of());
         var good = connect(node.grpcPort());
         var bad = connect(node.grpcPort())) {

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
-import io.sampo.cluster.wire.PeerFailure;
 import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.Service;
 import io.sampo.node.config.Configuration;
-import io.sampo.node.config.Loaded;
+import io.sampo.node.config.LoadResult;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PeerUri;
 import io.sampo.node.config.PekkoConfig;
@@ -58,10 +58,10 @@ class PeerSecurityTest {
 
   /** A test peer that responds to every request. */
   private record Peer(PeerNetwork network) {
-    String ask(Peer other, String question, Duration limit) throws Exception {
+    String ask(Peer other, String request, Duration limit) throws Exception {
       return new String(
           network
-              .ask(other.network.address(), Service.STATUS, question.getBytes(UTF_8), limit)
+              .ask(other.network.address(), Service.STATUS, request.getBytes(UTF_8), limit)
               .toCompletableFuture()
               .get(PATIENCE.toSeconds(), TimeUnit.SECONDS),
           UTF_8);
@@ -105,14 +105,14 @@ class PeerSecurityTest {
     environment.put("QDRANT__CLUSTER__ENABLED", "true");
     environment.put("QDRANT__SERVICE__HOST", "127.0.0.1");
     var loaded = Configuration.load(folder, environment, Optional.empty());
-    assertThat(loaded).isInstanceOf(Loaded.Usable.class);
-    var settings = ((Loaded.Usable) loaded).settings();
+    assertThat(loaded).isInstanceOf(LoadResult.Valid.class);
+    var settings = ((LoadResult.Valid) loaded).settings();
     var network = PeerNetwork.start(onAnyPort(settings), System::nanoTime);
-    network.onQuestion(
+    network.onRequest(
         Service.STATUS,
-        question -> {
-          heard.add(name + " " + new String(question, UTF_8));
-          return CompletableFuture.completedFuture(question);
+        request -> {
+          heard.add(name + " " + new String(request, UTF_8));
+          return CompletableFuture.completedFuture(request);
         });
     var peer = new Peer(network);
     peers.add(peer);
@@ -137,7 +137,7 @@ class PeerSecurityTest {
             "QDRANT__SERVICE__HOST", "10.0.0.7",
             "QDRANT__CLUSTER__P2P__PORT", "6399",
             "QDRANT__CLUSTER__CONNECTION_TIMEOUT_MS", "700");
-    var loaded = (Loaded.Usable) Configuration.load(folder, environment, Optional.empty());
+    var loaded = (LoadResult.Valid) Configuration.load(folder, environment, Optional.empty());
 
     assertThat(Wiring.network(loaded.settings(), PeerUri.parse("http://node-0:7335")))
         .isEqualTo(
@@ -153,7 +153,7 @@ class PeerSecurityTest {
   void peersMayHaveAnInterfaceOfTheirOwn() throws Exception {
     var environment = Map.of("QDRANT__CLUSTER__P2P__HOST", "10.0.0.8");
     var settings =
-        ((Loaded.Usable) Configuration.load(folder, environment, Optional.empty())).settings();
+        ((LoadResult.Valid) Configuration.load(folder, environment, Optional.empty())).settings();
     assertThat(Wiring.network(settings, PeerUri.parse("http://node-0:7335")).bindHost())
         .isEqualTo("10.0.0.8");
     assertThat(
@@ -170,7 +170,7 @@ class PeerSecurityTest {
   private static void assertSilence(Peer from, Peer to) {
     assertThatThrownBy(() -> from.ask(to, "in vain", SILENCE))
         .cause()
-        .isInstanceOfAny(TimeoutException.class, PeerFailure.class);
+        .isInstanceOfAny(TimeoutException.class, PeerRequestException.class);
   }
 
   @Test
@@ -184,7 +184,7 @@ class PeerSecurityTest {
   }
 
   @Test
-  void whatAnotherAuthorityIssuedIsNotHeardAndOthersGoOn() throws Exception {
+  void aCertificateFromAnotherCaIsRejectedWithoutAffectingOthers() throws Exception {
     var other = secure(AUTHORITY.issue("b", "EC"));
     var foreign = TestCertificates.authority("foreign").issue("intruder", "RSA");
     foreign.write(folder);
@@ -202,11 +202,11 @@ class PeerSecurityTest {
     assertSilence(own(), intruder);
 
     assertTalk(own(), other);
-    assertThat(heard).noneMatch(question -> question.contains("in vain"));
+    assertThat(heard).noneMatch(request -> request.contains("in vain"));
   }
 
   @Test
-  void whoSpeaksPlainlyIsNotHeardAndOthersGoOn() throws Exception {
+  void aPlaintextPeerIsRejectedWithoutAffectingOthers() throws Exception {
     var other = secure(AUTHORITY.issue("b", "EC"));
     var plain = start(Map.of(), "plain");
 
@@ -214,11 +214,11 @@ class PeerSecurityTest {
     assertSilence(own(), plain);
 
     assertTalk(own(), other);
-    assertThat(heard).noneMatch(question -> question.contains("in vain"));
+    assertThat(heard).noneMatch(request -> request.contains("in vain"));
   }
 
   @Test
-  void whoShowsNoCertificateIsTurnedAway() throws Exception {
+  void aPeerWithoutACertificateIsRejected() throws Exception {
     var other = secure(AUTHORITY.issue("b", "EC"));
     var context = SSLContext.getInstance("TLS");
     context.init(null, new TrustManager[] {new TrustsAll()}, new SecureRandom());

@@ -34,13 +34,13 @@ class ScaleDownTest {
           var request = exchange.getRequestMethod() + " " + exchange.getRequestURI();
           asked.add(request);
           boolean last = asked.stream().filter(request::equals).count() == 3;
-          var answer =
+          var response =
               request.equals(SET)
                   ? set
                   : request.equals("GET /cluster")
                       ? "{\"result\": {\"peer_id\": 77, \"consensus_thread_status\": {\"consensus_thread_status\": \"stopped\"}}}"
                       : "{\"result\": " + last + "}";
-          var bytes = answer.getBytes(UTF_8);
+          var bytes = response.getBytes(UTF_8);
           exchange.sendResponseHeaders(200, bytes.length);
           exchange.getResponseBody().write(bytes);
           exchange.close();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.wire.FreePorts;
 import io.sampo.node.config.Configuration;
-import io.sampo.node.config.Loaded;
+import io.sampo.node.config.LoadResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
     environment.put("QDRANT__SERVICE__HTTP_PORT", Integer.toString(rest));
     environment.put("QDRANT__SERVICE__GRPC_PORT", Integer.toString(grpc));
     var loaded = Configuration.load(folder, environment, Optional.empty());
-    assertThat(loaded).isInstanceOf(Loaded.Usable.class);
+    assertThat(loaded).isInstanceOf(LoadResult.Valid.class);
     var nothing =
         new Arguments(
             Optional.empty(),
@@ -34,7 +34,8 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
             Optional.empty(),
             false,
             false);
-    var node = Node.start(((Loaded.Usable) loaded).settings(), ClusterArguments.of(nothing, false));
+    var node =
+        Node.start(((LoadResult.Valid) loaded).settings(), ClusterArguments.of(nothing, false));
     return new StartedNode(node, rest, grpc);
   }
 

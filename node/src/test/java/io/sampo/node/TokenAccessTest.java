@@ -28,8 +28,8 @@ class TokenAccessTest {
             .header("content-type", "application/json")
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build();
-    var answer = client.send(request, BodyHandlers.ofString());
-    return answer.statusCode() + " " + answer.body();
+    var response = client.send(request, BodyHandlers.ofString());
+    return response.statusCode() + " " + response.body();
   }
 
   private static String token(String access) {

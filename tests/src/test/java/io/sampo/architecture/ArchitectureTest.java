@@ -40,7 +40,7 @@ class ArchitectureTest {
   };
 
   @Test
-  void modulesKnowOnlyTheOnesBelow() {
+  void modulesDependOnlyOnLowerModules() {
     layeredArchitecture()
         .consideringOnlyDependenciesInLayers()
         .withOptionalLayers(true) // modules fill one after the other
@@ -144,7 +144,7 @@ class ArchitectureTest {
                 resideInAnyPackage(
                     "io.sampo.storage.io..",
                     "io.sampo.storage.journal..",
-                    "io.sampo.cluster.consensus..",
+                    "io.sampo.cluster.control.consensus..",
                     "io.sampo.node..")))
         .should()
         .dependOnClassesThat(
@@ -161,7 +161,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void timeOfDayAndChanceComeThroughPorts() {
+  void wallClockAndRandomnessAreInjectedThroughPorts() {
     noClasses()
         // Pekko instantiates the journal plugin, so ports cannot be injected into it.
         .that(not(resideInAnyPackage("io.sampo.node..", "io.sampo.storage.journal")))
@@ -186,7 +186,7 @@ class ArchitectureTest {
    * A single heap segment passed to a SIMD kernel permanently slows down all kernels in the JVM.
    */
   @Test
-  void noMemorySegmentLiesOnTheHeap() {
+  void noMemorySegmentIsOnTheHeap() {
     noClasses()
         .should(
             callMethodWhere(
@@ -216,8 +216,9 @@ class ArchitectureTest {
                 resideInAnyPackage(
                     "io.sampo.node.config..",
                     "io.sampo.storage.journal..",
-                    "io.sampo.cluster.journal..",
-                    "io.sampo.cluster.hosting"))) // looks a journal up, by an empty configuration
+                    "io.sampo.cluster.control.journal..",
+                    "io.sampo.cluster.data.hosting"))) // looks a journal up, by an empty
+        // configuration
         .should()
         .dependOnClassesThat()
         .resideInAPackage("com.typesafe.config..")

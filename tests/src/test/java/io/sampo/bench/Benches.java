@@ -34,7 +34,7 @@ public final class Benches {
               "search",
               SearchBench::run,
               "selfdriving",
-              SelfDrivingBench::run,
+              ReshardingBench::run,
               "replacement",
               ReplacementBench::run));
 

@@ -2,9 +2,9 @@ package io.sampo.bench;
 
 import io.sampo.peers.Peer;
 import io.sampo.truth.DataSet;
-import io.sampo.truth.GrpcDoor;
+import io.sampo.truth.GroundTruthQuery;
+import io.sampo.truth.GrpcProtocolClient;
 import io.sampo.truth.Metric;
-import io.sampo.truth.Question;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,9 +22,9 @@ final class ClusterLoad implements AutoCloseable {
   private static final double[] NO_SCORES = {};
 
   /** Maximum acceptable latency of a request. */
-  private static final Duration LONGEST = Duration.ofMillis(500);
+  private static final Duration MAX_LATENCY = Duration.ofMillis(500);
 
-  private final SpreadCollection collection;
+  private final BenchCollection collection;
   private final DataSet data;
   private final List<Thread> threads = new ArrayList<>();
   private final Queue<Long> writes = new ConcurrentLinkedQueue<>();
@@ -36,22 +36,22 @@ final class ClusterLoad implements AutoCloseable {
   /**
    * Client-side counts and latencies; times in nanoseconds.
    *
-   * @param mostWrites p99 write latency
-   * @param mostReads p99 read latency
+   * @param maxWrites p99 write latency
+   * @param maxReads p99 read latency
    */
   record Result(
       int writes,
       int failedWrites,
       int reads,
       int failedReads,
-      long mostWrites,
-      long mostReads,
-      long longestWrite,
-      long longestRead) {
+      long maxWrites,
+      long maxReads,
+      long maxWrite,
+      long maxRead) {
     boolean isWell() {
       return failedWrites == 0
           && failedReads == 0
-          && Math.max(longestWrite, longestRead) <= LONGEST.toNanos();
+          && Math.max(maxWrite, maxRead) <= MAX_LATENCY.toNanos();
     }
 
     @Override
@@ -62,38 +62,39 @@ final class ClusterLoad implements AutoCloseable {
               writes,
               failedReads,
               reads,
-              mostWrites / 1e9,
-              mostReads / 1e9,
-              longestWrite / 1e9,
-              longestRead / 1e9);
+              maxWrites / 1e9,
+              maxReads / 1e9,
+              maxWrite / 1e9,
+              maxRead / 1e9);
     }
   }
 
   /** The search request that readers send. */
   interface Search {
-    void ask(GrpcDoor door, String collection, float[] vector) throws IOException;
+    void ask(GrpcProtocolClient door, String collection, float[] vector) throws IOException;
   }
 
-  private ClusterLoad(SpreadCollection collection, DataSet data) {
+  private ClusterLoad(BenchCollection collection, DataSet data) {
     this.collection = collection;
     this.data = data;
   }
 
   /** Starts clients against these peers; the readers run exact searches. */
-  static ClusterLoad start(SpreadCollection collection, DataSet data, List<Peer> peers) {
+  static ClusterLoad start(BenchCollection collection, DataSet data, List<Peer> peers) {
     return start(collection, data, peers, ClusterLoad::searchExactly);
   }
 
-  static void searchExactly(GrpcDoor door, String collection, float[] vector) throws IOException {
+  static void searchExactly(GrpcProtocolClient door, String collection, float[] vector)
+      throws IOException {
     door.search(
         collection,
         Optional.empty(),
-        new Question("", Metric.COSINE, vector, Optional.empty(), NO_SCORES));
+        new GroundTruthQuery("", Metric.COSINE, vector, Optional.empty(), NO_SCORES));
   }
 
   /** Starts clients against these peers; the readers run the given search. */
   static ClusterLoad start(
-      SpreadCollection collection, DataSet data, List<Peer> peers, Search search) {
+      BenchCollection collection, DataSet data, List<Peer> peers, Search search) {
     var load = new ClusterLoad(collection, data);
     for (var peer : peers) {
       load.threads.add(Thread.ofPlatform().start(() -> load.read(peer, search)));
@@ -103,12 +104,12 @@ final class ClusterLoad implements AutoCloseable {
   }
 
   private void write(Peer peer) {
-    try (var door = new GrpcDoor(peer.process().grpcPort())) {
+    try (var door = new GrpcProtocolClient(peer.process().grpcPort())) {
       for (int i = 0; !stopped; i++) {
         int from = i * BATCH % (data.size() - BATCH);
         long start = System.nanoTime();
         try {
-          door.store(collection.name(), SpreadCollection.METRICS, data, from, from + BATCH, true);
+          door.store(collection.name(), BenchCollection.METRICS, data, from, from + BATCH, true);
         } catch (IOException _) {
           failedWrites.incrementAndGet();
         }
@@ -120,7 +121,7 @@ final class ClusterLoad implements AutoCloseable {
   }
 
   private void read(Peer peer, Search search) {
-    try (var door = new GrpcDoor(peer.process().grpcPort())) {
+    try (var door = new GrpcProtocolClient(peer.process().grpcPort())) {
       for (int i = 0; !stopped; i++) {
         var vector = data.queries().row(i % data.queries().rows());
 

@@ -2,9 +2,9 @@ package io.sampo.bench;
 
 import io.sampo.peers.LocalCluster;
 import io.sampo.truth.DataSet;
-import io.sampo.truth.GrpcDoor;
+import io.sampo.truth.GroundTruthQuery;
+import io.sampo.truth.GrpcProtocolClient;
 import io.sampo.truth.Metric;
-import io.sampo.truth.Question;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -25,12 +25,12 @@ record ClusterSearch(DataSet data, LocalCluster one, LocalCluster three) {
 
   void run() throws IOException {
     int points = Math.min(POINTS, data.size());
-    var alone = SpreadCollection.create(one, data, 1);
+    var alone = BenchCollection.create(one, data, 1);
     alone.store(data, points);
-    var spread = SpreadCollection.create(three, data, ClusterBench.COPIES);
+    var spread = BenchCollection.create(three, data, ClusterBench.COPIES);
     spread.store(data, points);
-    try (var oneDoor = new GrpcDoor(one.peer(0).process().grpcPort());
-        var threeDoor = new GrpcDoor(three.peer(0).process().grpcPort())) {
+    try (var oneDoor = new GrpcProtocolClient(one.peer(0).process().grpcPort());
+        var threeDoor = new GrpcProtocolClient(three.peer(0).process().grpcPort())) {
       compare("three peers, just started", FIRST, alone, oneDoor, spread, threeDoor);
       compare("three peers", WARM_UP, alone, oneDoor, spread, threeDoor);
       three.peer(2).kill();
@@ -41,10 +41,10 @@ record ClusterSearch(DataSet data, LocalCluster one, LocalCluster three) {
   private void compare(
       String what,
       int warmUp,
-      SpreadCollection alone,
-      GrpcDoor oneDoor,
-      SpreadCollection spread,
-      GrpcDoor door)
+      BenchCollection alone,
+      GrpcProtocolClient oneDoor,
+      BenchCollection spread,
+      GrpcProtocolClient door)
       throws IOException {
     var ofOne = new Latencies();
     var ofThree = new Latencies();
@@ -64,12 +64,12 @@ record ClusterSearch(DataSet data, LocalCluster one, LocalCluster three) {
     System.out.println("  " + what + ": " + ofThree.summary());
   }
 
-  private void ask(GrpcDoor door, SpreadCollection collection, int i, Latencies into)
+  private void ask(GrpcProtocolClient door, BenchCollection collection, int i, Latencies into)
       throws IOException {
     var vector = data.queries().row(i % data.queries().rows());
-    var question = new Question("", Metric.COSINE, vector, Optional.empty(), NO_SCORES);
+    var request = new GroundTruthQuery("", Metric.COSINE, vector, Optional.empty(), NO_SCORES);
     long start = System.nanoTime();
-    door.search(collection.name(), Optional.empty(), question);
+    door.search(collection.name(), Optional.empty(), request);
     into.add(System.nanoTime() - start);
   }
 }

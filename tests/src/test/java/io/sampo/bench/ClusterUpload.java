@@ -40,7 +40,7 @@ record ClusterUpload(LocalCluster cluster, DataSet data, int copies) {
   }
 
   private Cost pass(int points) {
-    var collection = SpreadCollection.create(cluster, data, copies);
+    var collection = BenchCollection.create(cluster, data, copies);
     double perPoints = PER / (double) points;
     double idlePerSecond = seconds(() -> Waits.sleep(SETTLE)) / SETTLE.toSeconds();
     long from = System.nanoTime();

@@ -1,9 +1,9 @@
 package io.sampo.bench;
 
-import io.sampo.contract.WireHttp;
-import io.sampo.peers.Answer;
+import io.sampo.contract.RawHttpClient;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,7 +102,8 @@ final class ConsensusBench {
   }
 
   private void formation() throws IOException {
-    var took = new Rounds("three peers form and agree after the last start", "s", 5, NONE);
+    var took =
+        new MeasurementSeries("three peers form and agree after the last start", "s", 5, NONE);
     for (int round = 0; round < rounds; round++) {
       try (var cluster = cluster()) {
         took.add(cluster.start().toMillis() / 1e3);
@@ -120,15 +121,15 @@ final class ConsensusBench {
   }
 
   private static void commits(String what, Peer peer) throws IOException {
-    var took = new Rounds(what, "ms", 10, NONE);
-    try (var http = new WireHttp(peer.process().url())) {
+    var took = new MeasurementSeries(what, "ms", 10, NONE);
+    try (var http = new RawHttpClient(peer.process().url())) {
       for (int i = 0; i < WARM_UP + COMMITS; i++) {
         var from = System.nanoTime();
-        var answer =
+        var response =
             http.send(
                 "PUT", "/cluster/metadata/keys/k?wait=true", Optional.of("{\"n\": " + i + "}"));
-        if (answer.status() != 200) {
-          throw new IOException(answer.text());
+        if (response.status() != 200) {
+          throw new IOException(response.text());
         }
         if (i >= WARM_UP) {
           took.add((System.nanoTime() - from) / 1e6);
@@ -140,7 +141,7 @@ final class ConsensusBench {
 
   private void failover(String what, Function<LocalCluster, Peer> victim, Consumer<Peer> blow)
       throws IOException {
-    var took = new Rounds("next metadata write after: " + what, "s", 2.5, 4);
+    var took = new MeasurementSeries("next metadata write after: " + what, "s", 2.5, 4);
     try (var cluster = cluster()) {
       cluster.start();
       for (int round = 0; round < rounds; round++) {
@@ -195,11 +196,14 @@ final class ConsensusBench {
 
   private void oneDead() throws IOException, InterruptedException {
     var listed =
-        new Rounds("one of three dead: a collection on the living is listed by both", "s", NONE, 2);
+        new MeasurementSeries(
+            "one of three dead: a collection on the living is listed by both", "s", NONE, 2);
     var used =
-        new Rounds("one of three dead: upsert and search where its shard lies", "s", NONE, 2);
+        new MeasurementSeries(
+            "one of three dead: upsert and search where its shard lies", "s", NONE, 2);
     var elsewhere =
-        new Rounds("one of three dead: a collection that it would hold is listed", "s", NONE, NONE);
+        new MeasurementSeries(
+            "one of three dead: a collection that it would hold is listed", "s", NONE, NONE);
     try (var cluster = cluster()) {
       cluster.start();
       for (int round = 0; round < rounds; round++) {
@@ -210,9 +214,9 @@ final class ConsensusBench {
         TimeUnit.MILLISECONDS.sleep(KNOWN_DEAD.toMillis());
         var name = cluster.newName();
         var from = System.nanoTime();
-        var answer = cluster.running().get(round % 2).create(name, WRITE_LIMIT);
-        if (!answer.isOk()) {
-          throw new IOException(answer.toString());
+        var response = cluster.running().get(round % 2).create(name, WRITE_LIMIT);
+        if (!response.isOk()) {
+          throw new IOException(response.toString());
         }
         cluster.awaitTrue(
             name + " on the living",
@@ -239,7 +243,8 @@ final class ConsensusBench {
     return cluster.running().stream()
         .filter(
             peer ->
-                peer.get("/collections/" + name + "/cluster") instanceof Answer.Given given
+                peer.get("/collections/" + name + "/cluster")
+                        instanceof RequestOutcome.Responded given
                     && !given.result().path("local_shards").isEmpty())
         .findFirst();
   }
@@ -257,13 +262,15 @@ final class ConsensusBench {
                 points + "/query",
                 Optional.of("{\"query\": [1, 2], \"limit\": 1}"),
                 WRITE_LIMIT)
-            instanceof Answer.Given given
+            instanceof RequestOutcome.Responded given
         && given.result().path("points").size() == 1;
   }
 
   private void many() throws IOException, InterruptedException {
-    var created = new Rounds(MANY + " collections created by " + CLIENTS + " clients", "s", 60, 60);
-    var joined = new Rounds("a peer that joins then is ready", "s", 15, 15);
+    var created =
+        new MeasurementSeries(
+            MANY + " collections created by " + CLIENTS + " clients", "s", 60, 60);
+    var joined = new MeasurementSeries("a peer that joins then is ready", "s", 15, 15);
     // One round takes minutes.
     for (int round = 0; round < Math.max(1, rounds / 10); round++) {
       try (var cluster = cluster()) {
@@ -292,9 +299,9 @@ final class ConsensusBench {
                   () -> {
                     for (int i = first; i < count; i += CLIENTS) {
                       var peer = cluster.peers().get(i % cluster.peers().size());
-                      var answer = peer.create(cluster.newName(), LIMIT);
-                      if (!answer.isOk()) {
-                        System.out.println("not created: " + answer);
+                      var response = peer.create(cluster.newName(), LIMIT);
+                      if (!response.isOk()) {
+                        System.out.println("not created: " + response);
                       }
                     }
                   }));
@@ -317,7 +324,7 @@ final class ConsensusBench {
 
   private static void idle(LocalCluster cluster, String name, double limit)
       throws InterruptedException {
-    var used = new Rounds(name, "%", limit, limit);
+    var used = new MeasurementSeries(name, "%", limit, limit);
     var before = cluster.peers().stream().map(peer -> cpu(peer).total()).toList();
     TimeUnit.MILLISECONDS.sleep(IDLE.toMillis());
     for (int i = 0; i < before.size(); i++) {
@@ -331,7 +338,8 @@ final class ConsensusBench {
   }
 
   private void restart() throws IOException, InterruptedException {
-    var took = new Rounds("a killed peer with " + SOME + " collections is ready", "s", NONE, 5);
+    var took =
+        new MeasurementSeries("a killed peer with " + SOME + " collections is ready", "s", NONE, 5);
     try (var cluster = cluster()) {
       cluster.start();
       create(cluster, SOME);

@@ -69,10 +69,10 @@ final class ContainerBench {
     }
   }
 
-  private static void report(String what, AtomicLong mostKilo) {
+  private static void report(String what, AtomicLong maxKilo) {
     System.out.printf(
         "%s; at most %d of %d MiB that cannot be given back%n",
-        what, mostKilo.get() >> 10, LIMIT_MIB);
+        what, maxKilo.get() >> 10, LIMIT_MIB);
   }
 
   /** Creates a directory that the launcher treats as a container's {@code /}. */
@@ -87,11 +87,11 @@ final class ContainerBench {
     return root;
   }
 
-  private static void watch(long pid, AtomicLong mostKilo, AtomicBoolean done) {
+  private static void watch(long pid, AtomicLong maxKilo, AtomicBoolean done) {
     var status = Path.of("/proc", Long.toString(pid), "status");
     while (!done.get()) {
       try (var lines = Files.lines(status)) {
-        mostKilo.accumulateAndGet(kept(lines), Math::max);
+        maxKilo.accumulateAndGet(kept(lines), Math::max);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

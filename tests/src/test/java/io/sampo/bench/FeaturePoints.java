@@ -21,7 +21,7 @@ import io.qdrant.client.grpc.Points.UpsertPoints;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.text.Bm25;
 import io.sampo.truth.DataSet;
-import io.sampo.truth.GrpcDoor;
+import io.sampo.truth.GrpcProtocolClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -48,7 +48,7 @@ final class FeaturePoints {
   private static final int QUERIES = 1_000;
   private static final int TERMS = 10;
   private static final int BATCH = 500;
-  private static final int MOST_SECONDS = 600;
+  private static final int MAX_SECONDS = 600;
   private static final Map<String, PayloadSchemaType> INDEXES =
       Map.of(
           "pos", PayloadSchemaType.Keyword,
@@ -110,7 +110,7 @@ final class FeaturePoints {
       }
       client.upsertAsync(upsert.build()).get();
     }
-    for (int i = 0; i < MOST_SECONDS && !isGreen(client); i++) {
+    for (int i = 0; i < MAX_SECONDS && !isGreen(client); i++) {
       Waits.sleep(Duration.ofSeconds(1));
     }
   }
@@ -143,7 +143,9 @@ final class FeaturePoints {
         PointStruct.newBuilder().setId(PointIdFactory.id(row)).setVectors(namedVectors(vectors));
     data.payload(row)
         .properties()
-        .forEach(member -> point.putPayload(member.getKey(), GrpcDoor.fromJson(member.getValue())));
+        .forEach(
+            member ->
+                point.putPayload(member.getKey(), GrpcProtocolClient.fromJson(member.getValue())));
     return point.build();
   }
 

@@ -30,7 +30,7 @@ final class FeaturesBench {
   /** CPU-seconds per second below which the server's JIT compilers count as idle. */
   private static final double IDLE_SECONDS = 0.05;
 
-  private static final int MOST_SECONDS_TO_REST = 20;
+  private static final int MAX_SECONDS_TO_REST = 20;
 
   private static final int COUNTED = 200;
 
@@ -48,7 +48,7 @@ final class FeaturesBench {
   static void run(DataSet data, Path folder) throws IOException {
     var points = new FeaturePoints(data);
     try (var engine =
-        ReferenceEngine.start(points, Files.createDirectory(folder.resolve("engine")))) {
+        EmbeddedQdrant.start(points, Files.createDirectory(folder.resolve("engine")))) {
       var own = sampo(points, folder, engine);
       var others = engine.millis();
       System.out.println("CPU-milliseconds a request; engine = the reference's, in process");
@@ -70,7 +70,7 @@ final class FeaturesBench {
   }
 
   private static Map<FeatureRequest, Double> sampo(
-      FeaturePoints points, Path folder, ReferenceEngine engine) throws IOException {
+      FeaturePoints points, Path folder, EmbeddedQdrant engine) throws IOException {
     try (var server = SampoProcess.start(folder, Map.of("SAMPO_JAVA_OPTS", "-Xmx512m"));
         var client =
             new QdrantClient(
@@ -104,17 +104,17 @@ final class FeaturesBench {
   private static void askAtOnce(
       QdrantClient client, FeaturePoints points, FeatureRequest request, int first)
       throws ExecutionException, InterruptedException {
-    var answers = new ArrayList<ListenableFuture<?>>(WARM_UP_TURN);
+    var responses = new ArrayList<ListenableFuture<?>>(WARM_UP_TURN);
     for (int i = first; i < first + WARM_UP_TURN; i++) {
-      answers.add(request.ask(client, points, i));
+      responses.add(request.ask(client, points, i));
     }
-    for (var answer : answers) {
-      answer.get();
+    for (var response : responses) {
+      response.get();
     }
   }
 
   private static void awaitRest(ServerCpu cpu) {
-    for (int i = 0; i < MOST_SECONDS_TO_REST; i++) {
+    for (int i = 0; i < MAX_SECONDS_TO_REST; i++) {
       var before = cpu.total();
       Waits.sleep(Duration.ofSeconds(1));
       if (cpu.secondsSince(before) < IDLE_SECONDS) {

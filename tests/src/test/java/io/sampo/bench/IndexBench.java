@@ -1,9 +1,9 @@
 package io.sampo.bench;
 
+import io.sampo.storage.index.graph.BuildWorkers;
 import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.index.graph.GraphSearchScope;
 import io.sampo.storage.index.graph.GraphSettings;
-import io.sampo.storage.index.graph.Scope;
-import io.sampo.storage.index.graph.Workers;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.truth.DataSet;
 import java.io.IOException;
@@ -20,12 +20,12 @@ final class IndexBench {
   private IndexBench() {}
 
   static void run(DataSet data, Path folder) throws IOException {
-    var engines = new InProcess(data, folder);
-    Curve sampo;
+    var engines = new InProcessComparison(data, folder);
+    RecallCurve sampo;
     try (var arena = Arena.ofShared()) {
       var rows = engines.rows(arena);
       var built =
-          InProcess.build(
+          InProcessComparison.build(
               () ->
                   GraphIndex.build(
                       LocalDisk.INSTANCE,
@@ -33,24 +33,24 @@ final class IndexBench {
                       rows,
                       IntStream.range(0, rows.count()).toArray(),
                       new GraphSettings(16, 100, true),
-                      new Workers(Runnable::run, 1, () -> false)));
+                      new BuildWorkers(Runnable::run, 1, () -> false)));
       System.out.printf(
           "graph of %,d vectors: %,d MB beside %,d MB%n",
           rows.count(), built.index().file().lengthBytes() >> 20, rows.memory().byteSize() >> 20);
       sampo = engines.curve(built.seconds(), (query, ef) -> find(built.index(), query, ef));
     }
-    InProcess.print("sampo", sampo, Optional.empty());
+    InProcessComparison.print("sampo", sampo, Optional.empty());
     for (var name : RIVALS) {
       var rival = engines.rival(name);
-      InProcess.print(name, rival, Optional.empty());
-      InProcess.print("  sampo beside it", sampo, Optional.of(rival));
+      InProcessComparison.print(name, rival, Optional.empty());
+      InProcessComparison.print("  sampo beside it", sampo, Optional.of(rival));
     }
   }
 
   private static int[] find(GraphIndex index, float[] query, int ef) {
-    var ids = new int[InProcess.LIMIT];
+    var ids = new int[InProcessComparison.LIMIT];
     var count = new int[1];
-    index.search(query, ef, Scope.ALL, ids.length, (row, _) -> ids[count[0]++] = row);
+    index.search(query, ef, GraphSearchScope.ALL, ids.length, (row, _) -> ids[count[0]++] = row);
     return ids;
   }
 }

@@ -61,8 +61,8 @@ final class LargeTransfer {
   }
 
   /** Creates the collection with optimizers disabled, so that its files do not change. */
-  private static SpreadCollection create(LocalCluster cluster) {
-    var collection = new SpreadCollection(cluster, cluster.newName());
+  private static BenchCollection create(LocalCluster cluster) {
+    var collection = new BenchCollection(cluster, cluster.newName());
     var settings =
         """
         {"vectors": {"size": %d, "distance": "Dot"}, "shard_number": 1,
@@ -80,7 +80,7 @@ final class LargeTransfer {
     return collection;
   }
 
-  private static void fill(Peer peer, SpreadCollection collection) {
+  private static void fill(Peer peer, BenchCollection collection) {
     var random = new Random(1);
     var values = new float[DIMENSIONS];
     for (int i = 0; i < DIMENSIONS; i++) {

@@ -1,10 +1,10 @@
 package io.sampo.bench;
 
+import io.sampo.storage.index.graph.BuildWorkers;
 import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.index.graph.GraphSearchScope;
 import io.sampo.storage.index.graph.GraphSettings;
-import io.sampo.storage.index.graph.Inheritance;
-import io.sampo.storage.index.graph.Scope;
-import io.sampo.storage.index.graph.Workers;
+import io.sampo.storage.index.graph.ReusableGraph;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.vector.VectorRows;
 import io.sampo.truth.DataSet;
@@ -34,11 +34,12 @@ final class QuantizationBench {
   private QuantizationBench() {}
 
   static void run(DataSet data, Path folder) throws IOException {
-    var engines = new InProcess(data, folder);
+    var engines = new InProcessComparison(data, folder);
     try (var arena = Arena.ofShared()) {
       var rows = engines.rows(arena);
       var inline =
-          InProcess.build(() -> build(folder, rows, new GraphSettings(16, 100, true), null));
+          InProcessComparison.build(
+              () -> build(folder, rows, new GraphSettings(16, 100, true), null));
       var beside = engines.curve(inline.seconds(), (query, ef) -> find(inline.index(), query, ef));
       GraphIndex last = null;
       for (var kind : KINDS) {
@@ -46,7 +47,7 @@ final class QuantizationBench {
         print("reference " + kind.name(), rival, Optional.empty());
         var known = last;
         var settings = new GraphSettings(16, 100, false, kind.bits());
-        var built = InProcess.build(() -> build(folder, rows, settings, known));
+        var built = InProcessComparison.build(() -> build(folder, rows, settings, known));
         last = built.index();
         var sampo =
             engines.curve(
@@ -57,14 +58,14 @@ final class QuantizationBench {
     }
   }
 
-  private static void print(String name, Curve curve, Optional<Curve> rival) {
-    InProcess.print(name, curve, rival);
+  private static void print(String name, RecallCurve curve, Optional<RecallCurve> rival) {
+    InProcessComparison.print(name, curve, rival);
     System.out.printf(
         "%-20s at ef %d: recall %.3f, %.3f ms%n",
         "",
-        InProcess.WIDTH,
-        curve.at(InProcess.WIDTH).recall(),
-        curve.at(InProcess.WIDTH).millis());
+        InProcessComparison.WIDTH,
+        curve.at(InProcessComparison.WIDTH).recall(),
+        curve.at(InProcessComparison.WIDTH).millis());
   }
 
   /** Builds a graph index, reusing the links of {@code known} if it is given. */
@@ -78,25 +79,30 @@ final class QuantizationBench {
         all,
         List.of(all),
         settings,
-        Optional.ofNullable(known).map(graph -> new Inheritance(graph, rows.count(), row -> row)),
-        new Workers(Runnable::run, 1, () -> false));
+        Optional.ofNullable(known).map(graph -> new ReusableGraph(graph, rows.count(), row -> row)),
+        new BuildWorkers(Runnable::run, 1, () -> false));
   }
 
   /** Searches using the quantized codes stored next to the links, for any quantization method. */
   private static int[] find(GraphIndex index, float[] query, int ef) {
-    var ids = new ArrayList<Integer>(InProcess.LIMIT);
-    index.search(query, ef, Scope.ALL, InProcess.LIMIT, (row, _) -> ids.add(row));
+    var ids = new ArrayList<Integer>(InProcessComparison.LIMIT);
+    index.search(
+        query, ef, GraphSearchScope.ALL, InProcessComparison.LIMIT, (row, _) -> ids.add(row));
     return ids.stream().mapToInt(Integer::intValue).toArray();
   }
 
   private record Hit(int row, float score) {}
 
   private static int[] find(GraphIndex index, VectorRows rows, Kind kind, float[] query, int ef) {
-    int wanted = InProcess.LIMIT * kind.oversampling();
+    int wanted = InProcessComparison.LIMIT * kind.oversampling();
     var hits = new ArrayList<Hit>(wanted);
     index.estimate(
-        query, ef, Scope.ALL, wanted, (row, _) -> hits.add(new Hit(row, rows.score(query, row))));
+        query,
+        ef,
+        GraphSearchScope.ALL,
+        wanted,
+        (row, _) -> hits.add(new Hit(row, rows.score(query, row))));
     hits.sort(Comparator.comparingDouble(Hit::score).reversed());
-    return hits.stream().limit(InProcess.LIMIT).mapToInt(Hit::row).toArray();
+    return hits.stream().limit(InProcessComparison.LIMIT).mapToInt(Hit::row).toArray();
   }
 }

@@ -2,11 +2,11 @@ package io.sampo.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.peers.Answer;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import io.sampo.truth.DataSet;
-import io.sampo.truth.GrpcDoor;
+import io.sampo.truth.GrpcProtocolClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import java.util.List;
  *
  * @param search the search that readers run
  */
-record ReplacementBench(SpreadCollection collection, DataSet data, ClusterLoad.Search search) {
+record ReplacementBench(BenchCollection collection, DataSet data, ClusterLoad.Search search) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int MEGABYTES_A_SECOND = 20;
   private static final int GRACE_SECONDS = 10;
@@ -33,11 +33,11 @@ record ReplacementBench(SpreadCollection collection, DataSet data, ClusterLoad.S
       }
       cluster.start();
       System.out.println("without graphs, under exact searches");
-      var plain = SpreadCollection.create(cluster, data, 2);
+      var plain = BenchCollection.create(cluster, data, 2);
       new ReplacementBench(plain, data, ClusterLoad::searchExactly).replaceAll();
       System.out.println("with graphs, under searches by the index");
-      var indexed = SpreadCollection.create(cluster, data, ClusterBench.SHARDS, 2);
-      new ReplacementBench(indexed, data, GrpcDoor::searchIndexed).replaceAll();
+      var indexed = BenchCollection.create(cluster, data, ClusterBench.SHARDS, 2);
+      new ReplacementBench(indexed, data, GrpcProtocolClient::searchIndexed).replaceAll();
     }
   }
 
@@ -80,7 +80,8 @@ record ReplacementBench(SpreadCollection collection, DataSet data, ClusterLoad.S
   }
 
   private int replicas(Peer peer) {
-    return peer.get("/collections/" + collection.name() + "/cluster") instanceof Answer.Given given
+    return peer.get("/collections/" + collection.name() + "/cluster")
+            instanceof RequestOutcome.Responded given
         ? given.result().path("local_shards").size()
         : 0;
   }

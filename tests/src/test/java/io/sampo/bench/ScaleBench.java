@@ -116,8 +116,8 @@ final class ScaleBench {
         taken(folder, name -> name.startsWith("graph")) / VECTOR_BYTES);
   }
 
-  private static void print(Curve few, Curve all) {
-    for (var recall : Curve.RECALLS) {
+  private static void print(RecallCurve few, RecallCurve all) {
+    for (var recall : RecallCurve.RECALLS) {
       System.out.printf(
           "  recall %.2f  %6.3f  %6.3f  %.2f (limit 1.6)%n",
           recall,
@@ -199,12 +199,12 @@ final class ScaleBench {
         info.getSegmentsCount());
   }
 
-  private Curve curve(Points points) throws ExecutionException, InterruptedException {
+  private RecallCurve curve(Points points) throws ExecutionException, InterruptedException {
     var truth = new int[QUERIES][];
     for (int i = 0; i < QUERIES; i++) {
       truth[i] = search(points, i, 1, true, new Latencies());
     }
-    var curve = new ArrayList<Curve.Point>();
+    var curve = new ArrayList<RecallCurve.Point>();
     for (var width : WIDTHS) {
       var found = new int[QUERIES][];
       double best = Double.MAX_VALUE;
@@ -215,9 +215,9 @@ final class ScaleBench {
         }
         best = Math.min(best, cpu.secondsSince(before) * 1_000 / QUERIES);
       }
-      curve.add(new Curve.Point(width, Curve.recall(found, truth), best));
+      curve.add(new RecallCurve.Point(width, RecallCurve.recall(found, truth), best));
     }
-    return new Curve(0, curve);
+    return new RecallCurve(0, curve);
   }
 
   private void searchUntil(Points points, AtomicBoolean done, Latencies latencies) {

@@ -9,9 +9,9 @@ import io.qdrant.client.WithVectorsSelectorFactory;
 import io.qdrant.client.grpc.Collections.PayloadSchemaType;
 import io.sampo.contract.SampoProcess;
 import io.sampo.truth.DataSet;
-import io.sampo.truth.GrpcDoor;
+import io.sampo.truth.GroundTruthQuery;
+import io.sampo.truth.GrpcProtocolClient;
 import io.sampo.truth.Metric;
-import io.sampo.truth.Question;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,14 +45,14 @@ final class SearchBench {
 
   static void run(DataSet data, Path folder) throws IOException {
     try (var server = SampoProcess.start(folder, Map.of("SAMPO_JAVA_OPTS", "-Xmx512m"));
-        var door = new GrpcDoor(server.grpcPort());
+        var door = new GrpcProtocolClient(server.grpcPort());
         var client =
             new QdrantClient(
                 QdrantGrpcClient.newBuilder("127.0.0.1", server.grpcPort(), false).build())) {
       load(data, door, client);
       var cpu = ServerCpu.of(server.pid());
-      GraphOverGrpc.run(data, client, cpu, "words");
-      FilteredOverGrpc.run(data, client, cpu, "words");
+      HnswSearchBench.run(data, client, cpu, "words");
+      FilteredSearchBench.run(data, client, cpu, "words");
       var filters = new LinkedHashMap<String, Optional<JsonNode>>();
       filters.put("(no filter)", Optional.empty());
       data.filters().forEach((name, filter) -> filters.put(name, Optional.of(filter)));
@@ -83,7 +83,7 @@ final class SearchBench {
     }
   }
 
-  private static void load(DataSet data, GrpcDoor door, QdrantClient client)
+  private static void load(DataSet data, GrpcProtocolClient door, QdrantClient client)
       throws IOException, ExecutionException, InterruptedException {
     door.create("words", Set.of(Metric.COSINE), data.vectors().columns());
     for (int from = 0; from < data.size(); from += BATCH) {
@@ -98,13 +98,14 @@ final class SearchBench {
     }
   }
 
-  private static void ask(DataSet data, GrpcDoor door, Optional<JsonNode> filter, int times)
+  private static void ask(
+      DataSet data, GrpcProtocolClient door, Optional<JsonNode> filter, int times)
       throws IOException {
     for (int i = 0; i < times; i++) {
       door.search(
           "words",
           Optional.empty(),
-          new Question(
+          new GroundTruthQuery(
               "", Metric.COSINE, data.queries().row(i % data.queries().rows()), filter, NO_SCORES));
     }
   }

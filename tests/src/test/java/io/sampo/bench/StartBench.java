@@ -1,8 +1,8 @@
 package io.sampo.bench;
 
 import io.sampo.cluster.wire.FreePorts;
+import io.sampo.contract.RawHttpClient;
 import io.sampo.contract.SampoProcess;
-import io.sampo.contract.WireHttp;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -190,7 +190,7 @@ final class StartBench {
 
   private static void awaitReady(Process process, int port) throws IOException {
     while (true) {
-      try (var http = new WireHttp(URI.create("http://127.0.0.1:" + port))) {
+      try (var http = new RawHttpClient(URI.create("http://127.0.0.1:" + port))) {
         if (http.send("GET", "/readyz", Optional.empty()).status() == 200) {
           return;
         }

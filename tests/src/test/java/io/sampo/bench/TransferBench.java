@@ -2,11 +2,11 @@ package io.sampo.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.sampo.peers.Answer;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import io.sampo.truth.DataSet;
-import io.sampo.truth.GrpcDoor;
+import io.sampo.truth.GrpcProtocolClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class TransferBench {
 
   /** One measurement, which prints its lines. */
   private interface Part {
-    void run(LocalCluster cluster, SpreadCollection collection, DataSet data);
+    void run(LocalCluster cluster, BenchCollection collection, DataSet data);
   }
 
   /** Name of the benchmark part that needs its own network. */
@@ -68,9 +68,9 @@ final class TransferBench {
         .allMatch(name -> PARTS.containsKey(name) || List.of(CUT, DISK, LARGE).contains(name))) {
       throw new IllegalArgumentException("parts are cut, disk, large and " + PARTS.keySet());
     }
-    DiskTurns.run(folder);
+    FsyncLatencyBench.run(folder);
     if (names.isEmpty() || names.contains(CUT)) {
-      CutTransfer.run(data, Files.createDirectory(folder.resolve("cut")));
+      InterruptedTransferBench.run(data, Files.createDirectory(folder.resolve("cut")));
     }
     if (names.isEmpty() || names.contains(LARGE)) {
       LargeTransfer.run(Files.createDirectory(folder.resolve("large")));
@@ -91,7 +91,7 @@ final class TransferBench {
   }
 
   /** Creates, fills and indexes a collection with one shard and one replica. */
-  private static SpreadCollection store(LocalCluster cluster, DataSet data) {
+  private static BenchCollection store(LocalCluster cluster, DataSet data) {
     var collection = create(cluster, data);
     long start = System.nanoTime();
     collection.store(data, data.size());
@@ -103,8 +103,8 @@ final class TransferBench {
   }
 
   /** Creates an empty collection with one shard and one replica. */
-  static SpreadCollection create(LocalCluster cluster, DataSet data) {
-    var collection = new SpreadCollection(cluster, cluster.newName());
+  static BenchCollection create(LocalCluster cluster, DataSet data) {
+    var collection = new BenchCollection(cluster, cluster.newName());
     require(
         cluster
             .peer(0)
@@ -120,7 +120,7 @@ final class TransferBench {
   }
 
   /** Requests replication of the shard from the source peer to the target peer. */
-  static void replicate(SpreadCollection collection, Peer source, Peer target, String method) {
+  static void replicate(BenchCollection collection, Peer source, Peer target, String method) {
     command(
         collection,
         source,
@@ -129,7 +129,7 @@ final class TransferBench {
   }
 
   /** Drops a peer's replica and waits until no later transfer can reuse its files. */
-  static void drop(SpreadCollection collection, Peer asked, Peer holder) {
+  static void drop(BenchCollection collection, Peer asked, Peer holder) {
     command(
         collection,
         asked,
@@ -138,11 +138,11 @@ final class TransferBench {
   }
 
   /** Returns the shard's directory on a peer. */
-  static Path folder(Peer peer, SpreadCollection collection) {
+  static Path folder(Peer peer, BenchCollection collection) {
     return peer.process().folder().resolve("storage/collections/" + collection.name() + "/0");
   }
 
-  private static void copy(LocalCluster cluster, SpreadCollection collection, String method) {
+  private static void copy(LocalCluster cluster, BenchCollection collection, String method) {
     for (int round = 0; round < ROUNDS; round++) {
       var source = holder(cluster, collection);
       var target = cluster.peer((source.number() + 1) % cluster.peers().size());
@@ -164,7 +164,7 @@ final class TransferBench {
   }
 
   /** Moves the shard from peer to peer under two HNSW readers and a writer. */
-  private static void move(LocalCluster cluster, SpreadCollection collection, DataSet data) {
+  private static void move(LocalCluster cluster, BenchCollection collection, DataSet data) {
     System.out.println("the first searches and writes of each peer");
     move(cluster, collection, data, ROUNDS);
     System.out.println("later");
@@ -172,10 +172,10 @@ final class TransferBench {
   }
 
   private static void move(
-      LocalCluster cluster, SpreadCollection collection, DataSet data, int rounds) {
+      LocalCluster cluster, BenchCollection collection, DataSet data, int rounds) {
     try (var load =
         ClusterLoad.start(
-            collection, data, cluster.peers().subList(0, 2), GrpcDoor::searchIndexed)) {
+            collection, data, cluster.peers().subList(0, 2), GrpcProtocolClient::searchIndexed)) {
       for (int round = 0; round < rounds; round++) {
         var source = holder(cluster, collection);
         var target = cluster.peer((source.number() + 1) % cluster.peers().size());
@@ -192,7 +192,7 @@ final class TransferBench {
     }
   }
 
-  private static void snapshot(LocalCluster cluster, SpreadCollection collection) {
+  private static void snapshot(LocalCluster cluster, BenchCollection collection) {
     var peer = holder(cluster, collection);
     backUp(peer);
     snapshot(peer, collection, "as an archive");
@@ -203,7 +203,7 @@ final class TransferBench {
     snapshot(peer, collection, "by links");
   }
 
-  private static void snapshot(Peer peer, SpreadCollection collection, String how) {
+  private static void snapshot(Peer peer, BenchCollection collection, String how) {
     var path = "/collections/" + collection.name() + "/snapshots";
     for (int round = 0; round < ROUNDS; round++) {
       long start = System.nanoTime();
@@ -241,26 +241,26 @@ final class TransferBench {
     }
   }
 
-  static JsonNode require(Answer answer) {
-    if (!answer.isOk()) {
-      throw new IllegalStateException(answer.toString());
+  static JsonNode require(RequestOutcome response) {
+    if (!response.isOk()) {
+      throw new IllegalStateException(response.toString());
     }
-    return ((Answer.Given) answer).result();
+    return ((RequestOutcome.Responded) response).result();
   }
 
   private static JsonNode get(Peer peer, String path) {
-    return peer.get(path) instanceof Answer.Given given && given.status() == 200
+    return peer.get(path) instanceof RequestOutcome.Responded given && given.status() == 200
         ? given.result()
         : MissingNode.getInstance();
   }
 
-  private static void command(SpreadCollection collection, Peer asked, String body) {
+  private static void command(BenchCollection collection, Peer asked, String body) {
     require(
         asked.send(
             "POST", "/collections/" + collection.name() + "/cluster", Optional.of(body), LIMIT));
   }
 
-  static boolean hasReplica(Peer peer, SpreadCollection collection) {
+  static boolean hasReplica(Peer peer, BenchCollection collection) {
     return !get(peer, "/collections/" + collection.name() + "/cluster")
         .path("local_shards")
         .isEmpty();
@@ -269,13 +269,13 @@ final class TransferBench {
   /**
    * Waits for a transfer to finish. Until then it polls only the target, with one request per poll.
    */
-  static void awaitCopy(Peer target, SpreadCollection collection) {
+  static void awaitCopy(Peer target, BenchCollection collection) {
     var path = "/collections/" + collection.name() + "/cluster";
     await(() -> get(target, path).at("/local_shards/0/state").asText().equals("Active"));
     await(collection::isActive);
   }
 
-  static Peer holder(LocalCluster cluster, SpreadCollection collection) {
+  static Peer holder(LocalCluster cluster, BenchCollection collection) {
     return cluster.peers().stream()
         .filter(peer -> hasReplica(peer, collection))
         .findFirst()
@@ -283,7 +283,7 @@ final class TransferBench {
   }
 
   /** Returns whether the peer's optimizers are idle and searches use an HNSW graph. */
-  static boolean isIndexed(Peer peer, SpreadCollection collection) {
+  static boolean isIndexed(Peer peer, BenchCollection collection) {
     var info = get(peer, "/collections/" + collection.name());
     return info.path("status").asText().equals("green")
         && info.path("indexed_vectors_count").asLong() > 0;

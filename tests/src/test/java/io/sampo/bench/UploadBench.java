@@ -2,11 +2,11 @@ package io.sampo.bench;
 
 import io.sampo.contract.SampoProcess;
 import io.sampo.truth.DataSet;
-import io.sampo.truth.Door;
-import io.sampo.truth.GrpcDoor;
+import io.sampo.truth.GroundTruthQuery;
+import io.sampo.truth.GrpcProtocolClient;
 import io.sampo.truth.Metric;
-import io.sampo.truth.Question;
-import io.sampo.truth.RestDoor;
+import io.sampo.truth.ProtocolClient;
+import io.sampo.truth.RestProtocolClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,8 +52,8 @@ final class UploadBench {
           SampoProcess.start(Files.createDirectories(folder.resolve(fsync)), environment)) {
         var cpu = ServerCpu.of(server.pid());
         System.out.printf("wal.fsync: %s, -Xmx512m%n", fsync);
-        try (var grpc = new GrpcDoor(server.grpcPort());
-            var rest = new RestDoor(server.url())) {
+        try (var grpc = new GrpcProtocolClient(server.grpcPort());
+            var rest = new RestProtocolClient(server.url())) {
           upload(grpc, GRPC_BATCH, data, cpu);
           upload(rest, REST_BATCH, data, cpu);
           searchMeanwhile(grpc, data);
@@ -62,7 +62,8 @@ final class UploadBench {
     }
   }
 
-  private static void upload(Door door, int batch, DataSet data, ServerCpu cpu) throws IOException {
+  private static void upload(ProtocolClient door, int batch, DataSet data, ServerCpu cpu)
+      throws IOException {
     for (int pass = 1; pass <= PASSES; pass++) {
       var collection = door.name() + pass;
       door.create(collection, COSINE, data.vectors().columns());
@@ -97,7 +98,7 @@ final class UploadBench {
     } while (cpu.backgroundSeconds() > indexed + 0.1);
   }
 
-  private static void store(Door door, String collection, int batch, DataSet data) {
+  private static void store(ProtocolClient door, String collection, int batch, DataSet data) {
     int points = Math.min(POINTS, data.size());
     var next = new AtomicInteger();
     var streams = new ArrayList<Thread>();
@@ -127,7 +128,7 @@ final class UploadBench {
   }
 
   /** Measures searches on a small collection, with and without a concurrent upload. */
-  private static void searchMeanwhile(Door door, DataSet data) throws IOException {
+  private static void searchMeanwhile(ProtocolClient door, DataSet data) throws IOException {
     door.create("small", COSINE, data.vectors().columns());
     door.store("small", COSINE, data, 0, 1_000, false);
     var alone = new Latencies();
@@ -152,9 +153,9 @@ final class UploadBench {
     System.out.println("  search of 1,000 points, during an upload: " + beside.summary());
   }
 
-  private static void search(Door door, DataSet data, int i, Latencies into) {
-    var question =
-        new Question(
+  private static void search(ProtocolClient door, DataSet data, int i, Latencies into) {
+    var request =
+        new GroundTruthQuery(
             "",
             Metric.COSINE,
             data.queries().row(i % data.queries().rows()),
@@ -162,7 +163,7 @@ final class UploadBench {
             NO_SCORES);
     long start = System.nanoTime();
     try {
-      door.search("small", Optional.empty(), question);
+      door.search("small", Optional.empty(), request);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -28,14 +28,16 @@ public final class Comparison {
   }
 
   /** Returns how the response differs from the recorded one, or empty if they match. */
-  public static Optional<String> difference(OracleStep step, OracleAnswer answer) {
-    boolean isAnyRefusal = step.status().equals("4xx");
-    if (isAnyRefusal ? !answer.status().startsWith("4") : !step.status().equals(answer.status())) {
+  public static Optional<String> difference(OracleStep step, OracleResponse response) {
+    boolean isAnyRejection = step.status().equals("4xx");
+    if (isAnyRejection
+        ? !response.status().startsWith("4")
+        : !step.status().equals(response.status())) {
       return Optional.of(
-          "status is %s, not %s: %s".formatted(answer.status(), step.status(), answer.body()));
+          "status is %s, not %s: %s".formatted(response.status(), step.status(), response.body()));
     }
     for (var header : step.responseHeaders().properties()) {
-      var actual = answer.headers().get(header.getKey().toLowerCase(Locale.ROOT));
+      var actual = response.headers().get(header.getKey().toLowerCase(Locale.ROOT));
       if (actual == null) {
         return Optional.of("header " + header.getKey() + " is missing");
       }
@@ -45,10 +47,10 @@ public final class Comparison {
                 .formatted(header.getKey(), actual, header.getValue().asText()));
       }
     }
-    if (isAnyRefusal) {
+    if (isAnyRejection) {
       return Optional.empty();
     }
-    var body = step.isPartial() ? named(step.response(), answer.body()) : answer.body();
+    var body = step.isPartial() ? named(step.response(), response.body()) : response.body();
     return switch (step.mode()) {
       case STATUS -> Optional.empty();
       case PREFIX -> prefix(step.response(), body);
@@ -94,9 +96,9 @@ public final class Comparison {
         : Optional.of("error begins `%s`, not `%s`: %s".formatted(got, wanted, actual));
   }
 
-  private static String errorText(JsonNode answer) {
-    var rest = answer.path("status").path("error");
-    return rest.isTextual() ? rest.asText() : answer.path("message").asText();
+  private static String errorText(JsonNode response) {
+    var rest = response.path("status").path("error");
+    return rest.isTextual() ? rest.asText() : response.path("message").asText();
   }
 
   private static String beforeColon(String text) {

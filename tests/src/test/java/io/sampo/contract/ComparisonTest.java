@@ -101,20 +101,21 @@ class ComparisonTest {
   @Test
   void prefixReadsTheErrorTextUpToItsFirstColon() {
     var step = step("'compare':'prefix','response':{'status':{'error':'Bad: this'},'time':0}");
-    assertThat(Comparison.difference(step, answer("{'status':{'error':'Bad: that'}}"))).isEmpty();
-    assertThat(Comparison.difference(step, answer("{'status':{'error':'Good: this'}}")))
+    assertThat(Comparison.difference(step, respond("{'status':{'error':'Bad: that'}}"))).isEmpty();
+    assertThat(Comparison.difference(step, respond("{'status':{'error':'Good: this'}}")))
         .isPresent();
-    assertThat(Comparison.difference(step, answer("{'result':true}"))).isPresent();
+    assertThat(Comparison.difference(step, respond("{'result':true}"))).isPresent();
     var call = step("'compare':'prefix','rpc':'Get','response':{'message':'Bad: this'}");
-    assertThat(Comparison.difference(call, answer("{'message':'Bad: that'}"))).isEmpty();
+    assertThat(Comparison.difference(call, respond("{'message':'Bad: that'}"))).isEmpty();
   }
 
   @Test
   void statusMustAlwaysBeEqual() {
     var step = step("'compare':'status','response':''");
-    assertThat(Comparison.difference(step, answer("{}"))).isEmpty();
+    assertThat(Comparison.difference(step, respond("{}"))).isEmpty();
     assertThat(
-            Comparison.difference(step, new OracleAnswer("404", JSON.createObjectNode(), Map.of())))
+            Comparison.difference(
+                step, new OracleResponse("404", JSON.createObjectNode(), Map.of())))
         .isPresent();
   }
 
@@ -123,15 +124,15 @@ class ComparisonTest {
     var step =
         step("'compare':'exact','response':'x','response_headers':{'retry-after':null,'a':'B'}");
     var body = read("'x'");
-    assertThat(Comparison.difference(step, new OracleAnswer("200", body, Map.of("a", "b"))))
+    assertThat(Comparison.difference(step, new OracleResponse("200", body, Map.of("a", "b"))))
         .isPresent();
     assertThat(
             Comparison.difference(
-                step, new OracleAnswer("200", body, Map.of("a", "b", "retry-after", "3"))))
+                step, new OracleResponse("200", body, Map.of("a", "b", "retry-after", "3"))))
         .isEmpty();
     assertThat(
             Comparison.difference(
-                step, new OracleAnswer("200", body, Map.of("a", "c", "retry-after", "3"))))
+                step, new OracleResponse("200", body, Map.of("a", "c", "retry-after", "3"))))
         .isPresent();
   }
 
@@ -140,20 +141,20 @@ class ComparisonTest {
     var step = step("'compare':'unordered','partial':true,'response':{'hits':[{'id':1},{'id':2}]}");
     assertThat(
             Comparison.difference(
-                step, answer("{'hits':[{'id':2,'version':7},{'id':1}],'time':3,'usage':{}}")))
+                step, respond("{'hits':[{'id':2,'version':7},{'id':1}],'time':3,'usage':{}}")))
         .isEmpty();
-    assertThat(Comparison.difference(step, answer("{'hits':[{'id':1},{'version':7}]}")))
+    assertThat(Comparison.difference(step, respond("{'hits':[{'id':1},{'version':7}]}")))
         .isPresent();
-    assertThat(Comparison.difference(step, answer("{}"))).isPresent();
+    assertThat(Comparison.difference(step, respond("{}"))).isPresent();
   }
 
   @Test
-  void anyRefusalWillDoWhereOnlyThatIsKnown() {
+  void anyRejectionWillDoWhereOnlyThatIsKnown() {
     var step = step("'compare':'exact','status':'4xx','response':{'result':null}");
     var body = JSON.createObjectNode();
-    assertThat(Comparison.difference(step, new OracleAnswer("422", body, Map.of()))).isEmpty();
-    assertThat(Comparison.difference(step, new OracleAnswer("200", body, Map.of()))).isPresent();
-    assertThat(Comparison.difference(step, new OracleAnswer("500", body, Map.of()))).isPresent();
+    assertThat(Comparison.difference(step, new OracleResponse("422", body, Map.of()))).isEmpty();
+    assertThat(Comparison.difference(step, new OracleResponse("200", body, Map.of()))).isPresent();
+    assertThat(Comparison.difference(step, new OracleResponse("500", body, Map.of()))).isPresent();
   }
 
   @Test
@@ -165,7 +166,7 @@ class ComparisonTest {
           for (var step : scenario) {
             assertThat(
                     Comparison.difference(
-                        step, new OracleAnswer(step.status(), step.response(), headers(step))))
+                        step, new OracleResponse(step.status(), step.response(), headers(step))))
                 .as(step.toString())
                 .isEmpty();
           }
@@ -196,8 +197,8 @@ class ComparisonTest {
         "test", 1, ("{'status':200,'ignore':['time']," + members + "}").replace('\'', '"'));
   }
 
-  private static OracleAnswer answer(String body) {
-    return new OracleAnswer("200", read(body), Map.of());
+  private static OracleResponse respond(String body) {
+    return new OracleResponse("200", read(body), Map.of());
   }
 
   private static JsonNode read(String json) {

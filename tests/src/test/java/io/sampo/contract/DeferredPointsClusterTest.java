@@ -22,7 +22,7 @@ class DeferredPointsClusterTest {
   private final LocalCluster cluster = clusters.direct(2);
 
   private String send(int peer, String method, String path, String body) {
-    try (var http = new WireHttp(cluster.peer(peer).process().url())) {
+    try (var http = new RawHttpClient(cluster.peer(peer).process().url())) {
       var content = Optional.of(body.replace('\'', '"')).filter(text -> !text.isEmpty());
       return http.send(method, "/collections/c" + path, Map.of(), content).text();
     } catch (IOException e) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Replays recorded Qdrant gRPC calls against a server of this build and compares the responses. */
 class GrpcOracleContractTest {
   @Test
-  void answersWhatTheReferenceAnswers(@TempDir Path folder) throws IOException {
+  void answersWhatQdrantAnswers(@TempDir Path folder) throws IOException {
     try (var server = SampoProcess.start(folder);
         var target = new GrpcTarget("127.0.0.1", server.grpcPort())) {
       var report = new OracleReport();

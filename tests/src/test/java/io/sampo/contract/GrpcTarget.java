@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class GrpcTarget implements OracleTarget {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final int MAX_ANSWER_BYTES = 64 << 20;
+  private static final int MAX_RESPONSE_BYTES = 64 << 20;
   private static final long DEADLINE_SECONDS = 30;
 
   private final ManagedChannel channel;
@@ -34,22 +34,22 @@ public final class GrpcTarget implements OracleTarget {
     channel =
         NettyChannelBuilder.forAddress(host, port)
             .usePlaintext()
-            .maxInboundMessageSize(MAX_ANSWER_BYTES)
+            .maxInboundMessageSize(MAX_RESPONSE_BYTES)
             .build();
     services = new ReflectedServices(channel).all();
   }
 
   @Override
-  public OracleAnswer send(OracleStep step) throws IOException {
+  public OracleResponse send(OracleStep step) throws IOException {
     return call(step.service(), step.rpc(), step.request());
   }
 
-  private OracleAnswer call(String service, String rpc, JsonNode request) throws IOException {
+  private OracleResponse call(String service, String rpc, JsonNode request) throws IOException {
     var method = Objects.requireNonNull(services.get(service), service).findMethodByName(rpc);
     var message = DynamicMessage.newBuilder(method.getInputType());
     JsonFormat.parser().merge(request.toString(), message);
     try {
-      var answer =
+      var response =
           ClientCalls.blockingUnaryCall(
               channel,
               MethodDescriptor.<DynamicMessage, DynamicMessage>newBuilder()
@@ -64,11 +64,11 @@ public final class GrpcTarget implements OracleTarget {
                   .build(),
               CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS),
               message.build());
-      var printed = JsonFormat.printer().preservingProtoFieldNames().print(answer);
-      return new OracleAnswer("OK", JSON.readTree(printed), Map.of());
+      var printed = JsonFormat.printer().preservingProtoFieldNames().print(response);
+      return new OracleResponse("OK", JSON.readTree(printed), Map.of());
     } catch (StatusRuntimeException e) {
       var text = Objects.requireNonNullElse(e.getStatus().getDescription(), "");
-      return new OracleAnswer(
+      return new OracleResponse(
           e.getStatus().getCode().name(), JSON.valueToTree(Map.of("message", text)), Map.of());
     }
   }
@@ -85,11 +85,11 @@ public final class GrpcTarget implements OracleTarget {
   }
 
   private JsonNode ask(String rpc, Map<String, ?> request) throws IOException {
-    var answer = call("qdrant.Collections", rpc, JSON.valueToTree(request));
-    if (!answer.status().equals("OK")) {
-      throw new IOException(rpc + ": " + answer);
+    var response = call("qdrant.Collections", rpc, JSON.valueToTree(request));
+    if (!response.status().equals("OK")) {
+      throw new IOException(rpc + ": " + response);
     }
-    return answer.body();
+    return response.body();
   }
 
   @Override

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A short run of {@code ./dev malformed}. */
 class MalformedContractTest {
   @Test
-  void badRequestsAreRefusedAndChangeNothing(@TempDir Path folder) throws IOException {
+  void badRequestsAreRejectedAndChangeNothing(@TempDir Path folder) throws IOException {
     try (var server = SampoProcess.start(folder, MalformedMain.SMALL);
         var requests = new MalformedRequests(server.url(), server.grpcPort(), 1)) {
       assertThat(requests.run(50, "")).hasSizeGreaterThan(40);

@@ -53,15 +53,15 @@ final class MalformedRequests implements Closeable {
   private static final String NO_INFERENCE = "InferenceService";
 
   /** Request count and maximum latency of one endpoint. */
-  record Figures(String kind, int requests, long slowestMillis) {}
+  record Stats(String kind, int requests, long slowestMillis) {}
 
-  private final WireHttp http;
+  private final RawHttpClient http;
   private final ManagedChannel channel;
   private final long seed;
   private final List<String> faults = new ArrayList<>();
 
   MalformedRequests(URI rest, int grpcPort, long seed) {
-    this.http = new WireHttp(rest);
+    this.http = new RawHttpClient(rest);
     this.channel = NettyChannelBuilder.forAddress(rest.getHost(), grpcPort).usePlaintext().build();
     this.seed = seed;
   }
@@ -76,29 +76,29 @@ final class MalformedRequests implements Closeable {
    *
    * @param only substring that selects endpoints by name
    */
-  List<Figures> run(int each, String only) throws IOException {
+  List<Stats> run(int each, String only) throws IOException {
     fill(KEPT);
     fill(TOY);
     var before = state();
-    var figures = new ArrayList<Figures>();
+    var stats = new ArrayList<Stats>();
     var rest = rest();
     rest.keySet().removeIf(kind -> !kind.contains(only));
     var grpc = grpc();
     grpc.keySet().removeIf(kind -> !kind.contains(only));
     for (var kind : rest.entrySet()) {
-      figures.add(rest(kind.getKey(), kind.getValue(), each));
+      stats.add(rest(kind.getKey(), kind.getValue(), each));
       if (!state().equals(before)) {
         faults.add(kind.getKey() + " has changed the collection that it must not touch");
         before = state();
       }
     }
     for (var kind : grpc.entrySet()) {
-      figures.add(grpc(kind.getKey(), kind.getValue(), each));
+      stats.add(grpc(kind.getKey(), kind.getValue(), each));
     }
     if (!state().equals(before)) {
       faults.add("gRPC has changed the collection that it must not touch");
     }
-    return figures;
+    return stats;
   }
 
   private void fill(String collection) throws IOException {
@@ -111,9 +111,9 @@ final class MalformedRequests implements Closeable {
   }
 
   private void succeed(String method, String path, String body) throws IOException {
-    var answer = http.send(method, path, Optional.of(body));
-    if (answer.status() != 200) {
-      throw new IOException(answer.text());
+    var response = http.send(method, path, Optional.of(body));
+    if (response.status() != 200) {
+      throw new IOException(response.text());
     }
   }
 
@@ -152,7 +152,7 @@ final class MalformedRequests implements Closeable {
             .replaceFirst("/vectors/(?!delete)[^/]+$", "/vectors/v");
   }
 
-  private Figures rest(String kind, List<String> bodies, int each) throws IOException {
+  private Stats rest(String kind, List<String> bodies, int each) throws IOException {
     var random = new Random(seed ^ kind.hashCode());
     var bad = new BrokenBodies(random.nextLong());
     long slowest = 0;
@@ -165,28 +165,29 @@ final class MalformedRequests implements Closeable {
       var name = broken ? KEPT : kind.equals(CREATION) ? NEW : TOY;
       var path = parts[1].replace("{c}", name);
       long start = System.nanoTime();
-      var answer =
+      var response =
           http.sendBytes(
               parts[0], path, Map.of("Content-Type", "application/json"), Optional.of(sent));
       slowest = Math.max(slowest, System.nanoTime() - start);
-      if (name.equals(NEW) && answer.status() == 200) {
+      if (name.equals(NEW) && response.status() == 200) {
         http.send("DELETE", path, Optional.empty());
       }
-      if (!isFine(answer, broken)) {
+      if (!isFine(response, broken)) {
         faults.add(
-            "%s %s: %d %s".formatted(kind, shown(sent), answer.status(), cut(answer.text())));
+            "%s %s: %d %s".formatted(kind, shown(sent), response.status(), cut(response.text())));
       }
     }
-    return new Figures(kind, 2 * each, TimeUnit.NANOSECONDS.toMillis(slowest));
+    return new Stats(kind, 2 * each, TimeUnit.NANOSECONDS.toMillis(slowest));
   }
 
-  private static boolean isFine(WireHttp.Response answer, boolean broken) throws IOException {
-    int status = answer.status();
+  private static boolean isFine(RawHttpClient.Response response, boolean broken)
+      throws IOException {
+    int status = response.status();
     if (status == 200 || status == 202) {
       return !broken;
     }
-    boolean refused = (status >= 400 && status < 500) || answer.text().contains(NO_INFERENCE);
-    return refused && JSON.readTree(answer.body()).at("/status/error").isTextual();
+    boolean rejected = (status >= 400 && status < 500) || response.text().contains(NO_INFERENCE);
+    return rejected && JSON.readTree(response.body()).at("/status/error").isTextual();
   }
 
   /** Returns valid gRPC messages, keyed by method. */
@@ -214,7 +215,7 @@ final class MalformedRequests implements Closeable {
     return kinds;
   }
 
-  private Figures grpc(String kind, List<byte[]> messages, int each) {
+  private Stats grpc(String kind, List<byte[]> messages, int each) {
     var random = new Random(seed ^ kind.hashCode());
     long slowest = 0;
     for (int i = 0; i < each; i++) {
@@ -226,7 +227,7 @@ final class MalformedRequests implements Closeable {
         faults.add("%s %s: %s".formatted(kind, shown(sent), status));
       }
     }
-    return new Figures(kind, each, TimeUnit.NANOSECONDS.toMillis(slowest));
+    return new Stats(kind, each, TimeUnit.NANOSECONDS.toMillis(slowest));
   }
 
   /** Returns the message truncated or with some bytes replaced. */

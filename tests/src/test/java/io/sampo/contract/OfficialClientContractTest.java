@@ -217,7 +217,7 @@ class OfficialClientContractTest {
     assertThat(warnings).hasSize(1);
     var message = warnings.getFirst().getMessage();
     assertThat(message).contains("requires quantization");
-    try (var http = new WireHttp(server.url())) {
+    try (var http = new RawHttpClient(server.url())) {
       assertThat(http.send("GET", "/collections/warned", Map.of(), Optional.empty()).text())
           .contains("\"warnings\":[{\"message\":\"" + message + "\"}]");
     }
@@ -225,7 +225,7 @@ class OfficialClientContractTest {
   }
 
   @Test
-  void failsWithTheCodeOfTheReference() {
+  void failsWithTheCodeOfQdrant() {
     var failure =
         catchThrowableOfType(StatusRuntimeException.class, () -> done(client.countAsync("nobody")));
     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.NOT_FOUND);

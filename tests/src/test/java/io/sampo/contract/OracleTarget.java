@@ -5,7 +5,7 @@ import java.io.IOException;
 /** A running server that an oracle is replayed against, over one protocol. */
 public interface OracleTarget extends AutoCloseable {
   /** Sends the step's request and returns the response. */
-  OracleAnswer send(OracleStep step) throws IOException;
+  OracleResponse send(OracleStep step) throws IOException;
 
   /** Deletes all collections and aliases. */
   void reset() throws IOException;

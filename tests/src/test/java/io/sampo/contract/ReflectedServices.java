@@ -43,9 +43,9 @@ public final class ReflectedServices {
     return services;
   }
 
-  private FileDescriptor file(ServerReflectionResponse answer) {
+  private FileDescriptor file(ServerReflectionResponse response) {
     try {
-      ByteString bytes = answer.getFileDescriptorResponse().getFileDescriptorProto(0);
+      ByteString bytes = response.getFileDescriptorResponse().getFileDescriptorProto(0);
       var proto = FileDescriptorProto.parseFrom(bytes);
       var known = files.get(proto.getName());
       if (known != null) {
@@ -69,29 +69,29 @@ public final class ReflectedServices {
   }
 
   private ServerReflectionResponse ask(ServerReflectionRequest request) {
-    var answer = new CompletableFuture<ServerReflectionResponse>();
+    var response = new CompletableFuture<ServerReflectionResponse>();
     var requests =
         ServerReflectionGrpc.newStub(channel)
             .serverReflectionInfo(
                 new StreamObserver<ServerReflectionResponse>() {
                   @Override
                   public void onNext(ServerReflectionResponse message) {
-                    answer.complete(message);
+                    response.complete(message);
                   }
 
                   @Override
                   public void onError(Throwable failure) {
-                    answer.completeExceptionally(failure);
+                    response.completeExceptionally(failure);
                   }
 
                   @Override
                   public void onCompleted() {
-                    answer.completeExceptionally(new IllegalStateException("no answer"));
+                    response.completeExceptionally(new IllegalStateException("no answer"));
                   }
                 });
     requests.onNext(request);
     try {
-      return answer.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+      return response.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       throw new IllegalStateException(request.toString(), e);
     } finally {

@@ -51,7 +51,7 @@ class RestOracleContractTest {
   }
 
   @Test
-  void answersWhatTheReferenceAnswers(@TempDir Path folder) throws IOException {
+  void answersWhatQdrantAnswers(@TempDir Path folder) throws IOException {
     try (var server = SampoProcess.start(folder);
         var target = new RestTarget(server.url())) {
       var replay = new OracleReplay(target);

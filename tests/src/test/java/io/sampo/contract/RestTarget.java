@@ -16,15 +16,15 @@ import java.util.Optional;
 public final class RestTarget implements OracleTarget {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final WireHttp http;
-  private final DescribedAnswers described;
+  private final RawHttpClient http;
+  private final OpenApiValidator described;
   private final List<String> violations = new ArrayList<>();
 
   /** Connects to a server and loads its OpenAPI document. */
   public RestTarget(URI base) throws IOException {
-    this.http = new WireHttp(base);
+    this.http = new RawHttpClient(base);
     this.described =
-        new DescribedAnswers(http.send("GET", "/openapi.json", Optional.empty()).body());
+        new OpenApiValidator(http.send("GET", "/openapi.json", Optional.empty()).body());
   }
 
   /** Returns the responses that violated the server's OpenAPI document. */
@@ -33,14 +33,14 @@ public final class RestTarget implements OracleTarget {
   }
 
   @Override
-  public OracleAnswer send(OracleStep step) throws IOException {
+  public OracleResponse send(OracleStep step) throws IOException {
     var headers = step.headers();
     if (step.body().isPresent()) {
       headers.putIfAbsent("Content-Type", "application/json");
     }
-    var answer = answer(http.send(step.method(), step.path(), headers, step.body()));
-    described.violation(step.method(), step.path(), answer).ifPresent(violations::add);
-    return answer;
+    var response = respond(http.send(step.method(), step.path(), headers, step.body()));
+    described.violation(step.method(), step.path(), response).ifPresent(violations::add);
+    return response;
   }
 
   @Override
@@ -68,8 +68,8 @@ public final class RestTarget implements OracleTarget {
     return JSON.readTree(response.body()).path("result");
   }
 
-  private static OracleAnswer answer(WireHttp.Response response) {
-    return new OracleAnswer(
+  private static OracleResponse respond(RawHttpClient.Response response) {
+    return new OracleResponse(
         Integer.toString(response.status()), json(response.text()), response.headers());
   }
 

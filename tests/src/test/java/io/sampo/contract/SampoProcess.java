@@ -164,7 +164,7 @@ public final class SampoProcess implements AutoCloseable {
   }
 
   private boolean isReady() {
-    try (var http = new WireHttp(url())) {
+    try (var http = new RawHttpClient(url())) {
       return http.send("GET", "/readyz", Optional.empty()).status() == 200;
     } catch (IOException _) {
       return false;

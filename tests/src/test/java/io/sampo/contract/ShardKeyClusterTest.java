@@ -108,7 +108,7 @@ class ShardKeyClusterTest {
   void keysHaveShardsOfTheirOwnThatOutliveAPeersDeath() {
     var first = clients.getFirst();
     assertThat(done(first.listShardKeysAsync(NAME))).isEmpty();
-    assertThat(refusal(() -> upsert(first, 0, 1, ShardKeySelector.getDefaultInstance())))
+    assertThat(rejection(() -> upsert(first, 0, 1, ShardKeySelector.getDefaultInstance())))
         .isEqualTo("Wrong input: Empty shard keys selection");
     done(
         first.createPayloadIndexAsync(
@@ -155,7 +155,7 @@ class ShardKeyClusterTest {
     assertThat(count(clients.get(0), red())).isEqualTo(40);
     upsert(clients.get(1), 40, 5, red());
     delete(clients.get(1), SEVEN);
-    assertThat(refusal(() -> count(clients.get(1), shardKeySelector(SEVEN))))
+    assertThat(rejection(() -> count(clients.get(1), shardKeySelector(SEVEN))))
         .isEqualTo("Bad request: Shard key 7 not found");
 
     lost.start(LIMIT);
@@ -177,7 +177,7 @@ class ShardKeyClusterTest {
     var client = clients.getFirst();
     var target = shardKey("promoted");
     var selector = shardKeySelector(target).toBuilder().setFallback(RED).build();
-    assertThat(refusal(() -> upsert(client, 0, 1, selector)))
+    assertThat(rejection(() -> upsert(client, 0, 1, selector)))
         .isEqualTo(
             "Not found: Neither target shard key \"promoted\" nor fallback shard key \"red\" exist"
                 + " not found");
@@ -200,7 +200,7 @@ class ShardKeyClusterTest {
       assertThat(count(any, red())).isEqualTo(10);
       assertThat(scroll(any, ScrollPoints.newBuilder())).hasSize(10);
     }
-    assertThat(refusal(() -> count(client, shardKeySelector(target))))
+    assertThat(rejection(() -> count(client, shardKeySelector(target))))
         .contains("does not have enough active replicas");
 
     delete(client, target);
@@ -273,7 +273,7 @@ class ShardKeyClusterTest {
   }
 
   @Test
-  void refusalsHaveTheCodesAndTextsOfTheReference() {
+  void rejectionsHaveTheCodesAndTextsOfQdrant() {
     var client = clients.getFirst();
     var unknown = CreateShardKey.newBuilder().setShardKey(RED).addPlacement(4).build();
     var failure =
@@ -284,12 +284,12 @@ class ShardKeyClusterTest {
         .isEqualTo("Bad request: Peer 4 does not exist");
     var dead =
         CreateShardKey.newBuilder().setShardKey(RED).setInitialState(ReplicaState.Dead).build();
-    assertThat(refusal(() -> create(client, dead.toBuilder())))
+    assertThat(rejection(() -> create(client, dead.toBuilder())))
         .isEqualTo("Bad request: Initial state cannot be Dead, only Active or Partial are allowed");
-    assertThat(refusal(() -> delete(client, RED)))
+    assertThat(rejection(() -> delete(client, RED)))
         .isEqualTo("Bad request: Sharding key \"red\" does not exist for collection " + NAME);
     var empty = UpdateCollectionClusterSetupRequest.newBuilder().setCollectionName(NAME).build();
-    assertThat(refusal(() -> done(client.updateCollectionClusterSetupAsync(empty))))
+    assertThat(rejection(() -> done(client.updateCollectionClusterSetupAsync(empty))))
         .isEqualTo("empty operation");
   }
 
@@ -408,7 +408,7 @@ class ShardKeyClusterTest {
     return shards;
   }
 
-  private static String refusal(Runnable call) {
+  private static String rejection(Runnable call) {
     var failure = catchThrowableOfType(StatusRuntimeException.class, call::run);
     assertThat(failure).as("a refusal").isNotNull();
     return String.valueOf(failure.getStatus().getDescription());

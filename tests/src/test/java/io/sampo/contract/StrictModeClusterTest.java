@@ -19,15 +19,15 @@ class StrictModeClusterTest {
   @RegisterExtension final Clusters clusters = new Clusters();
   private final LocalCluster cluster = clusters.direct(2);
 
-  private WireHttp.Response ask(int peer, String method, String path, String body)
+  private RawHttpClient.Response ask(int peer, String method, String path, String body)
       throws IOException {
-    try (var http = new WireHttp(cluster.peer(peer).process().url())) {
+    try (var http = new RawHttpClient(cluster.peer(peer).process().url())) {
       return http.send(
           method, path, Map.of(), body.isEmpty() ? Optional.empty() : Optional.of(body));
     }
   }
 
-  private WireHttp.Response upsert(int peer, int id) throws IOException {
+  private RawHttpClient.Response upsert(int peer, int id) throws IOException {
     return ask(
         peer,
         "PUT",
@@ -58,7 +58,7 @@ class StrictModeClusterTest {
     assertRatesCountStoredData();
   }
 
-  private WireHttp.Response rated(String method, String path, String body) throws IOException {
+  private RawHttpClient.Response rated(String method, String path, String body) throws IOException {
     return ask(1, method, "/collections/rated" + path, body.replace('\'', '"'));
   }
 

@@ -123,7 +123,7 @@ class TokenContractTest {
 
   private static JsonNode send(String key, String method, String path, String body)
       throws IOException {
-    try (var http = new WireHttp(server.url())) {
+    try (var http = new RawHttpClient(server.url())) {
       var headers = Map.of("api-key", key, "Content-Type", "application/json");
       var response = http.send(method, path, headers, Optional.of(body.replace('\'', '"')));
       assertThat(response.status()).as(response.text()).isEqualTo(200);

@@ -7,10 +7,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.qdrant.client.QdrantGrpcClient;
 import io.qdrant.client.QueryFactory;
 import io.qdrant.client.grpc.Points.QueryPoints;
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -36,7 +36,7 @@ class UsageClusterTest {
 
   private static JsonNode ask(Peer peer, String method, String path, String body)
       throws IOException {
-    try (var http = new WireHttp(peer.process().url())) {
+    try (var http = new RawHttpClient(peer.process().url())) {
       return JSON.readTree(
           http.send(method, path, Optional.of(body).filter(text -> !text.isEmpty())).text());
     }
@@ -79,7 +79,10 @@ class UsageClusterTest {
             "quotas of both peers",
             Duration.ofSeconds(60),
             () ->
-                Optional.of(((Answer.Given) reporting.get("/quotas")).result().path("peers"))
+                Optional.of(
+                        ((RequestOutcome.Responded) reporting.get("/quotas"))
+                            .result()
+                            .path("peers"))
                     .filter(all -> all.size() == 2));
     assertThat(peers)
         .allMatch(peer -> peer.has("disk_usage_percent") && !peer.path("exceeded").asBoolean(true));

@@ -165,13 +165,13 @@ enum ClusterFault {
           "removal of " + peer,
           REMOVAL_LIMIT,
           () -> {
-            var answer =
+            var response =
                 asked.send(
                     "DELETE",
                     "/cluster/peer/" + id + "?force=true",
                     Optional.empty(),
                     REMOVAL_LIMIT);
-            return answer.isOk() ? Optional.of(answer) : Optional.empty();
+            return response.isOk() ? Optional.of(response) : Optional.empty();
           });
       cluster.discard(peer);
       return () -> cluster.add().launch();

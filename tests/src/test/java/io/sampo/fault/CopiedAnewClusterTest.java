@@ -2,10 +2,10 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,7 @@ class CopiedAnewClusterTest {
     var asked = cluster.peer(0);
     var away = cluster.peer(2);
     for (int point = 1; point <= POINTS; point++) {
-      assertThat(collection.upsert(asked, point, 1, "weak")).matches(Answer::isOk);
+      assertThat(collection.upsert(asked, point, 1, "weak")).matches(RequestOutcome::isOk);
     }
 
     away.kill();
@@ -87,7 +87,7 @@ class CopiedAnewClusterTest {
 
   private static boolean isCopied(ReplicatedCollection collection, Peer away) {
     for (int point = 1; point <= POINTS / 2; point++) {
-      assertThat(upsertWithMore(collection, point)).matches(Answer::isOk);
+      assertThat(upsertWithMore(collection, point)).matches(RequestOutcome::isOk);
     }
     away.start(START);
     collection.awaitActive();
@@ -99,7 +99,7 @@ class CopiedAnewClusterTest {
     return copied;
   }
 
-  private static Answer upsertWithMore(ReplicatedCollection collection, int point) {
+  private static RequestOutcome upsertWithMore(ReplicatedCollection collection, int point) {
     var body =
         "{\"points\": [{\"id\": %d, \"vector\": {\"\": %s, \"more\": [1, 2]}, \"payload\": {\"n\": 2}}]}"
             .formatted(point, PointReads.vector(2));

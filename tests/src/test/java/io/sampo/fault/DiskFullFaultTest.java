@@ -3,7 +3,7 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.peers.Clusters;
-import io.sampo.peers.Ledger;
+import io.sampo.peers.CollectionLedger;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.time.Duration;
@@ -63,7 +63,7 @@ class DiskFullFaultTest {
         makeLeader(cluster, small);
       }
       var other = cluster.peer(1);
-      var ledger = new Ledger();
+      var ledger = new CollectionLedger();
       disk.fill();
 
       var number = new AtomicInteger();
@@ -80,9 +80,9 @@ class DiskFullFaultTest {
           GO_ON_LIMIT,
           () -> {
             var name = cluster.newName();
-            var answer = other.create(name, WRITE_LIMIT);
-            ledger.created(name, answer);
-            return answer.isOk();
+            var response = other.create(name, WRITE_LIMIT);
+            ledger.created(name, response);
+            return response.isOk();
           });
 
       disk.empty();
@@ -93,7 +93,7 @@ class DiskFullFaultTest {
       cluster.awaitAgreement(BACK_LIMIT);
       cluster.awaitHealth();
       assertThat(ledger.settle(cluster.awaitSameCollections())).isEmpty();
-    } catch (SmallDisk.NotPossible e) {
+    } catch (SmallDisk.MountFailedException e) {
       throw new AssertionError("this test needs the right to mount a tmpfs", e);
     }
   }

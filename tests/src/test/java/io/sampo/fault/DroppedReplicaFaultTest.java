@@ -2,9 +2,9 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,7 +27,7 @@ class DroppedReplicaFaultTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
-  void whatOnlyItHasIsHandedOnWhenItsPeerStartsAgain() {
+  void writesOnlyItHoldsAreHandedOffWhenItsPeerRestarts() {
     var cluster = clusters.cuttable(3);
     cluster.start();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
@@ -39,7 +39,9 @@ class DroppedReplicaFaultTest {
       cluster.await(
           "write at " + alone,
           ALONE_LIMIT,
-          () -> Optional.of(collection.upsert(alone, number, number, "weak")).filter(Answer::isOk));
+          () ->
+              Optional.of(collection.upsert(alone, number, number, "weak"))
+                  .filter(RequestOutcome::isOk));
     }
     var replica =
         alone.process().folder().resolve("storage/collections/" + collection.name() + "/0");

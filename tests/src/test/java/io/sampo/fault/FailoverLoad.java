@@ -1,7 +1,7 @@
 package io.sampo.fault;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -87,18 +87,18 @@ final class FailoverLoad implements AutoCloseable {
     reads.incrementAndGet();
   }
 
-  private boolean ask(long number, String what, Function<Peer, Answer> request) {
+  private boolean ask(long number, String what, Function<Peer, RequestOutcome> request) {
     long begin = System.nanoTime();
-    Answer answer = new Answer.Unsent("no peers");
-    for (int i = 0; i < peers.size() && !(answer instanceof Answer.Given); i++) {
-      answer = request.apply(peers.get((int) ((number + i) % peers.size())));
-      dropped.addAndGet(answer instanceof Answer.Lost ? 1 : 0);
+    RequestOutcome response = new RequestOutcome.Unsent("no peers");
+    for (int i = 0; i < peers.size() && !(response instanceof RequestOutcome.Responded); i++) {
+      response = request.apply(peers.get((int) ((number + i) % peers.size())));
+      dropped.addAndGet(response instanceof RequestOutcome.Lost ? 1 : 0);
     }
     slowestNanos.accumulate(System.nanoTime() - begin);
-    if (!answer.isOk()) {
-      failures.add("%s %s: %s".formatted(Instant.now(), what, answer));
+    if (!response.isOk()) {
+      failures.add("%s %s: %s".formatted(Instant.now(), what, response));
     }
-    return answer.isOk();
+    return response.isOk();
   }
 
   List<String> failures() {

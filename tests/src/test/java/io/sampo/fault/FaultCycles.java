@@ -1,9 +1,9 @@
 package io.sampo.fault;
 
-import io.sampo.peers.Answer.Verdict;
-import io.sampo.peers.Ledger;
+import io.sampo.peers.CollectionLedger;
+import io.sampo.peers.CollectionWriters;
 import io.sampo.peers.LocalCluster;
-import io.sampo.peers.Writers;
+import io.sampo.peers.RequestOutcome.Verdict;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
  */
 public final class FaultCycles {
   private static final int CLIENTS = 2;
-  private static final int SHORTEST_MILLIS = 200;
-  private static final int LONGEST_MILLIS = 12_000;
+  private static final int MIN_MILLIS = 200;
+  private static final int MAX_MILLIS = 12_000;
   private static final int LEAD_MILLIS = 500;
   private static final Duration WRITE_LIMIT = Duration.ofSeconds(5);
 
@@ -37,7 +37,7 @@ public final class FaultCycles {
   private static final int KEPT = 40;
 
   private final LocalCluster cluster;
-  private final Ledger ledger = new Ledger();
+  private final CollectionLedger ledger = new CollectionLedger();
   private final Map<ClusterFault, Integer> begun = new EnumMap<>(ClusterFault.class);
   private final List<String> violations = new ArrayList<>();
   private int cycles;
@@ -109,10 +109,10 @@ public final class FaultCycles {
   private void cycle(long seed, List<ClusterFault> faults) throws InterruptedException {
     var random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
     var fault = faults.get(random.nextInt(faults.size()));
-    int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
+    int millis = random.nextInt(MIN_MILLIS, MAX_MILLIS);
     begun.merge(fault, 1, Integer::sum);
     Runnable end;
-    try (var _ = Writers.start(cluster, ledger, CLIENTS, WRITE_LIMIT)) {
+    try (var _ = CollectionWriters.start(cluster, ledger, CLIENTS, WRITE_LIMIT)) {
       TimeUnit.MILLISECONDS.sleep(random.nextInt(LEAD_MILLIS));
       end = fault.begin(cluster, random);
       TimeUnit.MILLISECONDS.sleep(millis);
@@ -140,7 +140,7 @@ public final class FaultCycles {
         started.toMillis(),
         recovery.toMillis(),
         ledger.count(Verdict.ACKNOWLEDGED),
-        ledger.count(Verdict.REFUSED),
+        ledger.count(Verdict.REJECTED),
         ledger.count(Verdict.UNKNOWN),
         wrong.isEmpty() ? "" : "; WRONG: " + wrong);
     tidy();
@@ -176,7 +176,7 @@ public final class FaultCycles {
     System.out.printf(
         "changes of collections: %d acknowledged, %d refused, %d unknown%n",
         ledger.count(Verdict.ACKNOWLEDGED),
-        ledger.count(Verdict.REFUSED),
+        ledger.count(Verdict.REJECTED),
         ledger.count(Verdict.UNKNOWN));
     System.out.printf(
         "worst recovery %.1f s, after %s%n", worst.toMillis() / 1e3, name(worstFault));

@@ -2,11 +2,11 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.ClusterView;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +34,7 @@ class FormationClusterTest {
 
   /** If a new peer could vote at once and then stalled, it would block every commit. */
   @Test
-  void whoHasJustJoinedHasNoVoteYet() {
+  void aNewlyJoinedPeerIsNotYetAVoter() {
     var cluster = clusters.direct(2);
     cluster.peers().forEach(peer -> peer.set("cluster.consensus.silence_limit_ms", "30000"));
     cluster.peers().forEach(peer -> peer.start(Duration.ofSeconds(30)));
@@ -44,7 +44,7 @@ class FormationClusterTest {
     cluster.peer(1).pause();
 
     var change = first.send("PUT", KEY + "?wait=true", Optional.of("1"), Duration.ofSeconds(10));
-    assertThat(change).matches(Answer::isOk);
+    assertThat(change).matches(RequestOutcome::isOk);
     assertThat(first.get(KEY).toString()).contains("\"result\":1");
   }
 

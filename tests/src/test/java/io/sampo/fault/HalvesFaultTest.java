@@ -1,9 +1,9 @@
 package io.sampo.fault;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -36,7 +36,7 @@ class HalvesFaultTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
-  void whatEachPeerTookAloneIsReadAtAllOfThemAfterTheyHearEachOther() {
+  void writesAcceptedByEachIsolatedPeerAreReadableEverywhereAfterHealing() {
     var cluster = clusters.cuttable(3);
     cluster.start();
     merges(cluster, List.of(0, 1, 2));
@@ -44,7 +44,7 @@ class HalvesFaultTest {
 
   @Test
   @Tag("long")
-  void whatASinglePeerTookAloneIsReadAtTheOthersAfterTheyHearIt() {
+  void writesAcceptedByOneIsolatedPeerAreReadableEverywhereAfterHealing() {
     var cluster = clusters.cuttable(3);
     cluster.start();
     merges(cluster, List.of(cluster.followers().getLast().number()));
@@ -54,7 +54,7 @@ class HalvesFaultTest {
    * All three peers flush and truncate their WAL every second, so one replica needs a full copy.
    */
   @Test
-  void whatASinglePeerTookAloneIsReadAlsoWhereItsLogHasGivenThatUp() {
+  void writesAcceptedByAnIsolatedPeerSurviveWalTruncation() {
     var cluster = clusters.cuttable(3);
     ReplicatedCollection.forgetLogs(cluster);
     cluster.start();
@@ -104,7 +104,9 @@ class HalvesFaultTest {
         .await(
             "write at " + peer,
             ALONE_LIMIT,
-            () -> Optional.of(collection.upsert(peer, point, point, "weak")).filter(Answer::isOk));
+            () ->
+                Optional.of(collection.upsert(peer, point, point, "weak"))
+                    .filter(RequestOutcome::isOk));
   }
 
   private static boolean hasAll(ReplicatedCollection collection, Peer peer, int points) {

@@ -2,7 +2,7 @@ package io.sampo.fault;
 
 import static java.util.stream.Collectors.groupingBy;
 
-import io.sampo.fault.Contradiction.Kind;
+import io.sampo.fault.ConsistencyViolation.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,50 +23,51 @@ final class History {
   /** Maximum number of lines printed from a point's history. */
   private static final int LINES = 60;
 
-  private final ConcurrentLinkedQueue<PastWrite> writes = new ConcurrentLinkedQueue<>();
-  private final ConcurrentLinkedQueue<PastRead> reads = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<RecordedWrite> writes = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<RecordedRead> reads = new ConcurrentLinkedQueue<>();
 
-  void add(PastWrite write) {
+  void add(RecordedWrite write) {
     writes.add(write);
   }
 
-  void add(PastRead read) {
+  void add(RecordedRead read) {
     reads.add(read);
   }
 
-  Collection<PastWrite> writes() {
+  Collection<RecordedWrite> writes() {
     return writes;
   }
 
-  Collection<PastRead> reads() {
+  Collection<RecordedRead> reads() {
     return reads;
   }
 
   /** Returns the violations found, at most one per read. */
-  List<Contradiction> contradictions() {
+  List<ConsistencyViolation> contradictions() {
     var changes = byPoint();
-    var seen = reads.stream().collect(groupingBy(PastRead::point));
-    List<Contradiction> all = new ArrayList<>();
+    var seen = reads.stream().collect(groupingBy(RecordedRead::point));
+    List<ConsistencyViolation> all = new ArrayList<>();
     seen.forEach(
         (point, ofPoint) -> {
-          var cells = new EnumMap<Cell, CellHistory>(Cell.class);
-          for (var cell : Cell.values()) {
-            cells.put(cell, new CellHistory(cell, changes.getOrDefault(point, List.of())));
+          var cells = new EnumMap<PointField, PointFieldHistory>(PointField.class);
+          for (var cell : PointField.values()) {
+            cells.put(cell, new PointFieldHistory(cell, changes.getOrDefault(point, List.of())));
           }
           ofPoint.forEach(read -> judge(read, cells).ifPresent(all::add));
         });
-    all.sort(Comparator.comparingLong(Contradiction::at));
+    all.sort(Comparator.comparingLong(ConsistencyViolation::at));
     return all;
   }
 
-  private Map<Long, List<PastWrite>> byPoint() {
-    record Of(long point, PastWrite write) {}
+  private Map<Long, List<RecordedWrite>> byPoint() {
+    record Of(long point, RecordedWrite write) {}
     return writes.stream()
         .flatMap(write -> write.points().stream().map(point -> new Of(point, write)))
         .collect(groupingBy(Of::point, Collectors.mapping(Of::write, Collectors.toList())));
   }
 
-  private static Optional<Contradiction> judge(PastRead read, Map<Cell, CellHistory> cells) {
+  private static Optional<ConsistencyViolation> judge(
+      RecordedRead read, Map<PointField, PointFieldHistory> cells) {
     for (var cell : cells.entrySet()) {
       long value = cell.getKey().in(read.found());
       if (!cell.getValue().wasWritten(value, read)) {
@@ -77,14 +78,15 @@ final class History {
         return Optional.of(notSeen(read, cell.getKey(), missing.get()));
       }
     }
-    long number = Cell.N.in(read.found());
-    return number != Cell.ABSENT && number != Cell.VECTOR.in(read.found())
+    long number = PointField.N.in(read.found());
+    return number != PointField.ABSENT && number != PointField.VECTOR.in(read.found())
         ? Optional.of(found(Kind.TORN, read, "the vector of one change, the payload of another"))
         : Optional.empty();
   }
 
-  private static Contradiction notSeen(PastRead read, Cell cell, PastWrite missing) {
-    return new Contradiction(
+  private static ConsistencyViolation notSeen(
+      RecordedRead read, PointField cell, RecordedWrite missing) {
+    return new ConsistencyViolation(
         kind(read, missing),
         read.point(),
         missing.begin(),
@@ -93,20 +95,20 @@ final class History {
         line(read) + ": " + cell + " is not what " + line(missing) + " left");
   }
 
-  private static Kind kind(PastRead read, PastWrite missing) {
+  private static Kind kind(RecordedRead read, RecordedWrite missing) {
     if (read.found().isEmpty() && !missing.kind().isUnconditional()) {
       return read.last() ? Kind.GONE : Kind.MISSED;
     }
     if (!read.last()) {
       return Kind.STALE;
     }
-    return missing.kind() == PastWrite.Kind.DELETE && read.found().isPresent()
+    return missing.kind() == RecordedWrite.Kind.DELETE && read.found().isPresent()
         ? Kind.BACK
         : Kind.LOST;
   }
 
-  private static Contradiction found(Kind kind, PastRead read, String what) {
-    return new Contradiction(
+  private static ConsistencyViolation found(Kind kind, RecordedRead read, String what) {
+    return new ConsistencyViolation(
         kind, read.point(), 0, read.begin(), read.end(), line(read) + ": " + what);
   }
 
@@ -128,7 +130,7 @@ final class History {
     return String.join("\n", lines.subList(Math.max(0, lines.size() - LINES), lines.size()));
   }
 
-  private static String line(PastWrite write) {
+  private static String line(RecordedWrite write) {
     return "[%s %s] %s %d %s at %s"
         .formatted(
             millis(write.begin()),
@@ -139,13 +141,13 @@ final class History {
             write.where());
   }
 
-  private static String line(PastRead read) {
+  private static String line(RecordedRead read) {
     return "[%s %s] %s %s at %s"
         .formatted(
             millis(read.begin()),
             millis(read.end()),
             read.last() ? "in the end" : "seen",
-            read.found().map(Expected::toString).orElse("nothing"),
+            read.found().map(ExpectedPoint::toString).orElse("nothing"),
             read.where());
   }
 

@@ -3,8 +3,8 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.sampo.fault.Contradiction.Kind;
-import io.sampo.fault.PastWrite.Heard;
+import io.sampo.fault.ConsistencyViolation.Kind;
+import io.sampo.fault.RecordedWrite.ObservedOutcome;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,8 +21,8 @@ class HistoryCheckerTest {
 
   @Test
   void findsAnAcknowledgedWriteThatIsLost() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 10, Heard.APPLIED);
-    write(PastWrite.Kind.UPSERT, 2, 20, 30, Heard.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
     last(point(1));
 
     assertThat(found()).containsExactly(Kind.LOST);
@@ -30,7 +30,7 @@ class HistoryCheckerTest {
 
   @Test
   void findsThatAWriteThatWasOnlyLoggedIsLost() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 10, Heard.LOGGED);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.LOGGED);
     last(Optional.empty());
 
     assertThat(found()).containsExactly(Kind.LOST);
@@ -38,8 +38,8 @@ class HistoryCheckerTest {
 
   @Test
   void findsALostKeyOfThePayload() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 10, Heard.APPLIED);
-    write(PastWrite.Kind.SET_A, 2, 20, 30, Heard.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.SET_A, 2, 20, 30, ObservedOutcome.APPLIED);
     last(point(1));
 
     assertThat(found()).containsExactly(Kind.LOST);
@@ -47,20 +47,20 @@ class HistoryCheckerTest {
 
   @Test
   void findsAPointThatIsGoneAlthoughItWasChanged() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 10, Heard.APPLIED);
-    write(PastWrite.Kind.DELETE, 2, 20, 30, Heard.APPLIED);
-    write(PastWrite.Kind.OVERWRITE, 3, 40, 50, Heard.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.DELETE, 2, 20, 30, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.OVERWRITE, 3, 40, 50, ObservedOutcome.APPLIED);
     last(Optional.empty());
 
     assertThat(history.contradictions())
-        .extracting(Contradiction::kind, Contradiction::changed)
+        .extracting(ConsistencyViolation::kind, ConsistencyViolation::changed)
         .containsExactly(tuple(Kind.GONE, 40L));
   }
 
   @Test
   void findsADeletedPointThatIsBack() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 10, Heard.APPLIED);
-    write(PastWrite.Kind.DELETE, 2, 20, 30, Heard.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.DELETE, 2, 20, 30, ObservedOutcome.APPLIED);
     last(point(1));
 
     assertThat(found()).containsExactly(Kind.BACK);
@@ -68,8 +68,8 @@ class HistoryCheckerTest {
 
   @Test
   void findsAStaleRead() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 10, Heard.APPLIED);
-    write(PastWrite.Kind.UPSERT, 2, 20, 30, Heard.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
     read(point(1), 31, 40);
 
     assertThat(found()).containsExactly(Kind.STALE);
@@ -78,7 +78,7 @@ class HistoryCheckerTest {
   @Test
   void findsAValueThatNobodyWroteAndOneFromTheFuture() {
     read(point(1), 0, 10);
-    write(PastWrite.Kind.UPSERT, 1, 20, 30, Heard.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 1, 20, 30, ObservedOutcome.APPLIED);
     read(point(9), 40, 50);
 
     assertThat(found()).containsExactly(Kind.MADE_UP, Kind.MADE_UP);
@@ -86,7 +86,7 @@ class HistoryCheckerTest {
 
   @Test
   void findsAWriteThatWasNeverSent() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 10, Heard.UNSENT);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.UNSENT);
     last(point(1));
 
     assertThat(found()).containsExactly(Kind.MADE_UP);
@@ -94,9 +94,9 @@ class HistoryCheckerTest {
 
   @Test
   void findsATornPoint() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 30, Heard.APPLIED);
-    write(PastWrite.Kind.UPSERT, 2, 0, 30, Heard.APPLIED);
-    last(Optional.of(new Expected(2, Map.of("n", 1L))));
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 30, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 2, 0, 30, ObservedOutcome.APPLIED);
+    last(Optional.of(new ExpectedPoint(2, Map.of("n", 1L))));
 
     assertThat(found()).containsExactly(Kind.TORN);
   }
@@ -115,8 +115,8 @@ class HistoryCheckerTest {
 
   @Test
   void whatIsUnknownMayHappenAtAnyTimeOrNever() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 10, Heard.UNKNOWN);
-    write(PastWrite.Kind.UPSERT, 2, 20, 30, Heard.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.UNKNOWN);
+    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
     read(point(2), 40, 50);
     read(point(1), 60, 70);
     last(point(1));
@@ -126,8 +126,8 @@ class HistoryCheckerTest {
 
   @Test
   void changesAtTheSameTimeComeInAnyOrder() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 20, Heard.APPLIED);
-    write(PastWrite.Kind.DELETE, 2, 10, 30, Heard.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 20, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.DELETE, 2, 10, 30, ObservedOutcome.APPLIED);
     read(point(1), 40, 50);
     read(Optional.empty(), 40, 50);
 
@@ -136,8 +136,8 @@ class HistoryCheckerTest {
 
   @Test
   void aReadDuringAWriteSeesEither() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 10, Heard.APPLIED);
-    write(PastWrite.Kind.UPSERT, 2, 20, 40, Heard.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 2, 20, 40, ObservedOutcome.APPLIED);
     read(point(1), 30, 35);
     read(point(2), 30, 35);
     read(point(1), 39, 60);
@@ -147,7 +147,7 @@ class HistoryCheckerTest {
 
   @Test
   void whatIsOnlyLoggedMayBeSeenLate() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 10, Heard.LOGGED);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.LOGGED);
     read(Optional.empty(), 20, 30);
     last(point(1));
 
@@ -156,8 +156,8 @@ class HistoryCheckerTest {
 
   @Test
   void aWriteThatWasOnlyLoggedStillComesBeforeThoseAfterIt() {
-    write(PastWrite.Kind.UPSERT, 1, 0, 10, Heard.LOGGED);
-    write(PastWrite.Kind.UPSERT, 2, 20, 30, Heard.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.LOGGED);
+    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
     last(point(1));
 
     assertThat(found()).containsExactly(Kind.LOST);
@@ -165,14 +165,14 @@ class HistoryCheckerTest {
 
   @Test
   void aPayloadThatWasOnlyLoggedMayHaveFoundNoPoint() {
-    write(PastWrite.Kind.OVERWRITE, 1, 0, 10, Heard.LOGGED);
+    write(RecordedWrite.Kind.OVERWRITE, 1, 0, 10, ObservedOutcome.LOGGED);
     last(Optional.empty());
 
     assertThat(found()).isEmpty();
   }
 
   @Test
-  void saysNothingWrongOfAStoreThatDoesOneThingAfterTheOther() {
+  void reportsNoViolationForASequentialStore() {
     for (long seed = 0; seed < WALKS; seed++) {
       var walked = walk(new Random(seed));
       assertThat(walked.contradictions()).as("seed %d", seed).isEmpty();
@@ -185,16 +185,16 @@ class HistoryCheckerTest {
    */
   private static History walk(Random random) {
     var walked = new History();
-    Optional<Expected> now = Optional.empty();
+    Optional<ExpectedPoint> now = Optional.empty();
     for (int value = 1; value < 60; value++) {
       long at = value * 10L;
       long begin = at - random.nextInt(40);
       long end = at + random.nextInt(40);
       if (random.nextInt(3) == 0) {
-        walked.add(new PastRead(POINT, now, begin, end, false, "walk"));
+        walked.add(new RecordedRead(POINT, now, begin, end, false, "walk"));
         continue;
       }
-      var kinds = List.of(PastWrite.Kind.values());
+      var kinds = List.of(RecordedWrite.Kind.values());
       var kind = kinds.get(random.nextInt(kinds.size()));
       boolean missing = now.isEmpty() && !kind.isUnconditional();
       boolean lost = random.nextInt(8) == 0;
@@ -203,46 +203,47 @@ class HistoryCheckerTest {
         now = change(kind, value).apply(now);
       }
       walked.add(
-          new PastWrite(
+          new RecordedWrite(
               kind,
               value,
               Set.of(POINT),
               begin,
               unheard ? begin : end,
-              unheard ? Heard.UNKNOWN : Heard.APPLIED,
+              unheard ? ObservedOutcome.UNKNOWN : ObservedOutcome.APPLIED,
               "walk"));
     }
-    walked.add(new PastRead(POINT, now, 10_000, 10_001, true, "walk"));
+    walked.add(new RecordedRead(POINT, now, 10_000, 10_001, true, "walk"));
     return walked;
   }
 
-  private static Expected.Change change(PastWrite.Kind kind, long value) {
+  private static ExpectedPoint.Change change(RecordedWrite.Kind kind, long value) {
     return switch (kind) {
-      case UPSERT -> Expected.upsert(value);
-      case OVERWRITE -> Expected.overwritePayload(value);
-      case SET_A -> Expected.setPayload("a", value);
-      case SET_B -> Expected.setPayload("b", value);
-      case DELETE, DELETE_IF -> Expected.delete();
+      case UPSERT -> ExpectedPoint.upsert(value);
+      case OVERWRITE -> ExpectedPoint.overwritePayload(value);
+      case SET_A -> ExpectedPoint.setPayload("a", value);
+      case SET_B -> ExpectedPoint.setPayload("b", value);
+      case DELETE, DELETE_IF -> ExpectedPoint.delete();
     };
   }
 
-  private void write(PastWrite.Kind kind, long value, long begin, long end, Heard heard) {
-    history.add(new PastWrite(kind, value, Set.of(POINT), begin, end, heard, "test"));
+  private void write(
+      RecordedWrite.Kind kind, long value, long begin, long end, ObservedOutcome heard) {
+    history.add(new RecordedWrite(kind, value, Set.of(POINT), begin, end, heard, "test"));
   }
 
-  private void read(Optional<Expected> found, long begin, long end) {
-    history.add(new PastRead(POINT, found, begin, end, false, "test"));
+  private void read(Optional<ExpectedPoint> found, long begin, long end) {
+    history.add(new RecordedRead(POINT, found, begin, end, false, "test"));
   }
 
-  private void last(Optional<Expected> found) {
-    history.add(new PastRead(POINT, found, 1_000, 1_010, true, "test"));
+  private void last(Optional<ExpectedPoint> found) {
+    history.add(new RecordedRead(POINT, found, 1_000, 1_010, true, "test"));
   }
 
-  private static Optional<Expected> point(long number) {
-    return Expected.upsert(number).apply(Optional.empty());
+  private static Optional<ExpectedPoint> point(long number) {
+    return ExpectedPoint.upsert(number).apply(Optional.empty());
   }
 
   private Iterable<Kind> found() {
-    return history.contradictions().stream().map(Contradiction::kind).toList();
+    return history.contradictions().stream().map(ConsistencyViolation::kind).toList();
   }
 }

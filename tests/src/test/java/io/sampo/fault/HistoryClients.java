@@ -1,9 +1,9 @@
 package io.sampo.fault;
 
-import io.sampo.fault.PastWrite.Heard;
-import io.sampo.fault.PastWrite.Kind;
-import io.sampo.peers.Answer;
+import io.sampo.fault.RecordedWrite.Kind;
+import io.sampo.fault.RecordedWrite.ObservedOutcome;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class HistoryClients implements AutoCloseable {
   /** Number of hot points, which receive half of all operations. */
   private static final int HOTTEST = 25;
 
-  private static final int MOST_AT_ONCE = 4;
+  private static final int MAX_AT_ONCE = 4;
   private static final int PER_PEER = 2;
 
   /** Server-side timeout of a write. */
@@ -50,7 +50,7 @@ final class HistoryClients implements AutoCloseable {
   private final AtomicLong failedReads = new AtomicLong();
   private final List<Thread> threads = new ArrayList<>();
   private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
-  private final Map<String, AtomicLong> refusals = new ConcurrentHashMap<>();
+  private final Map<String, AtomicLong> rejections = new ConcurrentHashMap<>();
   private volatile boolean stopped;
 
   private HistoryClients(String collection, String ordering, History history) {
@@ -80,8 +80,8 @@ final class HistoryClients implements AutoCloseable {
   }
 
   /** Returns the errors of failed writes, with their counts. */
-  Map<String, AtomicLong> refusals() {
-    return refusals;
+  Map<String, AtomicLong> rejections() {
+    return rejections;
   }
 
   /** A single client, bound to one peer. */
@@ -113,7 +113,7 @@ final class HistoryClients implements AutoCloseable {
 
     private Set<Long> points() {
       var points = new TreeSet<Long>();
-      int count = random.nextInt(1, MOST_AT_ONCE + 1);
+      int count = random.nextInt(1, MAX_AT_ONCE + 1);
       for (int i = 0; i < count; i++) {
         points.add(random.nextInt(random.nextBoolean() ? HOTTEST : POINTS) + 1L);
       }
@@ -123,22 +123,22 @@ final class HistoryClients implements AutoCloseable {
     private boolean read() {
       var points = points();
       long begin = System.nanoTime();
-      var answer = PointReads.of(server, collection, points, LIMIT);
+      var response = PointReads.of(server, collection, points, LIMIT);
       long end = System.nanoTime();
-      answer.ifPresentOrElse(
+      response.ifPresentOrElse(
           found ->
               points.forEach(
                   point -> {
                     var seen = Optional.ofNullable(found.get(point));
-                    history.add(new PastRead(point, seen, begin, end, false, where));
+                    history.add(new RecordedRead(point, seen, begin, end, false, where));
                     seen.ifPresent(
                         is -> {
                           seenPoint = point;
-                          seenNumber = Cell.N.in(seen);
+                          seenNumber = PointField.N.in(seen);
                         });
                   }),
           failedReads::incrementAndGet);
-      return answer.isPresent();
+      return response.isPresent();
     }
 
     private Kind kind() {
@@ -166,8 +166,8 @@ final class HistoryClients implements AutoCloseable {
       var options = "wait=%s&ordering=%s&timeout=%d".formatted(wait, anOrdering(), SERVER_SECONDS);
       var request = request(kind, points, value);
       long begin = System.nanoTime();
-      var answer =
-          Answer.to(
+      var response =
+          RequestOutcome.to(
               server,
               request.method(),
               "/collections/" + collection + request.path() + "?" + options,
@@ -175,8 +175,9 @@ final class HistoryClients implements AutoCloseable {
               LIMIT);
       long end = System.nanoTime();
       history.add(
-          new PastWrite(kind, value, points, begin, end, heard(answer), where + " " + options));
-      return answer.isOk();
+          new RecordedWrite(
+              kind, value, points, begin, end, heard(response), where + " " + options));
+      return response.isOk();
     }
 
     private String anOrdering() {
@@ -224,33 +225,35 @@ final class HistoryClients implements AutoCloseable {
    * Classifies a write's outcome. Only an unsent write is certain not to happen: a write that one
    * replica rejected may have been accepted by another.
    */
-  private Heard heard(Answer answer) {
-    return switch (answer) {
-      case Answer.Unsent _ -> Heard.UNSENT;
-      case Answer.Lost(var why) -> {
+  private ObservedOutcome heard(RequestOutcome response) {
+    return switch (response) {
+      case RequestOutcome.Unsent _ -> ObservedOutcome.UNSENT;
+      case RequestOutcome.Lost(var why) -> {
         count(why);
-        yield Heard.UNKNOWN;
+        yield ObservedOutcome.UNKNOWN;
       }
-      case Answer.Given given when given.status() == 200 ->
-          given.result().path("status").asText().equals("completed") ? Heard.APPLIED : Heard.LOGGED;
-      case Answer.Given(int status, var text) -> {
+      case RequestOutcome.Responded given when given.status() == 200 ->
+          given.result().path("status").asText().equals("completed")
+              ? ObservedOutcome.APPLIED
+              : ObservedOutcome.LOGGED;
+      case RequestOutcome.Responded(int status, var text) -> {
         if (status != 404) {
           count(status + " " + text);
         }
-        yield Heard.UNKNOWN;
+        yield ObservedOutcome.UNKNOWN;
       }
     };
   }
 
-  private void count(String answer) {
-    var form = answer.replaceAll("\"time\":[0-9.e-]+", "").replaceAll("[0-9]{5,}", "N");
-    refusals.computeIfAbsent(form, _ -> new AtomicLong()).incrementAndGet();
+  private void count(String response) {
+    var form = response.replaceAll("\"time\":[0-9.e-]+", "").replaceAll("[0-9]{5,}", "N");
+    rejections.computeIfAbsent(form, _ -> new AtomicLong()).incrementAndGet();
   }
 
   /** Returns the most frequent write errors, one per line. */
-  String commonRefusals() {
+  String commonRejections() {
     var counted = new HashMap<String, Long>();
-    refusals.forEach((form, count) -> counted.put(form, count.get()));
+    rejections.forEach((form, count) -> counted.put(form, count.get()));
     return counted.entrySet().stream()
         .sorted(Map.Entry.<String, Long>comparingByValue(Comparator.reverseOrder()))
         .limit(8)

@@ -24,7 +24,7 @@ class HistoryFaultTest {
   private final long seed = Long.getLong("seed", 20_261L);
 
   @Test
-  void threePeersLoseNothingAndBringNothingBack() throws InterruptedException {
+  void threePeersLoseNoWriteAndResurrectNoPoint() throws InterruptedException {
     var cluster = clusters.cuttable(3);
     cluster.start();
     var reports = new ArrayList<RoundReport>();
@@ -46,7 +46,7 @@ class HistoryFaultTest {
 
   @Test
   @Tag("long")
-  void fivePeersLoseNothingAndBringNothingBack() throws InterruptedException {
+  void fivePeersLoseNoWriteAndResurrectNoPoint() throws InterruptedException {
     var cluster = clusters.cuttable(5);
     cluster.start();
     var reports = new ArrayList<RoundReport>();

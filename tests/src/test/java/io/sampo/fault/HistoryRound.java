@@ -1,9 +1,9 @@
 package io.sampo.fault;
 
-import io.sampo.fault.Contradiction.Kind;
-import io.sampo.peers.Answer;
+import io.sampo.fault.ConsistencyViolation.Kind;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,9 +38,9 @@ final class HistoryRound {
   private final Nemesis nemesis;
 
   private final ReplicatedCollection collection;
-  private final Operator operator;
+  private final RandomOperator operator;
   private final History history = new History();
-  private final List<Contradiction> wrong = new ArrayList<>();
+  private final List<ConsistencyViolation> wrong = new ArrayList<>();
 
   /** The action that runs while the clients are active. */
   interface Step {
@@ -55,18 +55,18 @@ final class HistoryRound {
     this.collection =
         ReplicatedCollection.create(
             cluster, settings.shards(), settings.copies(), settings.factor());
-    this.operator = new Operator(collection, settings.seed());
+    this.operator = new RandomOperator(collection, settings.seed());
   }
 
   /** Runs a round on a healthy cluster. */
   static RoundReport run(LocalCluster cluster, RoundSettings settings) throws InterruptedException {
     var nemesis = new Nemesis(cluster, settings.faults(), settings.seed());
     return new HistoryRound(cluster, settings, nemesis)
-        .run(cluster.peers(), () -> nemesis.rage(settings.length()));
+        .run(cluster.peers(), () -> nemesis.injectFaults(settings.length()));
   }
 
   /**
-   * Runs a round while an {@link Operator} moves replicas and reshards.
+   * Runs a round while an {@link RandomOperator} moves replicas and reshards.
    *
    * @param leaving a peer that is drained and removed during the round
    */
@@ -83,7 +83,7 @@ final class HistoryRound {
   private void operate(Optional<Peer> leaving) throws InterruptedException {
     try (operator) {
       operator.start(leaving);
-      nemesis.rage(settings.length());
+      nemesis.injectFaults(settings.length());
     }
     operator.awaitDrain();
   }
@@ -130,24 +130,24 @@ final class HistoryRound {
    * Returns whether a partition permits the violation: an isolated peer may serve stale reads and,
    * if one replica's acknowledgement is enough, may update points that were deleted elsewhere.
    */
-  private boolean isExcused(Contradiction one) {
+  private boolean isExcused(ConsistencyViolation one) {
     return switch (one.kind()) {
-      case STALE -> nemesis.hasParted(one.begin(), one.at());
-      case MISSED -> nemesis.hasParted(one.begin(), one.at()) || isOfHalves(one);
+      case STALE -> nemesis.wasPartitioned(one.begin(), one.at());
+      case MISSED -> nemesis.wasPartitioned(one.begin(), one.at()) || isOfHalves(one);
       case GONE -> isOfHalves(one);
       case LOST, BACK, MADE_UP, TORN, UNEQUAL, NOT_WELL -> false;
     };
   }
 
-  private boolean isOfHalves(Contradiction one) {
-    return settings.factor() == 1 && nemesis.hasParted(one.changed(), one.changed());
+  private boolean isOfHalves(ConsistencyViolation one) {
+    return settings.factor() == 1 && nemesis.wasPartitioned(one.changed(), one.changed());
   }
 
   private void attempt(Step step) throws InterruptedException {
     try {
       step.run();
     } catch (AssertionError | IllegalStateException e) {
-      wrong.add(Contradiction.of(Kind.NOT_WELL, String.valueOf(e.getMessage())));
+      wrong.add(ConsistencyViolation.of(Kind.NOT_WELL, String.valueOf(e.getMessage())));
     }
   }
 
@@ -200,7 +200,8 @@ final class HistoryRound {
     try {
       cluster.awaitTrue(what, limit, condition);
     } catch (AssertionError e) {
-      wrong.add(Contradiction.of(kind, "no %s after %s%n%s".formatted(what, limit, more.get())));
+      wrong.add(
+          ConsistencyViolation.of(kind, "no %s after %s%n%s".formatted(what, limit, more.get())));
     }
   }
 
@@ -230,26 +231,27 @@ final class HistoryRound {
   private void checkCount(List<Long> points) {
     int found = cluster.await("points", READ_LIMIT, () -> read(cluster.peer(0), points)).size();
     var counted = collection.count(cluster.peer(0));
-    if (!(counted instanceof Answer.Given given)
+    if (!(counted instanceof RequestOutcome.Responded given)
         || given.result().path("count").asInt(-1) != found) {
       wrong.add(
-          Contradiction.of(Kind.UNEQUAL, "%d points are counted as %s".formatted(found, counted)));
+          ConsistencyViolation.of(
+              Kind.UNEQUAL, "%d points are counted as %s".formatted(found, counted)));
     }
   }
 
-  private Optional<Map<Long, Expected>> read(Peer peer, List<Long> points) {
+  private Optional<Map<Long, ExpectedPoint>> read(Peer peer, List<Long> points) {
     return PointReads.of(peer.process().url(), collection.name(), points, READ_LIMIT);
   }
 
   private void last(
-      Peer peer, String how, List<Long> points, Supplier<Optional<Map<Long, Expected>>> read) {
+      Peer peer, String how, List<Long> points, Supplier<Optional<Map<Long, ExpectedPoint>>> read) {
     long begin = System.nanoTime();
     var found = cluster.await("answer of " + peer, READ_LIMIT, read);
     long end = System.nanoTime();
     points.forEach(
         point ->
             history.add(
-                new PastRead(
+                new RecordedRead(
                     point,
                     Optional.ofNullable(found.get(point)),
                     begin,
@@ -261,7 +263,7 @@ final class HistoryRound {
   private String told(HistoryClients clients) {
     var text = new StringBuilder();
     text.append("faults:\n").append(nemesis.log()).append('\n');
-    text.append("not done:\n").append(clients.commonRefusals()).append('\n');
+    text.append("not done:\n").append(clients.commonRejections()).append('\n');
     wrong.stream()
         .filter(one -> one.point() >= 0)
         .limit(TOLD)

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 public final class KillRounds {
   private static final int WRITERS = 3;
   private static final int SHARDS = 2;
-  private static final int SHORTEST_MILLIS = 30;
-  private static final int LONGEST_MILLIS = 1_500;
+  private static final int MIN_MILLIS = 30;
+  private static final int MAX_MILLIS = 1_500;
   private static final String COLLECTION = "hot";
 
   private KillRounds() {}
@@ -54,9 +54,9 @@ public final class KillRounds {
   static List<String> run(Path folder, int rounds, long seed, Consumer<String> progress)
       throws IOException, InterruptedException, ExecutionException {
     var wrong = new ArrayList<String>();
-    var writers = new ArrayList<Writer>();
+    var writers = new ArrayList<TrackingWriter>();
     for (int i = 0; i < WRITERS; i++) {
-      writers.add(new Writer(COLLECTION, i * 1_000L, seed + i));
+      writers.add(new TrackingWriter(COLLECTION, i * 1_000L, seed + i));
     }
     try (var server = SampoProcess.start(folder)) {
       try (var client = client(server)) {
@@ -72,7 +72,7 @@ public final class KillRounds {
             wrong.addAll(writer.check(found(client, writer)));
           }
         }
-        long requests = writers.stream().mapToLong(Writer::requests).sum();
+        long requests = writers.stream().mapToLong(TrackingWriter::requests).sum();
         progress.accept(
             "round %d of seed %d: %d acknowledged requests so far, %d faults"
                 .formatted(round, seed, requests, wrong.size() - before));
@@ -81,7 +81,8 @@ public final class KillRounds {
     return wrong;
   }
 
-  private static void killDuringWrites(SampoProcess server, List<Writer> writers, Random moment)
+  private static void killDuringWrites(
+      SampoProcess server, List<TrackingWriter> writers, Random moment)
       throws InterruptedException {
     var threads = new ArrayList<Thread>();
     var clients = new ArrayList<QdrantClient>();
@@ -99,7 +100,7 @@ public final class KillRounds {
                     }
                   }));
     }
-    Thread.sleep(moment.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS));
+    Thread.sleep(moment.nextInt(MIN_MILLIS, MAX_MILLIS));
     server.kill();
     for (var thread : threads) {
       thread.join();
@@ -117,13 +118,13 @@ public final class KillRounds {
                     VectorsConfig.newBuilder()
                         .setParams(
                             VectorParams.newBuilder()
-                                .setSize(Writer.DIMENSION)
+                                .setSize(TrackingWriter.DIMENSION)
                                 .setDistance(Distance.Euclid)))
                 .build())
         .get();
   }
 
-  private static Map<Long, Expected> found(QdrantClient client, Writer writer)
+  private static Map<Long, ExpectedPoint> found(QdrantClient client, TrackingWriter writer)
       throws ExecutionException, InterruptedException {
     var points =
         client
@@ -134,17 +135,17 @@ public final class KillRounds {
                 WithVectorsSelectorFactory.enable(true),
                 null)
             .get();
-    var found = new HashMap<Long, Expected>();
+    var found = new HashMap<Long, ExpectedPoint>();
     for (var point : points) {
       var floats = point.getVectors().getVector().getDense().getDataList();
       long first = floats.getFirst().longValue();
-      if (!floats.equals(Writer.floats(first))) {
+      if (!floats.equals(TrackingWriter.floats(first))) {
         throw new IllegalStateException(
             "the vector of point " + point.getId().getNum() + " is torn: " + floats);
       }
       var payload = new HashMap<String, Long>();
       point.getPayloadMap().forEach((key, value) -> payload.put(key, value.getIntegerValue()));
-      found.put(point.getId().getNum(), new Expected(first, payload));
+      found.put(point.getId().getNum(), new ExpectedPoint(first, payload));
     }
     return found;
   }

@@ -2,11 +2,11 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer.Verdict;
 import io.sampo.peers.Clusters;
-import io.sampo.peers.Ledger;
+import io.sampo.peers.CollectionLedger;
+import io.sampo.peers.CollectionWriters;
 import io.sampo.peers.LocalCluster;
-import io.sampo.peers.Writers;
+import io.sampo.peers.RequestOutcome.Verdict;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -60,10 +60,10 @@ class LeaderFaultTest {
   private void pauseOfTheLeader(Duration length) throws InterruptedException {
     var cluster = clusters.direct(3);
     cluster.start();
-    var ledger = new Ledger();
+    var ledger = new CollectionLedger();
     var leader = cluster.leader();
 
-    try (var _ = Writers.start(cluster, ledger, CLIENTS, WRITE_LIMIT)) {
+    try (var _ = CollectionWriters.start(cluster, ledger, CLIENTS, WRITE_LIMIT)) {
       leader.pause();
       TimeUnit.MILLISECONDS.sleep(length.toMillis());
       leader.resume();
@@ -75,14 +75,14 @@ class LeaderFaultTest {
 
   @Test
   @Tag("long")
-  void acknowledgedCommandsSurviveTheCoordinatorsHostAndRefusedOnesDoNotAppear() {
+  void acknowledgedCommandsSurviveTheCoordinatorsHostAndRejectedOnesDoNotAppear() {
     var cluster = clusters.direct(3);
     cluster.start();
-    var ledger = new Ledger();
+    var ledger = new CollectionLedger();
 
     for (int round = 0; round < 5; round++) {
       var host = cluster.coordinatorsHost();
-      try (var _ = Writers.start(cluster, ledger, CLIENTS, WRITE_LIMIT)) {
+      try (var _ = CollectionWriters.start(cluster, ledger, CLIENTS, WRITE_LIMIT)) {
         var before = ledger.count(Verdict.ACKNOWLEDGED);
         cluster.awaitTrue(
             "commands under way",

@@ -24,8 +24,8 @@ class LostShardClusterTest {
     holder.kill();
 
     var asked = cluster.running().getFirst();
-    for (var answer : List.of(collection.count(asked), collection.upsert(asked, 1, 1, "weak"))) {
-      assertThat(answer.toString())
+    for (var response : List.of(collection.count(asked), collection.upsert(asked, 1, 1, "weak"))) {
+      assertThat(response.toString())
           .contains("status=500", "peer " + id + " ")
           .doesNotContain("io.sampo", "java.");
     }

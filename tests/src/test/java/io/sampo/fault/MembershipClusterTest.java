@@ -3,10 +3,10 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.wire.FreePorts;
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -19,13 +19,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class MembershipClusterTest {
   private static final Duration READY_LIMIT = Duration.ofSeconds(30);
   private static final Duration LIMIT = Duration.ofSeconds(10);
-  private static final Duration REFUSAL_LIMIT = Duration.ofSeconds(20);
-  private static final int REFUSED_JOIN = 101;
+  private static final Duration REJECTION_LIMIT = Duration.ofSeconds(20);
+  private static final int REJECTED_JOIN = 101;
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
-  void aTerminatedPeerEndsWithNoughtAndComesBack() {
+  void aTerminatedPeerExitsWithZeroAndRejoins() {
     var cluster = clusters.direct(3);
     cluster.start();
     for (var peer : cluster.peers()) {
@@ -39,7 +39,7 @@ class MembershipClusterTest {
 
   @Test
   @Tag("long")
-  void peersWithoutAMajorityEndWithNoughtToo() {
+  void peersWithoutAMajorityAlsoExitWithZero() {
     var cluster = clusters.direct(3);
     cluster.start();
     cluster.peer(0).kill();
@@ -75,7 +75,8 @@ class MembershipClusterTest {
     cluster.start();
     var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
     for (int point = 1; point <= 20; point++) {
-      assertThat(collection.upsert(cluster.peer(0), point, 1, "weak")).matches(Answer::isOk);
+      assertThat(collection.upsert(cluster.peer(0), point, 1, "weak"))
+          .matches(RequestOutcome::isOk);
     }
     cluster.peers().forEach(Peer::kill);
     cluster.peers().forEach(cluster::move);
@@ -100,12 +101,13 @@ class MembershipClusterTest {
     var path = "/cluster/peer/" + going.view().orElseThrow().peerId();
     var asked = cluster.peer(0);
 
-    var refused = (Answer.Given) asked.send("DELETE", path, Optional.empty(), LIMIT);
-    assertThat(refused.status()).isEqualTo(400);
-    assertThat(refused.text()).contains("Cannot remove peer", "as there are shards on it");
+    var rejected = (RequestOutcome.Responded) asked.send("DELETE", path, Optional.empty(), LIMIT);
+    assertThat(rejected.status()).isEqualTo(400);
+    assertThat(rejected.text()).contains("Cannot remove peer", "as there are shards on it");
 
     var removed =
-        (Answer.Given) asked.send("DELETE", path + "?force=true", Optional.empty(), LIMIT);
+        (RequestOutcome.Responded)
+            asked.send("DELETE", path + "?force=true", Optional.empty(), LIMIT);
     assertThat(removed.status()).as(removed.text()).isEqualTo(200);
     assertThat(removed.result().asBoolean()).isTrue();
     cluster.discard(going);
@@ -119,18 +121,18 @@ class MembershipClusterTest {
 
   @Test
   @Tag("long")
-  void aPeerThatWasRemovedWhileItWasDownRefusesReadsAndWrites() {
+  void aPeerThatWasRemovedWhileItWasDownRejectsReadsAndWrites() {
     var cluster = clusters.direct(3);
     cluster.start();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
     var going = cluster.peer(2);
     var asked = cluster.peer(0);
-    assertThat(collection.upsert(asked, 1, 1, "weak")).matches(Answer::isOk);
+    assertThat(collection.upsert(asked, 1, 1, "weak")).matches(RequestOutcome::isOk);
     var path = "/cluster/peer/" + going.view().orElseThrow().peerId() + "?force=true";
 
     going.kill();
-    assertThat(asked.send("DELETE", path, Optional.empty(), LIMIT)).matches(Answer::isOk);
-    assertThat(collection.upsert(asked, 1, 2, "weak")).matches(Answer::isOk);
+    assertThat(asked.send("DELETE", path, Optional.empty(), LIMIT)).matches(RequestOutcome::isOk);
+    assertThat(collection.upsert(asked, 1, 2, "weak")).matches(RequestOutcome::isOk);
     going.launchWithoutBootstrap();
     cluster.awaitTrue(
         "refusals", READY_LIMIT, () -> collection.count(going).toString().contains("was removed"));
@@ -146,13 +148,13 @@ class MembershipClusterTest {
     cluster.start();
     var leader = cluster.leader();
     var asked = cluster.followers().getFirst();
-    var answer =
+    var response =
         asked.send(
             "DELETE",
             "/cluster/peer/" + leader.view().orElseThrow().peerId() + "?force=true",
             Optional.empty(),
             LIMIT);
-    assertThat(answer).matches(Answer::isOk);
+    assertThat(response).matches(RequestOutcome::isOk);
     cluster.discard(leader);
     cluster.awaitHealth();
     cluster.add().start(READY_LIMIT);
@@ -185,7 +187,7 @@ class MembershipClusterTest {
 
     wiped.kill();
     cluster.wipe(wiped);
-    isRefused(wiped);
+    isRejected(wiped);
     assertThat(wiped.logs("already used by peer")).isTrue();
     cluster.awaitHealth();
   }
@@ -197,7 +199,8 @@ class MembershipClusterTest {
     cluster.start();
     var collection = ReplicatedCollection.create(cluster, 2, 3, 1);
     for (int point = 1; point <= 20; point++) {
-      assertThat(collection.upsert(cluster.peer(0), point, 1, "weak")).matches(Answer::isOk);
+      assertThat(collection.upsert(cluster.peer(0), point, 1, "weak"))
+          .matches(RequestOutcome::isOk);
     }
     var wiped = cluster.peer(2);
 
@@ -211,22 +214,22 @@ class MembershipClusterTest {
 
   @Test
   @Tag("long")
-  void aPeerThatFindsNobodyToJoinEnds() {
+  void aPeerThatCannotReachItsBootstrapPeerExits() {
     var cluster = clusters.direct(1);
-    isRefused(cluster.addJoining("http://127.0.0.1:" + FreePorts.next()));
+    isRejected(cluster.addJoining("http://127.0.0.1:" + FreePorts.next()));
   }
 
-  private static void isRefused(Peer peer) {
+  private static void isRejected(Peer peer) {
     var from = System.nanoTime();
     peer.launch();
-    assertThat(peer.process().awaitExit()).isEqualTo(REFUSED_JOIN);
-    assertThat(Duration.ofNanos(System.nanoTime() - from)).isLessThan(REFUSAL_LIMIT);
+    assertThat(peer.process().awaitExit()).isEqualTo(REJECTED_JOIN);
+    assertThat(Duration.ofNanos(System.nanoTime() - from)).isLessThan(REJECTION_LIMIT);
     assertThat(peer.logs("Can't initialize consensus")).isTrue();
   }
 
   /** Creates a collection with a shard on every peer. */
   private static void spread(LocalCluster cluster, String name) {
-    var answer =
+    var response =
         cluster
             .peer(0)
             .send(
@@ -234,7 +237,7 @@ class MembershipClusterTest {
                 "/collections/" + name,
                 Optional.of("{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}"),
                 LIMIT);
-    assertThat(answer).matches(Answer::isOk);
+    assertThat(response).matches(RequestOutcome::isOk);
     cluster.awaitTrue(
         name + " everywhere",
         LIMIT,

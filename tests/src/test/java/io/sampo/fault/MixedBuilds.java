@@ -1,9 +1,9 @@
 package io.sampo.fault;
 
 import io.sampo.contract.SampoProcess;
-import io.sampo.peers.Answer;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,15 +66,15 @@ public final class MixedBuilds {
     old.forEach(peer -> peer.process().launcher(released));
     cluster.start();
     told("one cluster");
-    var answers = SameAnswers.create(cluster);
-    answers.check();
+    var responses = CrossPeerReadCheck.create(cluster);
+    responses.check();
     told("same answers");
     takesLarge();
     told("large change made");
     var settings = new RoundSettings(seed, PEERS, 2, 1, "mixed", CALM, Set.of());
-    var report = HistoryRound.run(cluster, settings, () -> trouble(answers));
+    var report = HistoryRound.run(cluster, settings, () -> trouble(responses));
     told("all replicas equal");
-    answers.check();
+    responses.check();
     told("same answers");
     System.out.println(report);
     return report.isWell();
@@ -95,7 +95,7 @@ public final class MixedBuilds {
   }
 
   /** Creates a collection whose definition is large enough for its log entry to be compressed. */
-  private Answer createLarge() {
+  private RequestOutcome createLarge() {
     return cluster
         .peer(0)
         .send(
@@ -107,14 +107,14 @@ public final class MixedBuilds {
             START_LIMIT);
   }
 
-  private void trouble(SameAnswers answers) throws InterruptedException {
+  private void trouble(CrossPeerReadCheck responses) throws InterruptedException {
     TimeUnit.NANOSECONDS.sleep(CALM.toNanos());
     told("written and read");
     restart(cluster.peer(0));
     told("new peer killed and back");
     restart(cluster.peer(1));
     told("old peer killed and back");
-    answers.check();
+    responses.check();
     told("same answers");
     for (var peer : cluster.peers()) {
       if (old.remove(peer)) {

@@ -2,9 +2,9 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +20,7 @@ class MovedShardClusterTest {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
-  void theOnlyReplicaMovesAroundAndNobodyNotices() {
+  void movingTheOnlyReplicaFailsNoRequest() {
     var cluster = clusters.direct(3);
     cluster.start();
     var collection = ReplicatedCollection.create(cluster, 1, 1, 1);
@@ -30,7 +30,7 @@ class MovedShardClusterTest {
         var to = cluster.peer((from.number() + 1 + round % 2) % 3);
         var asked = cluster.peer(round % 3);
         assertThat(ShardCommands.transfer(collection, asked, "move_shard", from, to))
-            .matches(Answer::isOk);
+            .matches(RequestOutcome::isOk);
         cluster.awaitTrue("move to " + to, LIMIT, () -> collection.holders().equals(List.of(to)));
         collection.awaitActive();
       }
@@ -54,10 +54,10 @@ class MovedShardClusterTest {
       assertThat(ShardCommands.drop(collection, second, first).toString())
           .contains("Shard 0 must have at least one active replica after removing");
       assertThat(ShardCommands.transfer(collection, second, "replicate_shard", first, second))
-          .matches(Answer::isOk);
+          .matches(RequestOutcome::isOk);
       var both = new ReplicatedCollection(cluster, collection.name(), 1, 2);
       both.awaitActive();
-      assertThat(ShardCommands.drop(collection, second, first)).matches(Answer::isOk);
+      assertThat(ShardCommands.drop(collection, second, first)).matches(RequestOutcome::isOk);
       collection.awaitActive();
       assertThat(collection.holders()).containsExactly(second);
       var result = load.end();

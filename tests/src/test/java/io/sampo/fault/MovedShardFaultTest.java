@@ -2,10 +2,10 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -108,7 +108,7 @@ class MovedShardFaultTest {
             LongStream.range(first, first + BATCH)
                 .mapToObj(id -> "{\"id\": %d, \"vector\": %s}".formatted(id, PointReads.vector(id)))
                 .collect(Collectors.joining(", "));
-        var answer =
+        var response =
             cluster
                 .peer(0)
                 .send(
@@ -116,7 +116,7 @@ class MovedShardFaultTest {
                     "/collections/" + collection.name() + "/points?wait=true",
                     Optional.of("{\"points\": [" + points + "]}"),
                     LIMIT);
-        assertThat(answer).matches(Answer::isOk);
+        assertThat(response).matches(RequestOutcome::isOk);
       }
       return collection;
     }
@@ -130,7 +130,7 @@ class MovedShardFaultTest {
     /** Requests the move and waits until the transfer is under way. */
     void begin() {
       assertThat(ShardCommands.transfer(collection, from, "move_shard", from, to))
-          .matches(Answer::isOk);
+          .matches(RequestOutcome::isOk);
       for (var peer : collection.cluster().peers()) {
         assertThat(transfers(peer))
             .as("a move in its middle, seen at %s", peer)

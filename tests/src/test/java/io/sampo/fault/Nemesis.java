@@ -35,7 +35,7 @@ final class Nemesis {
           ClusterFault.LINK_CUT);
 
   /** Faults that partition the network while the peers keep running. */
-  private static final Set<ClusterFault> PARTING =
+  private static final Set<ClusterFault> PARTITIONS =
       EnumSet.of(
           ClusterFault.PEER_ISOLATED,
           ClusterFault.PEER_MUTE,
@@ -49,15 +49,15 @@ final class Nemesis {
    */
   private static final int MORE_FULL_DISKS = 3;
 
-  private static final int SHORTEST_MILLIS = 500;
-  private static final int LONGEST_MILLIS = 10_000;
-  private static final int LONGEST_REST_MILLIS = 3_000;
+  private static final int MIN_MILLIS = 500;
+  private static final int MAX_MILLIS = 10_000;
+  private static final int MAX_PAUSE_MILLIS = 3_000;
 
   /** Restart timeout; allows for several JVMs starting at once. */
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(60);
 
   /** Time after a partition heals until peers have learned what they missed. */
-  private static final Duration TOLD = Duration.ofSeconds(3);
+  private static final Duration CATCH_UP_TIME = Duration.ofSeconds(3);
 
   /** A time interval, in nanoseconds. */
   record Span(long begin, long end) {
@@ -84,7 +84,7 @@ final class Nemesis {
   }
 
   /** Injects faults for the given duration, then heals them. */
-  void rage(Duration length) throws InterruptedException {
+  void injectFaults(Duration length) throws InterruptedException {
     long until = System.nanoTime() + length.toNanos();
     awaitStarted();
     while (System.nanoTime() < until) {
@@ -94,9 +94,9 @@ final class Nemesis {
       awaitStarted();
       // A fault that starts before all peers have caught up extends the partition window.
       if (parts || (!parted.isEmpty() && parted.getLast().end() > begin)) {
-        parted.add(new Span(begin, System.nanoTime() + TOLD.toNanos()));
+        parted.add(new Span(begin, System.nanoTime() + CATCH_UP_TIME.toNanos()));
       }
-      TimeUnit.MILLISECONDS.sleep(random.nextInt(LONGEST_REST_MILLIS));
+      TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_PAUSE_MILLIS));
     }
   }
 
@@ -111,20 +111,20 @@ final class Nemesis {
   private boolean strike() throws InterruptedException {
     Deque<Runnable> ends = new ArrayDeque<>();
     var first = faults.get(random.nextInt(faults.size()));
-    boolean parts = PARTING.contains(first);
+    boolean parts = PARTITIONS.contains(first);
     try {
       ends.add(begin(first));
       parts |= lacksMajority();
-      TimeUnit.MILLISECONDS.sleep(random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS));
+      TimeUnit.MILLISECONDS.sleep(random.nextInt(MIN_MILLIS, MAX_MILLIS));
       if (random.nextInt(3) == 0 && cluster.running().size() > 1) {
         var second = SECOND.get(random.nextInt(SECOND.size()));
-        parts |= PARTING.contains(second);
+        parts |= PARTITIONS.contains(second);
         ends.add(begin(second));
         parts |= lacksMajority();
         if (random.nextBoolean()) {
           end(ends);
         }
-        TimeUnit.MILLISECONDS.sleep(random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS / 2));
+        TimeUnit.MILLISECONDS.sleep(random.nextInt(MIN_MILLIS, MAX_MILLIS / 2));
       }
       return parts;
     } finally {
@@ -158,7 +158,7 @@ final class Nemesis {
    * Returns whether, at any time in the interval, peers were partitioned or may not yet have caught
    * up.
    */
-  boolean hasParted(long from, long to) {
+  boolean wasPartitioned(long from, long to) {
     return parted.stream().anyMatch(span -> span.touches(from, to));
   }
 

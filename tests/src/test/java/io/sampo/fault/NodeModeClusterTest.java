@@ -29,7 +29,7 @@ class NodeModeClusterTest {
 
   @Test
   @Tag("long")
-  void aPeerListensIsInRecoveryModeAndLosesItsData() throws IOException {
+  void listenerModeRecoveryModeAndDataLossOnOnePeer() throws IOException {
     var cluster = clusters.direct(3);
     cluster.start();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
@@ -104,8 +104,8 @@ class NodeModeClusterTest {
 
   private static void fill(ReplicatedCollection collection, Peer peer, long number) {
     for (int point = 1; point <= POINTS; point++) {
-      var answer = collection.upsert(peer, point, number, "weak");
-      assertThat(answer.isOk()).as(answer.toString()).isTrue();
+      var response = collection.upsert(peer, point, number, "weak");
+      assertThat(response.isOk()).as(response.toString()).isTrue();
     }
   }
 

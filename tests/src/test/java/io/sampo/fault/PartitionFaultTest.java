@@ -2,11 +2,11 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
-import io.sampo.peers.CutNetwork;
-import io.sampo.peers.Ledger;
+import io.sampo.peers.CollectionLedger;
 import io.sampo.peers.LocalCluster;
+import io.sampo.peers.PartitionProxy;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.ObjIntConsumer;
@@ -26,15 +26,15 @@ class PartitionFaultTest {
   void theMajorityGoesOnWithoutAnIsolatedLeaderWhichChangesNothing() {
     var cluster = clusters.cuttable(3);
     cluster.start();
-    var ledger = new Ledger();
+    var ledger = new CollectionLedger();
     var isolated = cluster.leader();
     var others = cluster.followers();
 
     cluster.network().isolate(isolated.number());
-    var answer = isolated.create("in-the-minority", Duration.ofSeconds(3));
-    ledger.created("in-the-minority", answer);
-    assertThat(answer).isInstanceOf(Answer.Given.class);
-    assertThat(((Answer.Given) answer).status()).isEqualTo(500);
+    var response = isolated.create("in-the-minority", Duration.ofSeconds(3));
+    ledger.created("in-the-minority", response);
+    assertThat(response).isInstanceOf(RequestOutcome.Responded.class);
+    assertThat(((RequestOutcome.Responded) response).status()).isEqualTo(500);
     assertThat(isolated.collections()).isPresent();
     created(cluster, others.getFirst().number(), "in-the-majority");
     assertThat(LocalCluster.lists(isolated, "in-the-majority")).isFalse();
@@ -48,17 +48,17 @@ class PartitionFaultTest {
 
   @Test
   @Tag("long")
-  void aLeaderThatNobodyHearsIsReplaced() {
-    oneWay(CutNetwork::isolateOut);
+  void aLeaderThatCannotSendIsReplaced() {
+    oneWay(PartitionProxy::isolateOut);
   }
 
   @Test
   @Tag("long")
-  void aLeaderThatHearsNobodyIsReplaced() {
-    oneWay(CutNetwork::isolateIn);
+  void aLeaderThatCannotReceiveIsReplaced() {
+    oneWay(PartitionProxy::isolateIn);
   }
 
-  private void oneWay(ObjIntConsumer<CutNetwork> cut) {
+  private void oneWay(ObjIntConsumer<PartitionProxy> cut) {
     var cluster = clusters.cuttable(3);
     cluster.start();
     var affected = cluster.leader();
@@ -126,9 +126,9 @@ class PartitionFaultTest {
         name,
         MAJORITY_LIMIT,
         () -> {
-          var answer = cluster.peer(peer).create(name, Duration.ofSeconds(5));
-          return answer.isOk() || LocalCluster.lists(cluster.peer(peer), name)
-              ? Optional.of(answer)
+          var response = cluster.peer(peer).create(name, Duration.ofSeconds(5));
+          return response.isOk() || LocalCluster.lists(cluster.peer(peer), name)
+              ? Optional.of(response)
               : Optional.empty();
         });
   }

@@ -1,7 +1,7 @@
 package io.sampo.fault;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.peers.Answer;
+import io.sampo.peers.RequestOutcome;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collection;
@@ -25,12 +25,13 @@ final class PointReads {
   }
 
   /** Retrieves those of the given points that exist; returns empty if the request fails. */
-  static Optional<Map<Long, Expected>> of(
+  static Optional<Map<Long, ExpectedPoint>> of(
       URI server, String collection, Collection<Long> points, Duration limit) {
     return in(retrieve(server, collection, points, limit));
   }
 
-  static Answer retrieve(URI server, String collection, Collection<Long> points, Duration limit) {
+  static RequestOutcome retrieve(
+      URI server, String collection, Collection<Long> points, Duration limit) {
     var ids = points.stream().map(String::valueOf).collect(Collectors.joining(", "));
     return post(
         server,
@@ -40,7 +41,8 @@ final class PointReads {
   }
 
   /** Scrolls all points; returns empty if the request fails. */
-  static Optional<Map<Long, Expected>> scrolled(URI server, String collection, Duration limit) {
+  static Optional<Map<Long, ExpectedPoint>> scrolled(
+      URI server, String collection, Duration limit) {
     return in(
         post(
             server,
@@ -49,16 +51,16 @@ final class PointReads {
             limit));
   }
 
-  private static Answer post(URI server, String path, String body, Duration limit) {
-    return Answer.to(server, "POST", path, Optional.of(body), limit);
+  private static RequestOutcome post(URI server, String path, String body, Duration limit) {
+    return RequestOutcome.to(server, "POST", path, Optional.of(body), limit);
   }
 
   /** Parses the points of a retrieve or scroll response; returns empty if the request failed. */
-  static Optional<Map<Long, Expected>> in(Answer answer) {
-    if (!(answer instanceof Answer.Given given) || given.status() != 200) {
+  static Optional<Map<Long, ExpectedPoint>> in(RequestOutcome response) {
+    if (!(response instanceof RequestOutcome.Responded given) || given.status() != 200) {
       return Optional.empty();
     }
-    var found = new HashMap<Long, Expected>();
+    var found = new HashMap<Long, ExpectedPoint>();
     var result = given.result();
     for (var point : result.isArray() ? result : result.path("points")) {
       if (found.put(point.path("id").asLong(), point(point)) != null) {
@@ -68,7 +70,7 @@ final class PointReads {
     return Optional.of(found);
   }
 
-  private static Expected point(JsonNode point) {
+  private static ExpectedPoint point(JsonNode point) {
     long number = point.path("vector").path(0).asLong();
     for (int i = 0; i < DIMENSION; i++) {
       if (point.path("vector").path(i).asLong() != number + i) {
@@ -80,6 +82,6 @@ final class PointReads {
         .path("payload")
         .properties()
         .forEach(key -> payload.put(key.getKey(), key.getValue().asLong()));
-    return new Expected(number, payload);
+    return new ExpectedPoint(number, payload);
   }
 }

@@ -2,11 +2,11 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
-import io.sampo.peers.Ledger;
+import io.sampo.peers.CollectionLedger;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class QuorumFaultTest {
 
   @Test
   @Tag("long")
-  void aLeaderWithoutFollowersRefusesChangesAndReadsGoOn() {
+  void aLeaderWithoutFollowersRejectsChangesAndReadsGoOn() {
     var cluster = clusters.direct(3);
     cluster.start();
     withoutMajority(cluster, cluster.leader());
@@ -31,23 +31,23 @@ class QuorumFaultTest {
 
   @Test
   @Tag("long")
-  void aFollowerAloneRefusesChangesAndReadsGoOn() {
+  void aFollowerAloneRejectsChangesAndReadsGoOn() {
     var cluster = clusters.direct(3);
     cluster.start();
     withoutMajority(cluster, cluster.followers().getFirst());
   }
 
   private static void withoutMajority(LocalCluster cluster, Peer survivor) {
-    var ledger = new Ledger();
+    var ledger = new CollectionLedger();
     ledger.created("before", survivor.create("before", WRITE_LIMIT));
     var lost = cluster.peers().stream().filter(peer -> peer != survivor).toList();
 
     lost.forEach(Peer::kill);
     for (int i = 0; i < 3; i++) {
-      var answer = survivor.create("lost-" + i, WRITE_LIMIT);
-      ledger.created("lost-" + i, answer);
-      assertThat(answer).isInstanceOf(Answer.Given.class);
-      var given = (Answer.Given) answer;
+      var response = survivor.create("lost-" + i, WRITE_LIMIT);
+      ledger.created("lost-" + i, response);
+      assertThat(response).isInstanceOf(RequestOutcome.Responded.class);
+      var given = (RequestOutcome.Responded) response;
       assertThat(given.status()).isEqualTo(500);
       assertThat(given.text())
           .containsAnyOf(
@@ -71,11 +71,11 @@ class QuorumFaultTest {
 
   @Test
   @Tag("long")
-  void aChangeThatTimedOutWhileFollowersWerePausedComesLateOnlyIfThatWasSaid()
+  void aChangeThatTimedOutCommitsLateOnlyIfItsOutcomeWasReportedUnknown()
       throws InterruptedException {
     var cluster = clusters.direct(3);
     cluster.start();
-    var ledger = new Ledger();
+    var ledger = new CollectionLedger();
     var leader = cluster.leader();
     var followers = cluster.followers();
 

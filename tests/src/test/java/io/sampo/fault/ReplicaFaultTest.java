@@ -2,10 +2,10 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.ClusterView;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -101,7 +101,7 @@ class ReplicaFaultTest {
                 .flatMap(states -> states.state(0, id))
                 .filter("Dead"::equals)
                 .isPresent());
-    assertThat(collection.upsert(alive, 2, 2, "weak")).matches(Answer::isOk);
+    assertThat(collection.upsert(alive, 2, 2, "weak")).matches(RequestOutcome::isOk);
 
     killed.launch();
     collection.awaitActive();
@@ -113,7 +113,7 @@ class ReplicaFaultTest {
   void withoutAMajorityWritesThatNeedOneReplicaAreAnsweredSoon() {
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
     var alive = cluster.peer(0);
-    assertThat(collection.upsert(alive, 1, 1, "weak")).matches(Answer::isOk);
+    assertThat(collection.upsert(alive, 1, 1, "weak")).matches(RequestOutcome::isOk);
 
     cluster.peer(1).kill();
     cluster.peer(2).kill();
@@ -123,7 +123,7 @@ class ReplicaFaultTest {
     for (long number = 3; number < 10; number++) {
       long next = number;
       var later = timed(() -> collection.upsert(alive, 1, next, "weak"));
-      assertThat(later.answer()).matches(Answer::isOk);
+      assertThat(later.answer()).matches(RequestOutcome::isOk);
       assertThat(later.took()).isLessThan(UNAGREED_WRITE);
     }
     assertThat(collection.number(alive, 1)).contains(9L);
@@ -135,28 +135,28 @@ class ReplicaFaultTest {
   }
 
   @Test
-  void aRestartedPeerNeverAnswersFromWhatItRemembers() {
+  void aRestartedPeerNeverServesStaleReads() {
     var collection = ReplicatedCollection.create(cluster, 1, 2, 1);
     var fresh = collection.holders().getFirst();
     var restarted = collection.holders().getLast();
-    assertThat(collection.upsert(fresh, 1, 1, "weak")).matches(Answer::isOk);
+    assertThat(collection.upsert(fresh, 1, 1, "weak")).matches(RequestOutcome::isOk);
 
     restarted.kill();
     // The first write detects the missing replica; the last arrives just before the peer starts
     // serving.
     for (long number = 2; number < 20; number++) {
-      assertThat(collection.upsert(fresh, 1, number, "weak")).matches(Answer::isOk);
+      assertThat(collection.upsert(fresh, 1, number, "weak")).matches(RequestOutcome::isOk);
     }
     restarted.launch();
     long number = 20;
-    int answered = 0;
+    int responded = 0;
     long deadline = System.nanoTime() + BACK_LIMIT.toNanos();
-    while (answered < 50 || !collection.seesAllActive(fresh)) {
+    while (responded < 50 || !collection.seesAllActive(fresh)) {
       assertThat(System.nanoTime()).as("back in time").isLessThan(deadline);
-      assertThat(collection.upsert(fresh, 1, number, "weak")).matches(Answer::isOk);
+      assertThat(collection.upsert(fresh, 1, number, "weak")).matches(RequestOutcome::isOk);
       var seen = collection.number(restarted, 1);
       if (seen.isPresent()) {
-        answered++;
+        responded++;
         assertThat(seen).contains(number);
       }
       number++;
@@ -186,7 +186,7 @@ class ReplicaFaultTest {
   }
 
   @Test
-  void aFrozenReplicaStallsNobodyForLong() {
+  void aFrozenReplicaStallsRequestsOnlyBriefly() {
     var collection = ReplicatedCollection.create(cluster, 3, 2, 1);
     var frozen = bystander();
     stalls(collection, frozen, STALLED_WRITE);
@@ -198,10 +198,11 @@ class ReplicaFaultTest {
     stalls(collection, cluster.leader(), LEADERLESS_WRITE);
   }
 
-  private static void stalls(ReplicatedCollection collection, Peer frozen, Duration longestWrite) {
+  private static void stalls(ReplicatedCollection collection, Peer frozen, Duration maxWrite) {
     var asked = cluster.running().stream().filter(peer -> peer != frozen).toList();
     for (int point = 1; point <= 60; point++) {
-      assertThat(collection.upsert(asked.getFirst(), point, point, "weak")).matches(Answer::isOk);
+      assertThat(collection.upsert(asked.getFirst(), point, point, "weak"))
+          .matches(RequestOutcome::isOk);
     }
     ReplicaLoad.Result quiet;
     try (var load = ReplicaLoad.start(collection, asked)) {
@@ -221,9 +222,9 @@ class ReplicaFaultTest {
     assertThat(result.failedReads()).isZero();
     assertThat(result.failedWrites()).isZero();
     // Add the baseline latency, to tolerate a busy machine.
-    assertThat(result.longestRead()).isLessThan(STALLED_READ.plus(quiet.longestRead()));
-    assertThat(result.longestWrite()).isLessThan(longestWrite.plus(quiet.longestWrite()));
-    assertThat(result.secondWrite()).isLessThan(STALLED_WRITE.plus(quiet.longestWrite()));
+    assertThat(result.maxRead()).isLessThan(STALLED_READ.plus(quiet.maxRead()));
+    assertThat(result.maxWrite()).isLessThan(maxWrite.plus(quiet.maxWrite()));
+    assertThat(result.secondWrite()).isLessThan(STALLED_WRITE.plus(quiet.maxWrite()));
   }
 
   @Test
@@ -232,7 +233,8 @@ class ReplicaFaultTest {
     var killed = bystander();
     var asked = cluster.running().stream().filter(peer -> peer != killed).toList();
     for (int point = 1; point <= 60; point++) {
-      assertThat(collection.upsert(asked.getFirst(), point, point, "weak")).matches(Answer::isOk);
+      assertThat(collection.upsert(asked.getFirst(), point, point, "weak"))
+          .matches(RequestOutcome::isOk);
     }
     Duration back;
     ReplicaLoad.Result result;
@@ -261,16 +263,16 @@ class ReplicaFaultTest {
             .max(Comparator.comparingLong(ReplicaFaultTest::id))
             .orElseThrow();
     var asked = cluster.running().stream().filter(peer -> peer != highest).findAny().orElseThrow();
-    assertThat(collection.upsert(asked, 1, 1, "strong")).matches(Answer::isOk);
+    assertThat(collection.upsert(asked, 1, 1, "strong")).matches(RequestOutcome::isOk);
 
     highest.kill();
     for (long number = 2; number < 6; number++) {
       assertThat(collection.upsert(asked, 2, number, "strong").isOk()).isFalse();
-      assertThat(collection.upsert(asked, 3, number, "weak")).matches(Answer::isOk);
+      assertThat(collection.upsert(asked, 3, number, "weak")).matches(RequestOutcome::isOk);
     }
     // The first write may fail while it detects that its leader is down.
     collection.upsert(asked, 4, 1, "medium");
-    assertThat(collection.upsert(asked, 4, 2, "medium")).matches(Answer::isOk);
+    assertThat(collection.upsert(asked, 4, 2, "medium")).matches(RequestOutcome::isOk);
 
     highest.launch();
     cluster.awaitTrue(
@@ -280,23 +282,24 @@ class ReplicaFaultTest {
   }
 
   @Test
-  void ofTwoPeersOneGoesOnWithItsPointsAndRefusesChangesOfMetadata(@TempDir Path own) {
+  void ofTwoPeersOneGoesOnWithItsPointsAndRejectsChangesOfMetadata(@TempDir Path own) {
     try (var two = LocalCluster.direct(own, 2)) {
       two.start();
       var collection = ReplicatedCollection.create(two, 2, 2, 1);
       var alive = two.peer(0);
-      assertThat(collection.upsert(alive, 1, 1, "weak")).matches(Answer::isOk);
+      assertThat(collection.upsert(alive, 1, 1, "weak")).matches(RequestOutcome::isOk);
 
       two.peer(1).kill();
       collection.upsert(alive, 1, 2, "weak");
       collection.upsert(alive, 2, 2, "weak");
       for (long point = 1; point < 20; point++) {
-        assertThat(collection.upsert(alive, point, point + 100, "weak")).matches(Answer::isOk);
+        assertThat(collection.upsert(alive, point, point + 100, "weak"))
+            .matches(RequestOutcome::isOk);
         assertThat(collection.number(alive, point)).contains(point + 100);
       }
-      var refused = alive.create("refused", Duration.ofSeconds(2));
-      assertThat(refused).isInstanceOf(Answer.Given.class);
-      assertThat(refused.isOk()).isFalse();
+      var rejected = alive.create("refused", Duration.ofSeconds(2));
+      assertThat(rejected).isInstanceOf(RequestOutcome.Responded.class);
+      assertThat(rejected.isOk()).isFalse();
 
       two.peer(1).launch();
       two.awaitAgreement(START_LIMIT);
@@ -320,12 +323,12 @@ class ReplicaFaultTest {
     return peer.view().map(ClusterView::peerId).orElseThrow();
   }
 
-  private record Timed(Answer answer, Duration took) {}
+  private record Timed(RequestOutcome answer, Duration took) {}
 
-  private static Timed timed(Supplier<Answer> asked) {
+  private static Timed timed(Supplier<RequestOutcome> asked) {
     long begin = System.nanoTime();
-    var answer = asked.get();
-    return new Timed(answer, Duration.ofNanos(System.nanoTime() - begin));
+    var response = asked.get();
+    return new Timed(response, Duration.ofNanos(System.nanoTime() - begin));
   }
 
   private static void sleep(Duration length) {

@@ -39,9 +39,9 @@ final class ReplicaLoad implements AutoCloseable {
       int reads,
       List<String> writeFailures,
       List<String> readFailures,
-      Duration longestWrite,
+      Duration maxWrite,
       Duration secondWrite,
-      Duration longestRead) {
+      Duration maxRead) {
     /**
      * Asserts that every point holds the last value written to it. Valid only if no write failed.
      */
@@ -74,10 +74,10 @@ final class ReplicaLoad implements AutoCloseable {
   private void write(ReplicatedCollection collection, Peer peer) {
     for (long number = FIRST_NUMBER; !stopped; number++) {
       long begin = System.nanoTime();
-      var answer = collection.upsert(peer, point(number), number, "weak");
+      var response = collection.upsert(peer, point(number), number, "weak");
       writes.add(System.nanoTime() - begin);
-      if (!answer.isOk()) {
-        failedWrites.add(answer.toString());
+      if (!response.isOk()) {
+        failedWrites.add(response.toString());
       }
       pause();
     }
@@ -86,10 +86,10 @@ final class ReplicaLoad implements AutoCloseable {
   private void read(ReplicatedCollection collection, Peer peer) {
     for (long number = 0; !stopped; number++) {
       long begin = System.nanoTime();
-      var answer = collection.retrieve(peer, point(number));
+      var response = collection.retrieve(peer, point(number));
       reads.add(System.nanoTime() - begin);
-      if (PointReads.in(answer).isEmpty()) {
-        failedReads.add(peer + ": " + answer);
+      if (PointReads.in(response).isEmpty()) {
+        failedReads.add(peer + ": " + response);
       }
       pause();
     }

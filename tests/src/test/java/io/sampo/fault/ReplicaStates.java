@@ -1,8 +1,8 @@
 package io.sampo.fault;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.peers.Answer;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -33,7 +33,8 @@ record ReplicaStates(
 
   /** Fetches the peer's view; returns empty if the request fails. */
   static Optional<ReplicaStates> of(Peer peer, String collection) {
-    return peer.get("/collections/" + collection + "/cluster") instanceof Answer.Given given
+    return peer.get("/collections/" + collection + "/cluster")
+                instanceof RequestOutcome.Responded given
             && given.status() == 200
         ? Optional.of(of(given.result()))
         : Optional.empty();
@@ -94,7 +95,8 @@ record ReplicaStates(
   static Map<Integer, Map<String, String>> digests(Collection<Peer> peers, String collection) {
     var digests = new TreeMap<Integer, Map<String, String>>();
     for (var peer : peers) {
-      if (peer.get("/collections/" + collection + "/digest") instanceof Answer.Given given
+      if (peer.get("/collections/" + collection + "/digest")
+              instanceof RequestOutcome.Responded given
           && given.status() == 200) {
         given
             .result()

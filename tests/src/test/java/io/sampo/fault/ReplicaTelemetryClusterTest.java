@@ -3,9 +3,9 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -42,7 +42,7 @@ class ReplicaTelemetryClusterTest {
         });
     long earlier = updatesSent(asked, collection);
     for (int point = 1; point <= POINTS; point++) {
-      assertThat(collection.upsert(asked, point, 1, "weak")).matches(Answer::isOk);
+      assertThat(collection.upsert(asked, point, 1, "weak")).matches(RequestOutcome::isOk);
     }
     assertThat(metrics(asked))
         .contains(
@@ -85,21 +85,22 @@ class ReplicaTelemetryClusterTest {
   }
 
   private static List<String> metrics(Peer peer) {
-    return peer.get("/metrics") instanceof Answer.Given(int status, var text) && status == 200
+    return peer.get("/metrics") instanceof RequestOutcome.Responded(int status, var text)
+            && status == 200
         ? text.lines().toList()
         : List.of();
   }
 
   /** Returns the peer's telemetry for the collection's only shard. */
   private static JsonNode shard(Peer peer, ReplicatedCollection collection) {
-    var answer = peer.get("/telemetry?details_level=4");
-    assertThat(answer).isInstanceOf(Answer.Given.class);
-    for (var one : ((Answer.Given) answer).result().at("/collections/collections")) {
+    var response = peer.get("/telemetry?details_level=4");
+    assertThat(response).isInstanceOf(RequestOutcome.Responded.class);
+    for (var one : ((RequestOutcome.Responded) response).result().at("/collections/collections")) {
       if (one.path("id").asText().equals(collection.name())) {
         return one.at("/shards/0");
       }
     }
-    throw new AssertionError("no such collection in " + answer);
+    throw new AssertionError("no such collection in " + response);
   }
 
   /**

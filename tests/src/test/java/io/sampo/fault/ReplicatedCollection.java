@@ -1,8 +1,8 @@
 package io.sampo.fault;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
   private static final Duration CREATE_LIMIT = Duration.ofSeconds(10);
   private static final Duration ACTIVE_LIMIT = Duration.ofSeconds(60);
   private static final Duration EQUAL_LIMIT = Duration.ofSeconds(15);
-  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+  private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(10);
 
   /** Creates a collection and waits until all of its replicas are Active. */
   static ReplicatedCollection create(LocalCluster cluster, int shards, int copies, int factor) {
@@ -23,9 +23,10 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
         "collection",
         ACTIVE_LIMIT,
         () -> {
-          var answer = collection.ask(cluster.running().getFirst(), factor, CREATE_LIMIT);
-          return answer.isOk() || (answer instanceof Answer.Given(int status, _) && status == 409)
-              ? Optional.of(answer)
+          var response = collection.ask(cluster.running().getFirst(), factor, CREATE_LIMIT);
+          return response.isOk()
+                  || (response instanceof RequestOutcome.Responded(int status, _) && status == 409)
+              ? Optional.of(response)
               : Optional.empty();
         });
     collection.awaitActive();
@@ -53,7 +54,7 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
   }
 
   /** Sends one create request to a peer, without retries. */
-  Answer ask(Peer peer, int factor, Duration limit) {
+  RequestOutcome ask(Peer peer, int factor, Duration limit) {
     return peer.send(
         "PUT",
         "/collections/" + name + "?timeout=" + limit.toSeconds(),
@@ -67,34 +68,34 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
     cluster.running().getFirst().drop(name, CREATE_LIMIT);
   }
 
-  Answer upsert(Peer peer, long point, long number, String ordering) {
-    return Answer.to(
+  RequestOutcome upsert(Peer peer, long point, long number, String ordering) {
+    return RequestOutcome.to(
         peer.process().url(),
         "PUT",
         "/collections/%s/points?wait=true&ordering=%s".formatted(name, ordering),
         Optional.of(
             "{\"points\": [{\"id\": %d, \"vector\": %s, \"payload\": {\"n\": %d}}]}"
                 .formatted(point, PointReads.vector(number), number)),
-        ANSWER_LIMIT);
+        RESPONSE_LIMIT);
   }
 
   /** Returns a point's value, 0 if the point does not exist, or empty if the request fails. */
   Optional<Long> number(Peer peer, long point) {
     return PointReads.in(retrieve(peer, point))
-        .map(found -> Cell.N.in(Optional.ofNullable(found.get(point))));
+        .map(found -> PointField.N.in(Optional.ofNullable(found.get(point))));
   }
 
-  Answer retrieve(Peer peer, long point) {
-    return PointReads.retrieve(peer.process().url(), name, List.of(point), ANSWER_LIMIT);
+  RequestOutcome retrieve(Peer peer, long point) {
+    return PointReads.retrieve(peer.process().url(), name, List.of(point), RESPONSE_LIMIT);
   }
 
-  Answer count(Peer peer) {
-    return Answer.to(
+  RequestOutcome count(Peer peer) {
+    return RequestOutcome.to(
         peer.process().url(),
         "POST",
         "/collections/" + name + "/points/count",
         Optional.of("{\"exact\": true}"),
-        ANSWER_LIMIT);
+        RESPONSE_LIMIT);
   }
 
   Optional<ReplicaStates> states(Peer peer) {

@@ -2,10 +2,10 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,10 +47,10 @@ class ReshardingFaultTest {
 
   @ParameterizedTest
   @EnumSource
-  void whoeverIsKilledNoPointIsLostOrDoubled(Victim victim) {
+  void noPointIsLostOrDuplicatedWhicheverPeerIsKilled(Victim victim) {
     for (var stage : STAGES) {
       var collection = filled();
-      assertThat(reshard(collection)).matches(Answer::isOk);
+      assertThat(reshard(collection)).matches(RequestOutcome::isOk);
       var killed = victim(collection, victim);
       var others = cluster.peers().stream().filter(peer -> peer != killed).toList();
       try (var load = ReplicaLoad.start(collection, others)) {
@@ -104,7 +104,7 @@ class ReshardingFaultTest {
 
   private static Optional<String> info(ReplicatedCollection collection, Peer peer) {
     return peer.get("/collections/" + collection.name() + "/cluster")
-                instanceof Answer.Given(int status, var text)
+                instanceof RequestOutcome.Responded(int status, var text)
             && status == 200
         ? Optional.of(text)
         : Optional.empty();
@@ -119,7 +119,7 @@ class ReshardingFaultTest {
                     .isPresent());
   }
 
-  private Answer reshard(ReplicatedCollection collection) {
+  private RequestOutcome reshard(ReplicatedCollection collection) {
     return cluster
         .peer(0)
         .send(
@@ -136,7 +136,7 @@ class ReshardingFaultTest {
           LongStream.range(first, first + BATCH)
               .mapToObj(id -> "{\"id\": %d, \"vector\": %s}".formatted(id, PointReads.vector(id)))
               .collect(Collectors.joining(", "));
-      var answer =
+      var response =
           cluster
               .peer(0)
               .send(
@@ -144,7 +144,7 @@ class ReshardingFaultTest {
                   "/collections/" + collection.name() + "/points?wait=true",
                   Optional.of("{\"points\": [" + points + "]}"),
                   LIMIT);
-      assertThat(answer).matches(Answer::isOk);
+      assertThat(response).matches(RequestOutcome::isOk);
     }
     return collection;
   }

@@ -2,10 +2,10 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
-import io.sampo.peers.Ledger;
+import io.sampo.peers.CollectionLedger;
 import io.sampo.peers.LocalCluster;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +30,7 @@ class RestartFaultTest {
   void aPeerIsReadyThoughCollectionsItOpensWereDeletedMeanwhile() {
     var cluster = clusters.direct(3);
     cluster.start();
-    var ledger = new Ledger();
+    var ledger = new CollectionLedger();
     for (int i = 0; i < COLLECTIONS; i++) {
       ledger.created("c-" + i, spread(cluster, "c-" + i));
     }
@@ -52,7 +52,7 @@ class RestartFaultTest {
   void aPeerThatMissedMoreThanTheLogKeepsCatchesUp() {
     var cluster = clusters.direct(3);
     cluster.start();
-    var ledger = new Ledger();
+    var ledger = new CollectionLedger();
     ledger.created("before", spread(cluster, "before"));
 
     var down = cluster.peer(2);
@@ -80,7 +80,7 @@ class RestartFaultTest {
   }
 
   /** Creates a collection with a shard on every peer. */
-  private static Answer spread(LocalCluster cluster, String name) {
+  private static RequestOutcome spread(LocalCluster cluster, String name) {
     return cluster
         .peer(0)
         .send(

@@ -2,10 +2,10 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +25,7 @@ class ReturningPeerClusterTest {
     var cluster = balancing(2);
     var collection = ReplicatedCollection.create(cluster, 2, 1, 1);
     var peer = cluster.peer(1);
-    assertThat(collection.upsert(peer, 1, 1, "weak")).matches(Answer::isOk);
+    assertThat(collection.upsert(peer, 1, 1, "weak")).matches(RequestOutcome::isOk);
 
     drain(cluster.peer(0), peer);
     peer.launch();
@@ -41,11 +41,11 @@ class ReturningPeerClusterTest {
     var first = cluster.peer(0);
     var peer = cluster.peer(2);
     var path = "/cluster/peer/" + ShardCommands.id(peer) + "?force=true";
-    assertThat(collection.upsert(peer, 1, 1, "weak")).matches(Answer::isOk);
+    assertThat(collection.upsert(peer, 1, 1, "weak")).matches(RequestOutcome::isOk);
 
     peer.kill();
-    assertThat(first.send("DELETE", path, Optional.empty(), LIMIT)).matches(Answer::isOk);
-    assertThat(collection.upsert(first, 1, 2, "weak")).matches(Answer::isOk);
+    assertThat(first.send("DELETE", path, Optional.empty(), LIMIT)).matches(RequestOutcome::isOk);
+    assertThat(collection.upsert(first, 1, 2, "weak")).matches(RequestOutcome::isOk);
     peer.launch();
 
     assertServes(collection, peer, 2);
@@ -86,7 +86,7 @@ class ReturningPeerClusterTest {
             () -> collection.holders().contains(peer) && collection.seesAllActive(peer));
     collection.cluster().awaitAgreement(LIMIT);
     assertThat(collection.number(peer, 1)).contains(number);
-    assertThat(collection.upsert(peer, 1, number + 1, "weak")).matches(Answer::isOk);
+    assertThat(collection.upsert(peer, 1, number + 1, "weak")).matches(RequestOutcome::isOk);
     collection.awaitEqual();
     assertThat(peer.logs("is set aside")).isFalse();
   }

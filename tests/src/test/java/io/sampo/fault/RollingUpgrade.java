@@ -1,9 +1,9 @@
 package io.sampo.fault;
 
 import io.sampo.contract.SampoProcess;
-import io.sampo.peers.Answer;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +42,7 @@ public final class RollingUpgrade {
       throws InterruptedException {
     cluster.peers().forEach(peer -> peer.process().launcher(released));
     cluster.peers().forEach(peer -> peer.set("service.api_key", API_KEY));
-    System.setProperty(Answer.API_KEY_PROPERTY, API_KEY);
+    System.setProperty(RequestOutcome.API_KEY_PROPERTY, API_KEY);
     cluster.start();
     var collection = ReplicatedCollection.create(cluster, PEERS, 2, 1);
     var load = FailoverLoad.start(collection, cluster.peers());

@@ -3,7 +3,7 @@ package io.sampo.fault;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
-import io.sampo.fault.PastWrite.Heard;
+import io.sampo.fault.RecordedWrite.ObservedOutcome;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -21,12 +21,12 @@ record RoundReport(
     Map<ClusterFault, Integer> faults,
     Map<String, Integer> commands,
     long operations,
-    Map<Heard, Long> heard,
+    Map<ObservedOutcome, Long> heard,
     long reads,
     long failedReads,
     Duration recovery,
     int excused,
-    List<Contradiction> wrong,
+    List<ConsistencyViolation> wrong,
     String details) {
 
   RoundReport {
@@ -43,7 +43,7 @@ record RoundReport(
       long failedReads,
       Duration recovery,
       int excused,
-      List<Contradiction> wrong,
+      List<ConsistencyViolation> wrong,
       String details) {
     this(
         settings,
@@ -51,7 +51,9 @@ record RoundReport(
         commands,
         history.writes().size(),
         history.writes().stream()
-            .collect(groupingBy(PastWrite::heard, () -> new EnumMap<>(Heard.class), counting())),
+            .collect(
+                groupingBy(
+                    RecordedWrite::heard, () -> new EnumMap<>(ObservedOutcome.class), counting())),
         history.reads().size(),
         failedReads,
         recovery,
@@ -60,7 +62,7 @@ record RoundReport(
         details);
   }
 
-  long heard(Heard what) {
+  long heard(ObservedOutcome what) {
     return heard.getOrDefault(what, 0L);
   }
 
@@ -76,10 +78,10 @@ record RoundReport(
             Nemesis.names(faults),
             commands,
             operations,
-            heard(Heard.APPLIED),
-            heard(Heard.LOGGED),
-            heard(Heard.UNKNOWN),
-            heard(Heard.UNSENT),
+            heard(ObservedOutcome.APPLIED),
+            heard(ObservedOutcome.LOGGED),
+            heard(ObservedOutcome.UNKNOWN),
+            heard(ObservedOutcome.UNSENT),
             reads,
             failedReads,
             excused,
@@ -90,7 +92,7 @@ record RoundReport(
   private String kinds() {
     return wrong.size()
         + " VIOLATIONS "
-        + wrong.stream().collect(groupingBy(Contradiction::kind, counting()))
+        + wrong.stream().collect(groupingBy(ConsistencyViolation::kind, counting()))
         + "\n"
         + details
         + wrong.stream().limit(20).map(one -> one + "\n").reduce("", String::concat);

@@ -2,9 +2,9 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,12 +49,12 @@ class SelfCareClusterTest {
 
   @Test
   @Tag("long")
-  void threePeersBecomeFiveAndThreeAgainAndNobodyNotices() {
+  void scalingFromThreePeersToFiveAndBackFailsNoRequest() {
     var cluster = clusters.direct(3);
     cluster.start();
     var collection = ReplicatedCollection.create(cluster, 10, 2, 1);
     var first = cluster.peers();
-    assertThat(balance(first.getFirst(), "on")).matches(Answer::isOk);
+    assertThat(balance(first.getFirst(), "on")).matches(RequestOutcome::isOk);
     try (var load = ReplicaLoad.start(collection, first)) {
       var added = List.of(cluster.add(), cluster.add());
       added.forEach(Peer::launch);
@@ -92,7 +92,7 @@ class SelfCareClusterTest {
                   "/collections/" + one.name(),
                   Optional.of("{\"params\": {\"replication_factor\": %d}}".formatted(factor)),
                   LIMIT);
-      assertThat(changed).matches(Answer::isOk);
+      assertThat(changed).matches(RequestOutcome::isOk);
       new ReplicatedCollection(cluster, one.name(), 2, factor).awaitActive();
     }
   }
@@ -101,12 +101,12 @@ class SelfCareClusterTest {
     return collection.states(peer).map(states -> states.local().size()).orElse(0);
   }
 
-  private static Answer balance(Peer asked, String auto) {
+  private static RequestOutcome balance(Peer asked, String auto) {
     return asked.send(
         "PUT", "/cluster/plan", Optional.of("{\"auto\": \"%s\"}".formatted(auto)), LIMIT);
   }
 
-  private static Answer drain(Peer asked, Peer leaving) {
+  private static RequestOutcome drain(Peer asked, Peer leaving) {
     return asked.send(
         "DELETE",
         "/cluster/peer/%d?drain=true&timeout=%d"

@@ -1,7 +1,7 @@
 package io.sampo.fault;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -16,7 +16,7 @@ final class ShardCommands {
    *
    * @param operation such as {@code move_shard}
    */
-  static Answer transfer(
+  static RequestOutcome transfer(
       ReplicatedCollection collection, Peer asked, String operation, Peer from, Peer to) {
     return send(
         collection,
@@ -25,14 +25,14 @@ final class ShardCommands {
             .formatted(operation, id(from), id(to)));
   }
 
-  static Answer drop(ReplicatedCollection collection, Peer asked, Peer holder) {
+  static RequestOutcome drop(ReplicatedCollection collection, Peer asked, Peer holder) {
     return send(
         collection,
         asked,
         "{\"drop_replica\": {\"shard_id\": 0, \"peer_id\": %d}}".formatted(id(holder)));
   }
 
-  private static Answer send(ReplicatedCollection collection, Peer asked, String body) {
+  private static RequestOutcome send(ReplicatedCollection collection, Peer asked, String body) {
     return asked.send(
         "POST", "/collections/" + collection.name() + "/cluster", Optional.of(body), LIMIT);
   }

@@ -17,20 +17,20 @@ record SmallDisk(Path storage) implements AutoCloseable {
   private static final int BLOCK_BYTES = 64 * 1024;
 
   /** Thrown if the file system cannot be mounted. */
-  static final class NotPossible extends Exception {
+  static final class MountFailedException extends Exception {
     private static final long serialVersionUID = 1;
 
-    NotPossible(String why) {
+    MountFailedException(String why) {
       super(why);
     }
   }
 
   /** Mounts a disk for a peer that has never been started. */
-  static SmallDisk of(Peer peer, String size) throws IOException, NotPossible {
+  static SmallDisk of(Peer peer, String size) throws IOException, MountFailedException {
     var storage = Files.createDirectories(folder(peer));
     var failed = run("mount", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", storage.toString());
     if (!failed.isEmpty()) {
-      throw new NotPossible(failed);
+      throw new MountFailedException(failed);
     }
     return new SmallDisk(storage);
   }

@@ -2,10 +2,10 @@ package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.peers.Answer;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -49,12 +49,12 @@ class SnapshotClusterTest {
 
     var restored = recover(collection, restorer, location, priority);
 
-    assertThat(restored).matches(Answer::isOk);
+    assertThat(restored).matches(RequestOutcome::isOk);
     collection.awaitEqual();
     long expected = priority.equals("replica") ? 2 : 1;
     assertThat(collection.number(maker, POINTS)).contains(expected);
     assertThat(collection.number(restorer, 1)).contains(expected);
-    assertThat(restorer.create(cluster.newName(), LIMIT)).matches(Answer::isOk);
+    assertThat(restorer.create(cluster.newName(), LIMIT)).matches(RequestOutcome::isOk);
   }
 
   /** The peer with the shard's only replica is permanently lost. */
@@ -72,12 +72,12 @@ class SnapshotClusterTest {
     remove(cluster, id, heir);
     assertThat(collection.count(heir).isOk()).isFalse();
 
-    assertThat(recover(collection, heir, location, "snapshot")).matches(Answer::isOk);
+    assertThat(recover(collection, heir, location, "snapshot")).matches(RequestOutcome::isOk);
 
     collection.awaitActive();
     for (var peer : cluster.running()) {
       assertThat(collection.count(peer).toString()).contains("\"count\":" + POINTS);
-      assertThat(collection.upsert(peer, 1, 2, "weak")).matches(Answer::isOk);
+      assertThat(collection.upsert(peer, 1, 2, "weak")).matches(RequestOutcome::isOk);
     }
   }
 
@@ -97,7 +97,7 @@ class SnapshotClusterTest {
     write(collection, lost, 1);
     var location = keep(snapshot(collection, lost), heir);
     write(collection, lost, 2);
-    assertThat(collection.upsert(lost, POINTS + 1, 2, "weak")).matches(Answer::isOk);
+    assertThat(collection.upsert(lost, POINTS + 1, 2, "weak")).matches(RequestOutcome::isOk);
     dead.kill();
     cluster.awaitTrue(
         "a Dead replica",
@@ -108,7 +108,7 @@ class SnapshotClusterTest {
     dead.launch();
     remove(cluster, id, heir);
 
-    assertThat(recover(collection, heir, location, "replica")).matches(Answer::isOk);
+    assertThat(recover(collection, heir, location, "replica")).matches(RequestOutcome::isOk);
 
     collection.awaitActive();
     collection.awaitEqual();
@@ -149,7 +149,8 @@ class SnapshotClusterTest {
     var location = snapshot(collection, maker);
     write(collection, maker, 2);
 
-    assertThat(recover(collection, cluster.peer(1), location, "snapshot")).matches(Answer::isOk);
+    assertThat(recover(collection, cluster.peer(1), location, "snapshot"))
+        .matches(RequestOutcome::isOk);
 
     long old = 0;
     for (int point = 1; point <= POINTS; point++) {
@@ -182,12 +183,12 @@ class SnapshotClusterTest {
                 restored,
                 Optional.of("{\"collections\": [\"" + collection.name() + "\"]}"),
                 LIMIT))
-        .matches(Answer::isOk);
+        .matches(RequestOutcome::isOk);
     for (int point = 1; point <= POINTS; point++) {
       assertThat(collection.number(maker, point)).contains(1L);
     }
     assertThat(maker.send("DELETE", "/backups/" + name.group(1), Optional.empty(), LIMIT))
-        .matches(Answer::isOk);
+        .matches(RequestOutcome::isOk);
     assertThat(maker.send("POST", restored, Optional.empty(), LIMIT).toString()).contains("404");
 
     var partial = "/collections/" + collection.name() + "/shards/0/snapshot/partial/";
@@ -203,7 +204,7 @@ class SnapshotClusterTest {
 
   private static void write(ReplicatedCollection collection, Peer peer, long number) {
     for (int point = 1; point <= POINTS; point++) {
-      assertThat(collection.upsert(peer, point, number, "weak")).matches(Answer::isOk);
+      assertThat(collection.upsert(peer, point, number, "weak")).matches(RequestOutcome::isOk);
     }
   }
 
@@ -216,7 +217,7 @@ class SnapshotClusterTest {
     return peer.process().url() + path + "/" + name.group(1);
   }
 
-  private static Answer recover(
+  private static RequestOutcome recover(
       ReplicatedCollection collection, Peer peer, String location, String priority) {
     return peer.send(
         "PUT",

@@ -1,6 +1,6 @@
 package io.sampo.fault;
 
-import io.sampo.fault.PastWrite.Heard;
+import io.sampo.fault.RecordedWrite.ObservedOutcome;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import java.io.IOException;
@@ -78,7 +78,7 @@ public final class Soak {
       if (options.disk().isPresent()) {
         disks.add(SmallDisk.of(peer, options.disk().get()));
       }
-    } catch (SmallDisk.NotPossible e) {
+    } catch (SmallDisk.MountFailedException e) {
       throw new IOException(e);
     }
   }
@@ -137,10 +137,10 @@ public final class Soak {
         spent.toMinutes(),
         options.peers(),
         total(RoundReport::operations),
-        total(report -> report.heard(Heard.APPLIED)),
-        total(report -> report.heard(Heard.LOGGED)),
-        total(report -> report.heard(Heard.UNKNOWN)),
-        total(report -> report.heard(Heard.UNSENT)),
+        total(report -> report.heard(ObservedOutcome.APPLIED)),
+        total(report -> report.heard(ObservedOutcome.LOGGED)),
+        total(report -> report.heard(ObservedOutcome.UNKNOWN)),
+        total(report -> report.heard(ObservedOutcome.UNSENT)),
         total(RoundReport::reads),
         total(RoundReport::failedReads),
         total(report -> report.wrong().size()));
@@ -163,7 +163,7 @@ public final class Soak {
           settings.factor(),
           settings.ordering(),
           report.operations(),
-          report.heard(Heard.APPLIED),
+          report.heard(ObservedOutcome.APPLIED),
           report.wrong().size());
     }
     slowest()

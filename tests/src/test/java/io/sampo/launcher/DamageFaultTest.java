@@ -3,9 +3,9 @@ package io.sampo.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.contract.RawHttpClient;
 import io.sampo.contract.SampoProcess;
-import io.sampo.contract.WireHttp;
-import io.sampo.storage.keyvalue.LevelStore;
+import io.sampo.storage.keyvalue.LevelDbStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,13 +36,13 @@ class DamageFaultTest {
   void stoppedServerWithData() throws IOException {
     storage = folder.resolve("storage");
     try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"));
-        var http = new WireHttp(server.url())) {
+        var http = new RawHttpClient(server.url())) {
       fill(http, "kept");
       assertThat(server.stop()).isZero();
     }
   }
 
-  private static void fill(WireHttp http, String collection) throws IOException {
+  private static void fill(RawHttpClient http, String collection) throws IOException {
     var path = "/collections/" + collection;
     send(http, path, "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}");
     var points =
@@ -55,7 +55,7 @@ class DamageFaultTest {
   @Test
   void damagedCollectionsAreSetAsideAndCanBeRestoredOrDeleted() throws IOException {
     try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
-      try (var http = new WireHttp(server.url())) {
+      try (var http = new RawHttpClient(server.url())) {
         for (var name : List.of("flipped", "no_manifest", "healthy")) {
           fill(http, name);
         }
@@ -81,7 +81,7 @@ class DamageFaultTest {
 
       Files.write(manifest, savedManifest);
       assertThat(call(server, "DELETE", "/collections/flipped")).contains("\"result\":true");
-      try (var http = new WireHttp(server.url())) {
+      try (var http = new RawHttpClient(server.url())) {
         send(
             http,
             "/collections/kept/snapshots/recover",
@@ -100,7 +100,7 @@ class DamageFaultTest {
   }
 
   private static String call(SampoProcess server, String method, String path) throws IOException {
-    try (var http = new WireHttp(server.url())) {
+    try (var http = new RawHttpClient(server.url())) {
       return http.send(method, path, Optional.of("{}").filter(_ -> method.equals("POST"))).text();
     }
   }
@@ -116,7 +116,7 @@ class DamageFaultTest {
   @Test
   void metadataWithADamagedBlockEndTheStart() throws IOException {
     var metadata = storage.resolve("raft");
-    LevelStore.open(metadata).close(); // flushes the store's log into an SST file
+    LevelDbStore.open(metadata).close(); // flushes the store's log into an SST file
     try (var files = Files.list(metadata.resolve("native"))) {
       var table = files.filter(file -> file.toString().endsWith(".sst")).findFirst().orElseThrow();
       var content = Files.readAllBytes(table);
@@ -162,14 +162,14 @@ class DamageFaultTest {
     Files.delete(replica);
 
     try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"));
-        var http = new WireHttp(server.url())) {
+        var http = new RawHttpClient(server.url())) {
       assertThat(http.send("POST", "/collections/kept/points/count", Optional.of("{}")).text())
           .contains("\"count\":" + POINTS);
     }
   }
 
   private void startFails(Path culprit) throws IOException {
-    var run = Run.of(folder, Map.of("QDRANT__STORAGE__STORAGE_PATH", storage.toString()));
+    var run = LauncherRun.of(folder, Map.of("QDRANT__STORAGE__STORAGE_PATH", storage.toString()));
 
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.errors()).singleElement().asString().contains(culprit.toString());
@@ -184,8 +184,8 @@ class DamageFaultTest {
     }
   }
 
-  private static void send(WireHttp http, String path, String body) throws IOException {
-    var answer = http.send("PUT", path, Optional.of(body));
-    assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+  private static void send(RawHttpClient http, String path, String body) throws IOException {
+    var response = http.send("PUT", path, Optional.of(body));
+    assertThat(response.status()).as(response.text()).isEqualTo(200);
   }
 }

@@ -2,8 +2,8 @@ package io.sampo.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.contract.RawHttpClient;
 import io.sampo.contract.SampoProcess;
-import io.sampo.contract.WireHttp;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -37,7 +37,7 @@ class LauncherTest {
   @Test
   void answersHealthIdentityAndReadinessAndMarksThatItIsReady() throws IOException {
     try (var server = SampoProcess.start(folder, AS_BUILT);
-        var http = new WireHttp(server.url())) {
+        var http = new RawHttpClient(server.url())) {
       assertThat(get(http, "/healthz")).isEqualTo("200 healthz check passed");
       assertThat(get(http, "/livez")).isEqualTo("200 healthz check passed");
       assertThat(get(http, "/readyz")).isEqualTo("200 all shards are ready");
@@ -104,7 +104,7 @@ class LauncherTest {
     try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var port = Integer.toString(taken.getLocalPort());
       for (var key : List.of("HTTP_PORT", "GRPC_PORT")) {
-        var run = Run.of(folder, Map.of("QDRANT__SERVICE__" + key, port));
+        var run = LauncherRun.of(folder, Map.of("QDRANT__SERVICE__" + key, port));
 
         assertThat(run.exitCode()).as(key).isEqualTo(1);
         assertThat(run.errors())
@@ -119,7 +119,8 @@ class LauncherTest {
   void twoProcessesDoNotShareAStorageFolder() throws IOException {
     try (var server = SampoProcess.start(folder, AS_BUILT)) {
       var second =
-          Run.of(folder, Map.of("QDRANT__STORAGE__STORAGE_PATH", folder.resolve("storage") + ""));
+          LauncherRun.of(
+              folder, Map.of("QDRANT__STORAGE__STORAGE_PATH", folder.resolve("storage") + ""));
 
       assertThat(second.exitCode()).isEqualTo(1);
       assertThat(second.errors())
@@ -136,7 +137,7 @@ class LauncherTest {
     Files.writeString(
         folder.resolve("config/config.yaml"), "service:\n  max_request_size_mb: abc\n");
 
-    var run = Run.of(folder, Map.of());
+    var run = LauncherRun.of(folder, Map.of());
 
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.output())
@@ -148,14 +149,14 @@ class LauncherTest {
   void aPeerThatCannotBeginEndsWithTheExitCodeOfConsensus() throws IOException {
     var enabled = Map.of("QDRANT__CLUSTER__ENABLED", "true");
 
-    var nowhere = Run.of(folder, enabled);
+    var nowhere = LauncherRun.of(folder, enabled);
     assertThat(nowhere.exitCode()).isEqualTo(101);
     assertThat(nowhere.errors())
         .singleElement()
         .asString()
         .contains("Can't initialize consensus: First peer should specify its uri.");
 
-    var noUri = Run.of(folder, enabled, "--uri", "notauri");
+    var noUri = LauncherRun.of(folder, enabled, "--uri", "notauri");
     assertThat(noUri.exitCode()).isEqualTo(101);
     assertThat(noUri.errors()).singleElement().asString().contains("notauri", "http://host:6335");
   }
@@ -163,7 +164,7 @@ class LauncherTest {
   @Test
   void peersThatAreToTalkOverTlsAndCannotEndTheStart() throws IOException {
     var run =
-        Run.of(
+        LauncherRun.of(
             folder,
             Map.of("QDRANT__CLUSTER__ENABLED", "true", "QDRANT__CLUSTER__P2P__ENABLE_TLS", "1"),
             "--uri",
@@ -175,7 +176,7 @@ class LauncherTest {
 
   @Test
   void anUnknownFlagIsExitCodeTwoWithUsage() throws IOException {
-    var run = Run.of(folder, Map.of(), "--nonsense");
+    var run = LauncherRun.of(folder, Map.of(), "--nonsense");
 
     assertThat(run.exitCode()).isEqualTo(2);
     assertThat(run.output()).contains("--nonsense", "Usage: sampo");
@@ -183,13 +184,13 @@ class LauncherTest {
 
   @Test
   void versionAndHelpSayWhatItIsAndStop() throws IOException {
-    assertThat(Run.of(folder, Map.of(), "--version"))
+    assertThat(LauncherRun.of(folder, Map.of(), "--version"))
         .satisfies(
             run -> {
               assertThat(run.exitCode()).isZero();
               assertThat(run.output()).contains("sampo 0.1.0");
             });
-    assertThat(Run.of(folder, Map.of(), "--help"))
+    assertThat(LauncherRun.of(folder, Map.of(), "--help"))
         .satisfies(
             run -> {
               assertThat(run.exitCode()).isZero();
@@ -201,7 +202,7 @@ class LauncherTest {
   void worksThroughASymbolicLinkAndKeepsItsDataInTheWorkingFolder() throws IOException {
     var link = folder.resolve("elsewhere");
     Files.createSymbolicLink(link, SampoProcess.launcher().orElseThrow());
-    var run = Run.of(link, folder, Map.of(), "--version");
+    var run = LauncherRun.of(link, folder, Map.of(), "--version");
 
     assertThat(run.exitCode()).isZero();
     assertThat(run.output()).contains("sampo 0.1.0");
@@ -285,7 +286,7 @@ class LauncherTest {
 
   @Test
   void anAotCacheThatDoesNotFitIsPassedOverInSilence() throws IOException {
-    var run = Run.of(folder, Map.of("SAMPO_JAVA_OPTS", "-XX:+UseZGC"), "--version");
+    var run = LauncherRun.of(folder, Map.of("SAMPO_JAVA_OPTS", "-XX:+UseZGC"), "--version");
 
     assertThat(run.exitCode()).isZero();
     assertThat(run.output().lines()).singleElement().asString().startsWith("sampo 0.1.0");
@@ -308,8 +309,7 @@ class LauncherTest {
    * it.
    */
   @Test
-  void aServerWithoutMemoryBesideTheHeapEndsWithOneLineAndKeepsWhatItAcknowledged()
-      throws IOException {
+  void aServerOutOfOffHeapMemoryExitsWithOneLineAndKeepsAcknowledgedWrites() throws IOException {
     try (var server = SampoProcess.prepared(folder, AS_BUILT)) {
       server.environment(Map.of("SAMPO_JAVA_OPTS", "-XX:MaxDirectMemorySize=12m"));
       server.start();
@@ -331,14 +331,14 @@ class LauncherTest {
   /** Upserts points until the server exits, and returns how many were acknowledged. */
   private static int storeUntilTheEnd(SampoProcess server) {
     int stored = 0;
-    try (var http = new WireHttp(server.url())) {
+    try (var http = new RawHttpClient(server.url())) {
       while (true) {
         var points =
             IntStream.range(stored, stored + BATCH)
                 .mapToObj("{\"id\": %d, \"vector\": [1, 2]}"::formatted)
                 .collect(Collectors.joining(",", "{\"points\": [", "]}"));
-        var answer = http.send("PUT", "/collections/kept/points?wait=true", Optional.of(points));
-        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        var response = http.send("PUT", "/collections/kept/points?wait=true", Optional.of(points));
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
         stored += BATCH;
       }
     } catch (IOException e) {
@@ -347,7 +347,7 @@ class LauncherTest {
   }
 
   @Test
-  void vectorsAreComparedManyNumbersAtATime() throws IOException {
+  void distanceKernelsUseSimd() throws IOException {
     try (var server = SampoProcess.start(folder, AS_BUILT)) {
       store(server, 1);
       search(server);
@@ -388,36 +388,36 @@ class LauncherTest {
   }
 
   private static void search(SampoProcess server) throws IOException {
-    try (var http = new WireHttp(server.url())) {
-      var answer =
+    try (var http = new RawHttpClient(server.url())) {
+      var response =
           http.send("POST", "/collections/kept/points/query", Optional.of("{\"query\": [1, 0]}"));
-      assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+      assertThat(response.status()).as(response.text()).isEqualTo(200);
     }
   }
 
   private static void store(SampoProcess server, int id) throws IOException {
-    try (var http = new WireHttp(server.url())) {
+    try (var http = new RawHttpClient(server.url())) {
       http.send(
           "PUT",
           "/collections/kept",
           Optional.of("{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}}"));
-      var answer =
+      var response =
           http.send(
               "PUT",
               "/collections/kept/points?wait=true",
               Optional.of("{\"points\": [{\"id\": %d, \"vector\": [1, 2]}]}".formatted(id)));
-      assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+      assertThat(response.status()).as(response.text()).isEqualTo(200);
     }
   }
 
   private static String count(SampoProcess server) throws IOException {
-    try (var http = new WireHttp(server.url())) {
+    try (var http = new RawHttpClient(server.url())) {
       return http.send("POST", "/collections/kept/points/count", Optional.of("{}")).text();
     }
   }
 
-  private static String get(WireHttp http, String path) throws IOException {
-    var answer = http.send("GET", path, Optional.empty());
-    return answer.status() + " " + answer.text();
+  private static String get(RawHttpClient http, String path) throws IOException {
+    var response = http.send("GET", path, Optional.empty());
+    return response.status() + " " + response.text();
   }
 }

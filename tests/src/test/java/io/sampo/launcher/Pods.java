@@ -1,6 +1,6 @@
 package io.sampo.launcher;
 
-import io.sampo.peers.Answer;
+import io.sampo.peers.RequestOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -23,10 +23,10 @@ import java.util.concurrent.TimeUnit;
 final class Pods implements AutoCloseable {
   private static final String SERVICE = "sampo-headless";
   private static final int STOP_SECONDS = 60;
-  private static final Duration LONGEST_ANSWER = Duration.ofSeconds(5);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final Path folder;
-  private final Manifest manifest = Manifest.read("cluster.yaml");
+  private final KubernetesManifest manifest = KubernetesManifest.read("cluster.yaml");
   private final Map<Integer, PodNetwork.Host> addresses = new TreeMap<>();
   private final Map<Integer, Process> running = new TreeMap<>();
   private final PodNetwork network;
@@ -80,7 +80,10 @@ final class Pods implements AutoCloseable {
     var data = Files.createDirectories(data(pod));
     var builder =
         new ProcessBuilder(
-                host(pod).running(Manifest.command(Manifest.at(manifest.container(), path))))
+                host(pod)
+                    .running(
+                        KubernetesManifest.command(
+                            KubernetesManifest.at(manifest.container(), path))))
             .directory(data.toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(data.resolve("log").toFile()));
@@ -133,10 +136,10 @@ final class Pods implements AutoCloseable {
     }
   }
 
-  Answer ask(int pod, String method, String path, String body) {
+  RequestOutcome ask(int pod, String method, String path, String body) {
     var server = URI.create("http://" + host(pod).address() + ":6333");
-    return Answer.to(
-        server, method, path, Optional.of(body).filter(text -> !text.isEmpty()), LONGEST_ANSWER);
+    return RequestOutcome.to(
+        server, method, path, Optional.of(body).filter(text -> !text.isEmpty()), RESPONSE_TIMEOUT);
   }
 
   /** Returns whether all running pods are ready and list the same {@code peers} peers. */
@@ -144,7 +147,7 @@ final class Pods implements AutoCloseable {
     var books = new ArrayList<List<String>>();
     for (var pod : running.keySet()) {
       if (!ask(pod, "GET", "/readyz", "").isOk()
-          || !(ask(pod, "GET", "/cluster", "") instanceof Answer.Given given)) {
+          || !(ask(pod, "GET", "/cluster", "") instanceof RequestOutcome.Responded given)) {
         return false;
       }
       var names = new ArrayList<String>();

@@ -3,7 +3,7 @@ package io.sampo.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.sampo.peers.Answer;
+import io.sampo.peers.RequestOutcome;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,8 +41,8 @@ class PodsClusterTest {
                   "PUT",
                   "/collections/c",
                   "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}, \"shard_number\": 6}"))
-          .matches(Answer::isOk);
-      assertThat(upsert(pods, 1, 1)).matches(Answer::isOk);
+          .matches(RequestOutcome::isOk);
+      assertThat(upsert(pods, 1, 1)).matches(RequestOutcome::isOk);
 
       pods.kill(1);
       pods.start(1);
@@ -54,7 +54,7 @@ class PodsClusterTest {
       await(() -> pods.areOne(3));
       assertThat(pods.ask(0, "GET", "/collections/c", ""))
           .as("not a cluster of its own")
-          .matches(Answer::isOk);
+          .matches(RequestOutcome::isOk);
 
       assertThat(stop(network, pods, 2, 3)).as("a restart").isZero();
       assertThat(pods.areOne(3)).isTrue();
@@ -65,13 +65,13 @@ class PodsClusterTest {
       pods.start(2);
       await(() -> pods.areOne(3));
       await(() -> hasActiveReplicas(pods, 2));
-      assertThat(upsert(pods, 2, 2)).matches(Answer::isOk);
+      assertThat(upsert(pods, 2, 2)).matches(RequestOutcome::isOk);
       assertThat(pods.ask(2, "POST", "/collections/c/points/count", "{}").toString())
           .contains("\"count\":2");
     }
   }
 
-  private static Answer upsert(Pods pods, int pod, int point) {
+  private static RequestOutcome upsert(Pods pods, int pod, int point) {
     return pods.ask(
         pod,
         "PUT",
@@ -80,7 +80,8 @@ class PodsClusterTest {
   }
 
   private static boolean hasActiveReplicas(Pods pods, int pod) {
-    return pods.ask(pod, "GET", "/collections/c/cluster", "") instanceof Answer.Given given
+    return pods.ask(pod, "GET", "/collections/c/cluster", "")
+            instanceof RequestOutcome.Responded given
         && given.result().path("shard_transfers").isEmpty()
         && given.result().path("local_shards").findValuesAsText("state").contains("Active");
   }
@@ -100,12 +101,12 @@ class PodsClusterTest {
     kubernetes.createContext(
         "/apis/apps/v1/namespaces/default/statefulsets/sampo",
         exchange -> {
-          var answer =
+          var response =
               "{\"metadata\": {}, \"spec\": {\"replicas\": %d}}"
                   .formatted(replicas)
                   .getBytes(StandardCharsets.UTF_8);
-          exchange.sendResponseHeaders(200, answer.length);
-          exchange.getResponseBody().write(answer);
+          exchange.sendResponseHeaders(200, response.length);
+          exchange.getResponseBody().write(response);
           exchange.close();
         });
     kubernetes.start();

@@ -32,7 +32,7 @@ public final class Clusters implements AfterEachCallback {
 
   /** Skips the test, with a message, on systems with a single loopback address such as macOS. */
   static void requireLoopbackNetwork() {
-    if (!CutNetwork.isPossible()) {
+    if (!PartitionProxy.isPossible()) {
       System.err.println("SKIPPED: tests with network partitions need all of 127.0.0.0/8");
       Assumptions.abort();
     }

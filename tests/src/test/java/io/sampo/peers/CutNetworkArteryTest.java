@@ -30,7 +30,7 @@ class CutNetworkArteryTest {
 
   private final List<ActorSystem> systems = new ArrayList<>();
   private final List<Integer> ports = new ArrayList<>();
-  private CutNetwork network;
+  private PartitionProxy network;
 
   /** An actor that echoes each message to its sender. */
   private static final class Echo extends AbstractActor {
@@ -43,7 +43,7 @@ class CutNetworkArteryTest {
   @BeforeEach
   void open() {
     Clusters.requireLoopbackNetwork();
-    network = CutNetwork.create();
+    network = PartitionProxy.create();
     for (int peer = 0; peer < PEERS; peer++) {
       int port = FreePorts.next();
       ports.add(port);

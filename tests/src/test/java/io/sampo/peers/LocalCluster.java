@@ -43,12 +43,12 @@ public final class LocalCluster implements AutoCloseable {
               + "|control plane begins anew|Restarting the control plane|Main: Sampo ");
 
   private final Path folder;
-  private final Optional<CutNetwork> network;
+  private final Optional<PartitionProxy> network;
   private final List<Peer> peers = new CopyOnWriteArrayList<>();
   private final AtomicInteger numbers = new AtomicInteger();
   private final AtomicInteger names = new AtomicInteger();
 
-  private LocalCluster(Path folder, int size, Optional<CutNetwork> network) {
+  private LocalCluster(Path folder, int size, Optional<PartitionProxy> network) {
     this.folder = folder;
     this.network = network;
     for (int i = 0; i < size; i++) {
@@ -63,7 +63,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Creates an unstarted cluster whose network can be partitioned. */
   public static LocalCluster cuttable(Path folder, int size) {
-    return new LocalCluster(folder, size, Optional.of(CutNetwork.create()));
+    return new LocalCluster(folder, size, Optional.of(PartitionProxy.create()));
   }
 
   private void addFounder(int number) {
@@ -158,7 +158,7 @@ public final class LocalCluster implements AutoCloseable {
     peers.remove(peer);
   }
 
-  public CutNetwork network() {
+  public PartitionProxy network() {
     return network.orElseThrow(() -> new IllegalStateException("peers talk directly"));
   }
 
@@ -257,7 +257,7 @@ public final class LocalCluster implements AutoCloseable {
   private Duration awaitCreate() {
     var from = System.nanoTime();
     var turn = new AtomicInteger();
-    var answers = new ArrayList<Answer>();
+    var responses = new ArrayList<RequestOutcome>();
     var name =
         await(
             "a created collection",
@@ -265,14 +265,14 @@ public final class LocalCluster implements AutoCloseable {
             () -> {
               var fresh = newName();
               var asked = running();
-              var answer =
+              var response =
                   asked
                       .get(turn.getAndIncrement() % asked.size())
                       .create(fresh, Duration.ofSeconds(5));
-              answers.add(answer);
-              return answer.isOk() ? Optional.of(fresh) : Optional.empty();
+              responses.add(response);
+              return response.isOk() ? Optional.of(fresh) : Optional.empty();
             },
-            () -> "answers: " + answers);
+            () -> "answers: " + responses);
     var took = Duration.ofNanos(System.nanoTime() - from);
     awaitTrue(
         name + " everywhere",
@@ -373,6 +373,6 @@ public final class LocalCluster implements AutoCloseable {
   @Override
   public void close() {
     peers.forEach(Peer::close);
-    network.ifPresent(CutNetwork::close);
+    network.ifPresent(PartitionProxy::close);
   }
 }

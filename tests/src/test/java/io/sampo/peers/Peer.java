@@ -22,7 +22,7 @@ public final class Peer implements AutoCloseable {
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(3);
 
   /** Added to the server-side timeout, so that the server responds before the client times out. */
-  private static final Duration ANSWER_SLACK = Duration.ofSeconds(5);
+  private static final Duration RESPONSE_SLACK = Duration.ofSeconds(5);
 
   private static final String MEMORY = "-Xmx256m";
 
@@ -173,17 +173,17 @@ public final class Peer implements AutoCloseable {
     return get("/readyz").isOk();
   }
 
-  public Answer get(String path) {
-    return Answer.to(process.url(), "GET", path, Optional.empty(), REQUEST_LIMIT);
+  public RequestOutcome get(String path) {
+    return RequestOutcome.to(process.url(), "GET", path, Optional.empty(), REQUEST_LIMIT);
   }
 
   /** Sends a request for which the server may take up to {@code limit}. */
-  public Answer send(String method, String path, Optional<String> body, Duration limit) {
-    return Answer.to(process.url(), method, path, body, limit.plus(ANSWER_SLACK));
+  public RequestOutcome send(String method, String path, Optional<String> body, Duration limit) {
+    return RequestOutcome.to(process.url(), method, path, body, limit.plus(RESPONSE_SLACK));
   }
 
   /** Creates a small collection of one shard. */
-  public Answer create(String collection, Duration limit) {
+  public RequestOutcome create(String collection, Duration limit) {
     return send(
         "PUT",
         "/collections/" + collection + "?timeout=" + limit.toSeconds(),
@@ -191,7 +191,7 @@ public final class Peer implements AutoCloseable {
         limit);
   }
 
-  public Answer drop(String collection, Duration limit) {
+  public RequestOutcome drop(String collection, Duration limit) {
     return send(
         "DELETE",
         "/collections/" + collection + "?timeout=" + limit.toSeconds(),
@@ -201,14 +201,14 @@ public final class Peer implements AutoCloseable {
 
   /** Returns the peer's view of the cluster, or empty if the request fails. */
   public Optional<ClusterView> view() {
-    return get("/cluster") instanceof Answer.Given given && given.status() == 200
+    return get("/cluster") instanceof RequestOutcome.Responded given && given.status() == 200
         ? Optional.of(ClusterView.of(given.result()))
         : Optional.empty();
   }
 
   /** Returns all collection names, or empty if the request fails. */
   public Optional<Set<String>> collections() {
-    if (!(get("/collections") instanceof Answer.Given given) || given.status() != 200) {
+    if (!(get("/collections") instanceof RequestOutcome.Responded given) || given.status() != 200) {
       return Optional.empty();
     }
     var names = new TreeSet<String>();

@@ -33,7 +33,7 @@ final class ProxiedConnection {
   /** Received bytes and their delivery time. An empty array marks the end of the stream. */
   private record Chunk(byte[] bytes, long dueNanos) {}
 
-  private final CutNetwork network;
+  private final PartitionProxy network;
   private final int called;
   private final Socket caller;
   private final Socket target;
@@ -41,7 +41,7 @@ final class ProxiedConnection {
   private volatile OptionalInt from = OptionalInt.empty();
   private byte[] first = {};
 
-  ProxiedConnection(CutNetwork network, int called, Socket caller, Socket target) {
+  ProxiedConnection(PartitionProxy network, int called, Socket caller, Socket target) {
     this.network = network;
     this.called = called;
     this.caller = caller;

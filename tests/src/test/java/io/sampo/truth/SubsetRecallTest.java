@@ -2,10 +2,10 @@ package io.sampo.truth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.index.graph.BuildWorkers;
 import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.index.graph.GraphSearchScope;
 import io.sampo.storage.index.graph.GraphSettings;
-import io.sampo.storage.index.graph.Scope;
-import io.sampo.storage.index.graph.Workers;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.Cosine;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SubsetRecallTest {
   private static final Path DATA = Path.of("src/test/resources/wordnet").toAbsolutePath();
   private static final int LIMIT = 10;
-  private static final double LEAST = 0.98;
+  private static final double MIN_RECALL = 0.98;
 
   /** Score tolerance for rounding errors; the ground truth has six decimals. */
   private static final double ROUNDING = 1e-5;
@@ -47,10 +47,10 @@ class SubsetRecallTest {
         graphs.put(metric, graph(data, Distance.valueOf(metric.name()), arena));
       }
       Map<String, int[]> found = new HashMap<>();
-      for (var question : new Questions(data, 20).all()) {
-        var counts = found.computeIfAbsent(question.group(), _ -> new int[2]);
-        int wanted = Math.min(LIMIT, question.scores().length);
-        counts[0] += wanted == 0 ? 0 : right(graphs, data, question, wanted);
+      for (var request : new GroundTruthQueries(data, 20).all()) {
+        var counts = found.computeIfAbsent(request.group(), _ -> new int[2]);
+        int wanted = Math.min(LIMIT, request.scores().length);
+        counts[0] += wanted == 0 ? 0 : right(graphs, data, request, wanted);
         counts[1] += wanted;
       }
       assertThat(found).hasSizeGreaterThan(10);
@@ -58,26 +58,26 @@ class SubsetRecallTest {
           (group, counts) ->
               assertThat(counts[0])
                   .as("of %d the nearest of %s", counts[1], group)
-                  .isGreaterThanOrEqualTo((int) (LEAST * counts[1])));
+                  .isGreaterThanOrEqualTo((int) (MIN_RECALL * counts[1])));
     }
   }
 
   private static int right(
-      Map<Metric, GraphIndex> graphs, DataSet data, Question question, int wanted) {
-    var distance = Distance.valueOf(question.metric().name());
+      Map<Metric, GraphIndex> graphs, DataSet data, GroundTruthQuery request, int wanted) {
+    var distance = Distance.valueOf(request.metric().name());
     var query =
-        distance == Distance.COSINE ? Cosine.normalised(question.vector()) : question.vector();
+        distance == Distance.COSINE ? Cosine.normalised(request.vector()) : request.vector();
     IntPredicate accepted =
-        row -> question.filter().map(one -> Filters.matches(one, data.payload(row))).orElse(true);
-    double last = question.scores()[wanted - 1];
+        row -> request.filter().map(one -> Filters.matches(one, data.payload(row))).orElse(true);
+    double last = request.scores()[wanted - 1];
     var right = new int[1];
     // The more selective the filter, the wider the search must be.
-    int ef = question.filter().isEmpty() ? 100 : data.size();
-    Objects.requireNonNull(graphs.get(question.metric()))
+    int ef = request.filter().isEmpty() ? 100 : data.size();
+    Objects.requireNonNull(graphs.get(request.metric()))
         .search(
             query,
             ef,
-            Scope.of(accepted),
+            GraphSearchScope.of(accepted),
             wanted,
             (_, score) -> {
               double gap = Scores.displayed(distance, score) - last;
@@ -101,6 +101,6 @@ class SubsetRecallTest {
         new VectorRows(memory, columns, distance),
         IntStream.range(0, data.size()).toArray(),
         new GraphSettings(16, 100, distance != Distance.MANHATTAN),
-        new Workers(Runnable::run, 1, () -> false));
+        new BuildWorkers(Runnable::run, 1, () -> false));
   }
 }

@@ -23,10 +23,10 @@ class SubsetTruthTest {
   @Test
   void exactSearchFindsWhatBruteForceFindsAlsoAfterAKill() throws IOException {
     var data = DataSet.read(DATA);
-    var check = new Check(data, new Questions(data, 20).all(), BATCH);
+    var check = new GroundTruthCheck(data, new GroundTruthQueries(data, 20).all(), BATCH);
     try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
-      try (var grpc = new GrpcDoor(server.grpcPort());
-          var rest = new RestDoor(server.url())) {
+      try (var grpc = new GrpcProtocolClient(server.grpcPort());
+          var rest = new RestProtocolClient(server.url())) {
         for (var door : List.of(grpc, rest)) {
           check.load(door);
           expectTruth(check, door);
@@ -34,15 +34,15 @@ class SubsetTruthTest {
       }
       server.kill();
       server.start();
-      try (var grpc = new GrpcDoor(server.grpcPort());
-          var rest = new RestDoor(server.url())) {
+      try (var grpc = new GrpcProtocolClient(server.grpcPort());
+          var rest = new RestProtocolClient(server.url())) {
         expectTruth(check, grpc);
         expectTruth(check, rest);
       }
     }
   }
 
-  private static void expectTruth(Check check, Door door) throws IOException {
+  private static void expectTruth(GroundTruthCheck check, ProtocolClient door) throws IOException {
     var lines = check.ask(door);
     assertThat(lines).hasSizeGreaterThan(10);
     assertThat(lines).as(door.name()).allSatisfy(line -> assertThat(line.wrong()).isEmpty());

@@ -39,25 +39,25 @@ public final class TruthProgram {
       return;
     }
     var data = DataSet.read(folder);
-    var questions = new Questions(data, perGroup).all();
+    var requests = new GroundTruthQueries(data, perGroup).all();
     System.out.printf(
         "%,d points of %d dimensions, %,d questions%n",
-        data.size(), data.vectors().columns(), questions.size());
+        data.size(), data.vectors().columns(), requests.size());
     var wrong =
         run(
-            new Check(data, questions, BATCH),
+            new GroundTruthCheck(data, requests, BATCH),
             data.size(),
             serverFolder == null ? Files.createTempDirectory("sampo-truth") : serverFolder);
     System.out.println(wrong == 0 ? "all answers are true" : wrong + " answers are wrong");
     System.exit(wrong == 0 ? 0 : 1);
   }
 
-  private static int run(Check check, int size, Path folder) throws IOException {
+  private static int run(GroundTruthCheck check, int size, Path folder) throws IOException {
     System.out.println("server in " + folder);
     var wrong = 0;
     try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
-      try (var grpc = new GrpcDoor(server.grpcPort());
-          var rest = new RestDoor(server.url())) {
+      try (var grpc = new GrpcProtocolClient(server.grpcPort());
+          var rest = new RestProtocolClient(server.url())) {
         for (var door : List.of(grpc, rest)) {
           var start = System.nanoTime();
           check.load(door);
@@ -81,14 +81,16 @@ public final class TruthProgram {
     return wrong;
   }
 
-  private static int report(String when, Check check, SampoProcess server) throws IOException {
-    try (var grpc = new GrpcDoor(server.grpcPort());
-        var rest = new RestDoor(server.url())) {
+  private static int report(String when, GroundTruthCheck check, SampoProcess server)
+      throws IOException {
+    try (var grpc = new GrpcProtocolClient(server.grpcPort());
+        var rest = new RestProtocolClient(server.url())) {
       return report(when, check, List.of(grpc, rest));
     }
   }
 
-  private static int report(String when, Check check, List<Door> doors) throws IOException {
+  private static int report(String when, GroundTruthCheck check, List<ProtocolClient> doors)
+      throws IOException {
     var wrong = 0;
     for (var door : doors) {
       System.out.printf("%n%s, %s%n", when, door.name());

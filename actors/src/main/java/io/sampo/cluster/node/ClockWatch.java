@@ -1,6 +1,6 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.formation.PeerClocks;
+import io.sampo.cluster.control.formation.PeerClocks;
 import io.sampo.storage.model.PeerId;
 import java.time.InstantSource;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.balance.BalanceSettings;
+import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.wire.NetworkSettings;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *     a cluster or resumes its own
  * @param reinit true to discard the Raft state, and then rejoin through the bootstrap peer or,
  *     without one, continue as the only member
- * @param silenceLimit the failure timeout, after which a silent peer counts as lost
+ * @param failureTimeout the failure timeout, after which a silent peer counts as lost
  * @param compactEntries log entries between Raft snapshots; 0 means the maximum
  * @param bootstrapTimeout how long to keep trying the bootstrap peer
  * @param version the version reported to clients
@@ -28,7 +28,7 @@ public record ClusterSetup(
     String uri,
     Optional<String> bootstrap,
     boolean reinit,
-    Duration silenceLimit,
+    Duration failureTimeout,
     long compactEntries,
     Duration bootstrapTimeout,
     String version,

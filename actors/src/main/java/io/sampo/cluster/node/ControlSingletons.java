@@ -1,18 +1,18 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.balance.BalancerActor;
-import io.sampo.cluster.coordinator.CollectionSupervisor;
-import io.sampo.cluster.coordinator.Coordinator;
-import io.sampo.cluster.coordinator.LogReaders;
-import io.sampo.cluster.coordinator.MetadataGateway;
-import io.sampo.cluster.coordinator.SupervisorRegion;
-import io.sampo.cluster.journal.JournalAccess;
-import io.sampo.cluster.journal.LogClient;
-import io.sampo.cluster.metadata.Metadata;
-import io.sampo.cluster.recovery.Recoveries;
-import io.sampo.cluster.remote.PeerReplicas;
-import io.sampo.cluster.remote.PeerReshardings;
-import io.sampo.cluster.remote.PeerTransfers;
+import io.sampo.cluster.control.coordinator.CollectionSupervisor;
+import io.sampo.cluster.control.coordinator.Coordinator;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
+import io.sampo.cluster.control.coordinator.SupervisorRegion;
+import io.sampo.cluster.control.journal.JournalAccess;
+import io.sampo.cluster.control.journal.LogClient;
+import io.sampo.cluster.control.metadata.Metadata;
+import io.sampo.cluster.data.remote.client.PeerReplicas;
+import io.sampo.cluster.data.remote.client.PeerReshardings;
+import io.sampo.cluster.data.remote.client.PeerTransfers;
+import io.sampo.cluster.operations.balance.BalancerActor;
+import io.sampo.cluster.operations.recovery.RecoveryScheduler;
 import io.sampo.shard.replication.PeerView;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,9 +35,9 @@ record ControlSingletons(
     PeerReplicas others,
     Supplier<MetadataGateway> gateway,
     PeerView peers,
-    Recoveries.Dependencies recoveries,
+    RecoveryScheduler.Dependencies recoveries,
     Supplier<CompletionStage<Void>> balance,
-    LogReaders readers,
+    PeerProtocolCheck readers,
     LocalNode.Settings settings) {
   /** Outlasts a failover of the coordinator, so that running workflows continue through it. */
   private static final Duration SUPERVISOR_IDLE_TIMEOUT = Duration.ofSeconds(5);

@@ -1,27 +1,27 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.catalog.Catalog;
-import io.sampo.cluster.catalog.CatalogReplicas;
-import io.sampo.cluster.hosting.DepartingReplicas;
-import io.sampo.cluster.hosting.DesiredReplicas;
-import io.sampo.cluster.hosting.FolderMigration;
-import io.sampo.cluster.hosting.HostedFiles;
-import io.sampo.cluster.hosting.JournalHistory;
-import io.sampo.cluster.hosting.JournalTruncation;
-import io.sampo.cluster.hosting.LocalEngines;
-import io.sampo.cluster.hosting.ReadableCopies;
-import io.sampo.cluster.hosting.ReplicaReporter;
-import io.sampo.cluster.hosting.ShardFolders;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogReplicas;
+import io.sampo.cluster.data.hosting.DepartingReplicas;
+import io.sampo.cluster.data.hosting.DesiredReplicas;
+import io.sampo.cluster.data.hosting.FolderMigration;
+import io.sampo.cluster.data.hosting.HostedFiles;
+import io.sampo.cluster.data.hosting.InfoFileWriter;
+import io.sampo.cluster.data.hosting.JournalHistory;
+import io.sampo.cluster.data.hosting.JournalTruncation;
+import io.sampo.cluster.data.hosting.LocalEngines;
+import io.sampo.cluster.data.hosting.ReplicaReporter;
+import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.shard.actor.ReplicaHost;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.ReplicaSettings;
 import io.sampo.shard.actor.SystemScheduler;
 import io.sampo.shard.port.DiskSpace;
 import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.ReplicaSetReplicator;
 import io.sampo.shard.replication.ReplicaSets;
 import io.sampo.shard.replication.Replication;
-import io.sampo.shard.replication.SetCopying;
-import io.sampo.shard.replication.SetDeletions;
+import io.sampo.shard.replication.TombstoneRetention;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FreeSpace;
 import io.sampo.storage.io.WholeFiles;
@@ -54,14 +54,14 @@ final class DataPlane {
   private final Catalog catalog;
   private final ReplicaRegistry registry;
   private final ShardFolders folders;
-  private final ReadableCopies copies;
+  private final InfoFileWriter copies;
   private final ReplicaClient client;
   private final Replication replication;
   private final ActorRef<ReplicaHost.Command> host;
   private final HostedFiles files;
 
   /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
-  DataPlane(ActorSystem<?> system, NodeContext node, Disk disk, MovingPoints moving) {
+  DataPlane(ActorSystem<?> system, NodeContext node, Disk disk, ReshardingMergeThrottle moving) {
     settings = node.settings();
     self = node.self();
     executors = node.executors();
@@ -71,14 +71,14 @@ final class DataPlane {
     folders = new ShardFolders(settings.storagePath());
     FolderMigration.run(folders, catalog.state());
     copies =
-        new ReadableCopies(
+        new InfoFileWriter(
             disk, folders, self, settings.configJson(), catalog::state, executors.chores());
     client = plane.client(self, executors.gathers());
     var committed = new CatalogReplicas(catalog);
     var sets = new ReplicaSets(committed, self);
     replication = newReplication(sets, committed);
     var space = diskSpace();
-    var idle = new IdleProcessors(executors.background(), executors.spare(), settings.nanoTime());
+    var idle = new IdleCpuExecutor(executors.background(), executors.spare(), settings.nanoTime());
     var setup =
         new ReplicaHost.Setup(
             engines(idle, moving),
@@ -110,7 +110,7 @@ final class DataPlane {
             executors.gathers()));
   }
 
-  private LocalEngines engines(IdleProcessors idle, MovingPoints moving) {
+  private LocalEngines engines(IdleCpuExecutor idle, ReshardingMergeThrottle moving) {
     return new LocalEngines(
         EngineSettings.of(
                 idle.watching(executors.reads()),
@@ -122,7 +122,7 @@ final class DataPlane {
                     : executors.background(),
                 settings.buildThreads(),
                 settings.clock(),
-                moving::holdsRewrites)
+                moving::pausesMerges)
             .within(settings.memory()),
         copies);
   }
@@ -138,8 +138,8 @@ final class DataPlane {
         space,
         new JournalTruncation(system),
         new JournalHistory(system),
-        new SetCopying(sets, client),
-        new SetDeletions(sets, plane.peers()),
+        new ReplicaSetReplicator(sets, client),
+        new TombstoneRetention(sets, plane.peers()),
         self,
         () -> plane.peers().bounded(settings.clock().instant()));
   }
@@ -179,13 +179,13 @@ final class DataPlane {
             registry,
             executors.joins());
     replication.start();
-    catalog.listenToCollections(_ -> desired.tell(new CompletableFuture<>()));
+    catalog.listenToCollections(_ -> desired.publish(new CompletableFuture<>()));
     catalog.listenToCollections(_ -> copies.refresh());
-    catalog.listenToCollections(_ -> reporter.look());
-    registry.onOpened(_ -> reporter.look());
-    desired.tell(loaded);
+    catalog.listenToCollections(_ -> reporter.reportAll());
+    registry.onOpened(_ -> reporter.reportAll());
+    desired.publish(loaded);
     copies.refresh();
-    reporter.look();
+    reporter.reportAll();
   }
 
   /** Flushes and closes all shards. */

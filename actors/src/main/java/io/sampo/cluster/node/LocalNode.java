@@ -1,20 +1,20 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.catalog.CatalogState;
-import io.sampo.cluster.collection.LocalApis;
-import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.cluster.collection.api.PointsApi;
-import io.sampo.cluster.collection.change.CollectionDefaults;
-import io.sampo.cluster.hosting.RaftStateCopy;
-import io.sampo.cluster.hosting.SchemaKeeper;
-import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.cluster.snapshot.SnapshotSettings;
-import io.sampo.cluster.snapshot.SnapshotsApi;
-import io.sampo.cluster.telemetry.LocalTelemetry;
-import io.sampo.cluster.telemetry.OpeningTimes;
-import io.sampo.cluster.telemetry.SnapshotCounts;
-import io.sampo.cluster.telemetry.TelemetrySource;
-import io.sampo.cluster.upkeep.Upkeep;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.collection.LocalApis;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
+import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.data.hosting.PayloadIndexReconciler;
+import io.sampo.cluster.data.hosting.RaftStateFileWriter;
+import io.sampo.cluster.operations.snapshot.SnapshotSettings;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
+import io.sampo.cluster.operations.telemetry.LocalTelemetry;
+import io.sampo.cluster.operations.telemetry.SnapshotCounts;
+import io.sampo.cluster.operations.telemetry.TelemetrySource;
+import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -82,8 +82,8 @@ public final class LocalNode {
   private final NodeContext context;
   private final DataPlane data;
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
-  private final OpeningTimes openings;
-  private final Upkeep upkeep;
+  private final CollectionLoadTimes openings;
+  private final QuotasAndIssues upkeep;
   private final LocalApis apis;
   private final ClusterApi cluster;
   private final LocalTelemetry telemetry;
@@ -91,14 +91,14 @@ public final class LocalNode {
 
   private LocalNode(ActorSystem<?> system, NodeContext context) {
     this.context = context;
-    var moving = new MovingPoints(context.settings().nanoTime());
+    var moving = new ReshardingMergeThrottle(context.settings().nanoTime());
     data = new DataPlane(system, context, DISK, moving);
     var factory = new NodeApis(context, data);
     upkeep = factory.upkeep();
     apis = factory.collectionsAndPoints(upkeep);
     servePeers(moving);
     cluster = factory.cluster(loaded);
-    openings = new OpeningTimes(context.settings().nanoTime());
+    openings = new CollectionLoadTimes(context.settings().nanoTime());
     var counts = new SnapshotCounts();
     telemetry = factory.telemetry(openings, counts);
     snapshots = factory.snapshots(apis, counts);
@@ -116,7 +116,7 @@ public final class LocalNode {
             settings.readThreads(), settings.backgroundThreads(), settings.buildThreads());
     settings.metrics().watch(executors, settings.memory());
     ReplicaLog.get(system).listen(settings.metrics().journal());
-    var plane = MetadataBoot.start(system, settings, self, DISK, executors.joins());
+    var plane = MetadataBootstrap.start(system, settings, self, DISK, executors.joins());
     var node = new LocalNode(system, new NodeContext(settings, self, executors, plane));
     return plane
         .recovered()
@@ -129,7 +129,7 @@ public final class LocalNode {
             });
   }
 
-  private void servePeers(MovingPoints moving) {
+  private void servePeers(ReshardingMergeThrottle moving) {
     var executors = context.executors();
     context
         .plane()
@@ -149,7 +149,7 @@ public final class LocalNode {
   private void exportRaftState() {
     var file = context.settings().storagePath().resolve("raft_state.json");
     var plane = context.plane();
-    new RaftStateCopy(
+    new RaftStateFileWriter(
             DISK, file, context.self(), plane.group(), plane.metadata(), executors().chores())
         .follow();
   }
@@ -161,10 +161,10 @@ public final class LocalNode {
     data.registry().onOpened(openings::opened);
     data.openShards(loaded);
     var keeper =
-        new SchemaKeeper(
+        new PayloadIndexReconciler(
             catalog, data.registry(), apis.updates(), context.self(), executors().chores());
-    catalog.listenToCollections(_ -> keeper.lookSoon());
-    loaded.whenComplete((_, _) -> keeper.lookSoon());
+    catalog.listenToCollections(_ -> keeper.schedule());
+    loaded.whenComplete((_, _) -> keeper.schedule());
   }
 
   /**
@@ -182,11 +182,11 @@ public final class LocalNode {
    *
    * @param uri this peer's previous address; empty if it was standalone
    */
-  public record Held(Optional<String> uri) {}
+  public record StoredRaftState(Optional<String> uri) {}
 
   /** Inspects a storage folder that is not in use, and returns empty if it has no Raft state. */
-  public static Optional<Held> held(Path storagePath) {
-    return MetadataBoot.held(storagePath);
+  public static Optional<StoredRaftState> held(Path storagePath) {
+    return MetadataBootstrap.held(storagePath);
   }
 
   /** Completes when every shard is serving or has failed to open. */
@@ -220,7 +220,7 @@ public final class LocalNode {
     return snapshots;
   }
 
-  public Upkeep upkeep() {
+  public QuotasAndIssues upkeep() {
     return upkeep;
   }
 

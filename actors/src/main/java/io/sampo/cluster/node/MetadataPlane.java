@@ -1,16 +1,16 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.collection.routing.RemoteReplicas;
-import io.sampo.cluster.collection.write.LocalUpdates;
-import io.sampo.cluster.consensus.RaftGroup;
-import io.sampo.cluster.coordinator.MetadataGateway;
-import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.cluster.membership.CollectionReport;
-import io.sampo.cluster.metadata.Metadata;
-import io.sampo.cluster.telemetry.ReplicaCalls;
-import io.sampo.cluster.upkeep.Issues;
-import io.sampo.cluster.upkeep.PeerQuotas;
-import io.sampo.cluster.upkeep.Quotas;
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.control.membership.CollectionClusterReporter;
+import io.sampo.cluster.control.metadata.Metadata;
+import io.sampo.cluster.data.collection.routing.RemoteReplicas;
+import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
+import io.sampo.cluster.operations.upkeep.IssueRegistry;
+import io.sampo.cluster.operations.upkeep.PeerQuotas;
+import io.sampo.cluster.operations.upkeep.Quotas;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.replication.PeerView;
 import io.sampo.shard.replication.ReplicaClient;
@@ -42,7 +42,7 @@ interface MetadataPlane {
   RemoteReplicas replicas();
 
   /** Returns the statistics of calls to remote replicas. */
-  ReplicaCalls calls();
+  RemoteCallRecorder calls();
 
   /**
    * Returns the client that replicates operations between peers.
@@ -62,13 +62,13 @@ interface MetadataPlane {
       Replication replication,
       LocalFiles files,
       LocalUpdates updates,
-      Issues issues,
+      IssueRegistry issues,
       PeerServices.Threads executors);
 
   /**
    * Starts serving this peer's quota usage, and returns a function that polls all peers for theirs.
    */
-  default Supplier<CompletionStage<Map<PeerId, PeerQuotas.Standing>>> share(
+  default Supplier<CompletionStage<Map<PeerId, PeerQuotas.PeerUsage>>> share(
       Quotas own, Executor executor) {
     return () -> CompletableFuture.completedFuture(Map.of());
   }
@@ -81,7 +81,7 @@ interface MetadataPlane {
 
   /** Returns the cluster management API, or empty on a standalone node. */
   Optional<ClusterApi> operations(
-      CollectionReport report,
+      CollectionClusterReporter report,
       ReplicaRegistry replicas,
       CompletionStage<Void> loaded,
       Executor management);

@@ -1,24 +1,24 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.catalog.Catalog;
-import io.sampo.cluster.collection.LocalApis;
-import io.sampo.cluster.hosting.CopiedShards;
-import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.cluster.membership.CollectionReport;
-import io.sampo.cluster.membership.ConsensusHealth;
-import io.sampo.cluster.membership.StandaloneCluster;
-import io.sampo.cluster.snapshot.LocalSnapshots;
-import io.sampo.cluster.snapshot.LostShards;
-import io.sampo.cluster.snapshot.SnapshotsApi;
-import io.sampo.cluster.telemetry.LocalTelemetry;
-import io.sampo.cluster.telemetry.OpeningTimes;
-import io.sampo.cluster.telemetry.SnapshotCounts;
-import io.sampo.cluster.upkeep.Issues;
-import io.sampo.cluster.upkeep.KeptQuotas;
-import io.sampo.cluster.upkeep.PeerQuotas;
-import io.sampo.cluster.upkeep.Quotas;
-import io.sampo.cluster.upkeep.ShardCapacity;
-import io.sampo.cluster.upkeep.Upkeep;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.control.membership.CollectionClusterReporter;
+import io.sampo.cluster.control.membership.ConsensusHealth;
+import io.sampo.cluster.control.membership.StandaloneCluster;
+import io.sampo.cluster.data.collection.LocalApis;
+import io.sampo.cluster.data.hosting.TemporaryShardEngines;
+import io.sampo.cluster.operations.snapshot.LocalSnapshots;
+import io.sampo.cluster.operations.snapshot.LostShardRecreator;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.cluster.operations.telemetry.CollectionLoadTimes;
+import io.sampo.cluster.operations.telemetry.LocalTelemetry;
+import io.sampo.cluster.operations.telemetry.SnapshotCounts;
+import io.sampo.cluster.operations.upkeep.CatalogQuotaStore;
+import io.sampo.cluster.operations.upkeep.IssueRegistry;
+import io.sampo.cluster.operations.upkeep.PeerQuotas;
+import io.sampo.cluster.operations.upkeep.Quotas;
+import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.cluster.operations.upkeep.ShardCapacity;
 import io.sampo.storage.model.PeerId;
 import java.util.concurrent.CompletableFuture;
 
@@ -41,24 +41,25 @@ final class NodeApis {
   }
 
   /** Quotas and issue reports. */
-  Upkeep upkeep() {
+  QuotasAndIssues upkeep() {
     var care = settings.mode().upkeep();
     var quotas =
         new Quotas(
             care.quotas(),
-            new KeptQuotas(catalog, plane.gateway()),
+            new CatalogQuotaStore(catalog, plane.gateway()),
             care.usage(),
             settings.nanoTime());
     var upkeep =
-        new Upkeep(
+        new QuotasAndIssues(
             quotas,
             new PeerQuotas(quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
-            new Issues(catalog::state, data.registry()::find, settings.clock(), care.slowRead()));
+            new IssueRegistry(
+                catalog::state, data.registry()::find, settings.clock(), care.slowRead()));
     upkeep.issues().watchClocks(plane.peers()::clockSkews);
     return upkeep;
   }
 
-  LocalApis collectionsAndPoints(Upkeep upkeep) {
+  LocalApis collectionsAndPoints(QuotasAndIssues upkeep) {
     return LocalApis.of(
         new LocalApis.Dependencies(
             catalog,
@@ -86,7 +87,7 @@ final class NodeApis {
 
   ClusterApi cluster(CompletableFuture<Void> loaded) {
     var report =
-        new CollectionReport(
+        new CollectionClusterReporter(
             catalog, data.registry(), self, executors.management(), executors.reads());
     return plane
         .operations(report, data.registry(), loaded, executors.management())
@@ -96,7 +97,7 @@ final class NodeApis {
                     report, loaded, ConsensusHealth.of(plane.group())::isHealthy));
   }
 
-  LocalTelemetry telemetry(OpeningTimes openings, SnapshotCounts counts) {
+  LocalTelemetry telemetry(CollectionLoadTimes openings, SnapshotCounts counts) {
     return new LocalTelemetry(
         new LocalTelemetry.Dependencies(
             self,
@@ -117,7 +118,7 @@ final class NodeApis {
             data.registry(),
             apis.collections(),
             apis.restoration(),
-            new LostShards(
+            new LostShardRecreator(
                 self,
                 catalog,
                 plane.gateway(),
@@ -126,7 +127,7 @@ final class NodeApis {
                 settings.mode().recoveryMode().isEmpty()),
             data.files(),
             plane.files(),
-            new CopiedShards(executors.reads(), settings.clock(), settings.memory()),
+            new TemporaryShardEngines(executors.reads(), settings.clock(), settings.memory()),
             counts,
             settings.clock(),
             settings.uuids(),

@@ -1,6 +1,6 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.catalog.Catalog;
+import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.storage.model.PeerId;
 
 /** The dependencies shared by all subsystems of a node. */

@@ -41,7 +41,7 @@ record NodeExecutors(
   /** Two threads, so that one snapshot can be created while another is restored. */
   private static final int COPY_THREADS = 2;
 
-  private static final Duration LONGEST_END = Duration.ofSeconds(5);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
   static NodeExecutors start(int readThreads, int backgroundThreads, int buildThreads) {
     return start(
@@ -122,7 +122,7 @@ record NodeExecutors(
     all.forEach(ExecutorService::shutdownNow);
     try {
       for (var pool : all) {
-        pool.awaitTermination(LONGEST_END.toMillis(), TimeUnit.MILLISECONDS);
+        pool.awaitTermination(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

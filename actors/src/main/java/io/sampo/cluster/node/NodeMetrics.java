@@ -1,7 +1,7 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.consensus.RaftMetrics;
-import io.sampo.cluster.coordinator.TransferMetrics;
+import io.sampo.cluster.control.consensus.RaftMetrics;
+import io.sampo.cluster.control.coordinator.TransferMetrics;
 import io.sampo.storage.journal.JournalMetrics;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.memory.MemoryMetrics;

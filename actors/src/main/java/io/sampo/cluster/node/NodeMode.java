@@ -1,7 +1,7 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.catalog.TransferPolicy;
-import io.sampo.cluster.upkeep.Upkeep;
+import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -25,7 +25,7 @@ public record NodeMode(
     boolean resharding,
     TransferPolicy transfers,
     OptimizersConfig optimizers,
-    Upkeep.Settings upkeep) {
+    QuotasAndIssues.Settings upkeep) {
   /** The default mode, without restrictions. */
   public static final NodeMode NORMAL =
       new NodeMode(
@@ -35,5 +35,5 @@ public record NodeMode(
           true,
           TransferPolicy.DEFAULT,
           OptimizersConfig.UNSET,
-          Upkeep.Settings.DEFAULTS);
+          QuotasAndIssues.Settings.DEFAULTS);
 }

@@ -1,14 +1,14 @@
 package io.sampo.cluster.node;
 
-import io.sampo.cluster.catalog.Catalog;
-import io.sampo.cluster.collection.write.LocalUpdates;
-import io.sampo.cluster.remote.CopyServer;
-import io.sampo.cluster.remote.FileServer;
-import io.sampo.cluster.remote.PeerFiles;
-import io.sampo.cluster.remote.PeerReplicas;
-import io.sampo.cluster.remote.ShardServer;
-import io.sampo.cluster.transfer.FrozenReplicas;
-import io.sampo.cluster.transfer.PointMover;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.cluster.data.remote.client.PeerFileClient;
+import io.sampo.cluster.data.remote.client.PeerReplicas;
+import io.sampo.cluster.data.remote.server.FileServer;
+import io.sampo.cluster.data.remote.server.ReplicationServer;
+import io.sampo.cluster.data.remote.server.ShardServer;
+import io.sampo.cluster.data.transfer.FrozenReplicas;
+import io.sampo.cluster.data.transfer.PointMover;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.actor.SystemScheduler;
@@ -20,7 +20,7 @@ import io.sampo.storage.shard.ShardRead;
 import io.sampo.transfer.files.FileCopy;
 import io.sampo.transfer.files.LocalFiles;
 import io.sampo.transfer.files.Throttle;
-import io.sampo.transfer.points.ChosenPoints;
+import io.sampo.transfer.points.FilteredPointSender;
 import io.sampo.transfer.points.PointFeed;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -58,32 +58,33 @@ record PeerServices(
     var gathers = executors.gathers();
     var frozen = new FrozenReplicas(replicas, catalog, files.frozen(), nanoTime, gathers);
     FileServer.start(network, frozen, gathers);
-    var fileCopy = new FileCopy(new PeerFiles(others), files, throttle, nanoTime, gathers);
-    catalog.listen(_ -> fileCopy.tidy());
-    replicas.onOpened(fileCopy::tidy);
+    var fileCopy = new FileCopy(new PeerFileClient(others), files, throttle, nanoTime, gathers);
+    catalog.listen(_ -> fileCopy.deleteObsoleteDownloads());
+    replicas.onOpened(fileCopy::deleteObsoleteDownloads);
     var feed = new PointFeed(replicas, nanoTime, executors.moves());
     ShardServer.start(
         network,
         replicas,
         catalog,
         replication,
-        new ShardServer.Moves(
+        new ShardServer.TransferServices(
             frozen,
             fileCopy,
-            new ChosenPoints(feed, others::merge),
+            new FilteredPointSender(feed, others::merge),
             new PointMover(catalog, feed, updates::merge, nanoTime),
             executors.moves()),
         updates,
         executors.reads(),
         executors.management(),
         memory);
-    CopyServer.start(network, replicas, replication.sets(), catalog, gathers);
+    ReplicationServer.start(network, replicas, replication.sets(), catalog, gathers);
     new DigestAntiEntropy(
             new DigestAntiEntropy.Dependencies(
                 replicas,
                 replication.sets(),
                 client,
-                (peer, id, deadline) -> others.view(peer, id).read(new ShardRead.Sum(), deadline),
+                (peer, id, deadline) ->
+                    others.view(peer, id).read(new ShardRead.ComputeDigest(), deadline),
                 differences,
                 nanoTime,
                 SystemScheduler.INSTANCE,

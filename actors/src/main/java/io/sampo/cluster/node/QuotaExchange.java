@@ -2,9 +2,9 @@ package io.sampo.cluster.node;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sampo.cluster.metadata.Metadata;
-import io.sampo.cluster.upkeep.PeerQuotas.Standing;
-import io.sampo.cluster.upkeep.Quotas;
+import io.sampo.cluster.control.metadata.Metadata;
+import io.sampo.cluster.operations.upkeep.PeerQuotas.PeerUsage;
+import io.sampo.cluster.operations.upkeep.Quotas;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.Service;
 import io.sampo.shard.actor.SystemScheduler;
@@ -36,7 +36,7 @@ record QuotaExchange(PeerNetwork network, Metadata metadata, PeerView peers) {
    * requester's.
    */
   void serve(Quotas own, Executor executor) {
-    network.onQuestion(
+    network.onRequest(
         Service.QUOTA,
         body ->
             metadata
@@ -44,16 +44,16 @@ record QuotaExchange(PeerNetwork network, Metadata metadata, PeerView peers) {
                 .await(ByteBuffer.wrap(body).getLong(), LIMIT)
                 .thenApplyAsync(
                     _ ->
-                        JSON.valueToTree(own.standing())
+                        JSON.valueToTree(own.peerUsage())
                             .toString()
                             .getBytes(StandardCharsets.UTF_8),
                     executor));
   }
 
   /** Requests the quota usage of all live peers, omitting those that do not respond. */
-  CompletionStage<Map<PeerId, Standing>> askAll() {
-    var answers = new ConcurrentSkipListMap<PeerId, Standing>(ReplicaSet.BY_ID);
-    var question =
+  CompletionStage<Map<PeerId, PeerUsage>> askAll() {
+    var responses = new ConcurrentSkipListMap<PeerId, PeerUsage>(ReplicaSet.BY_ID);
+    var request =
         ByteBuffer.allocate(Long.BYTES).putLong(metadata.catalog().state().index()).array();
     var asked = new ArrayList<CompletableFuture<?>>();
     for (var peer : peers.alive()) {
@@ -62,16 +62,17 @@ record QuotaExchange(PeerNetwork network, Metadata metadata, PeerView peers) {
           .peers()
           .of(peer)
           .map(known -> network.at(known.uri()))
-          .map(at -> network.ask(at, Service.QUOTA, question, LIMIT).toCompletableFuture())
-          .ifPresent(answer -> asked.add(answer.thenAccept(body -> answers.put(peer, read(body)))));
+          .map(at -> network.ask(at, Service.QUOTA, request, LIMIT).toCompletableFuture())
+          .ifPresent(
+              response -> asked.add(response.thenAccept(body -> responses.put(peer, read(body)))));
     }
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .handleAsync((_, _) -> answers, SystemScheduler.INSTANCE);
+        .handleAsync((_, _) -> responses, SystemScheduler.INSTANCE);
   }
 
-  private static Standing read(byte[] body) {
+  private static PeerUsage read(byte[] body) {
     try {
-      return JSON.readValue(body, Standing.class);
+      return JSON.readValue(body, PeerUsage.class);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -28,10 +28,10 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
 
   /** The version of the frame layout. Peers with different layouts cannot connect. */
-  private static final byte FORM = 2;
+  private static final byte FRAME_VERSION = 2;
 
   /** The number of consecutive read timeouts that closes the connection. */
-  private static final int MOST_SILENCES = 3;
+  private static final int MAX_READ_TIMEOUTS = 3;
 
   private static final int MAX_FRAME_BYTES = (4 << 20) + Frame.HEAD_BYTES;
 
@@ -42,21 +42,21 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
   /** The receiver of a connection's events. */
-  interface Party {
+  interface Listener {
     /** Reports that a frame has arrived from a trusted peer. */
-    void heard(PeerAddress peer);
+    void recordActivity(PeerAddress peer);
 
     /** Reports the {@link Protocol} version that a peer has announced. */
-    void understands(PeerAddress peer, int protocol);
+    void onProtocol(PeerAddress peer, int protocol);
 
     /** Delivers a complete message. */
     void received(Frame last, ByteBuffer body, PeerAddress sender, ConnectionHandler from);
   }
 
-  private final Party party;
+  private final Listener party;
   private final Channel channel;
   private final Optional<PeerAddress> self;
-  private final Assembly assembly;
+  private final MessageAssembler assembly;
   private final Outbox outbox;
   private final PeerAuth auth;
   private final Handshake handshake;
@@ -68,12 +68,12 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private long protocol;
 
   private ConnectionHandler(
-      Party party,
+      Listener party,
       PeerAuth auth,
       Channel channel,
       Optional<PeerAddress> self,
       @Nullable PeerAddress peer,
-      long mostBytes) {
+      long maxBytes) {
     super(Frame.class);
     this.party = party;
     this.auth = auth;
@@ -81,28 +81,28 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     this.self = self;
     this.peer = peer;
     this.handshake = new Handshake(auth, self.isPresent());
-    this.assembly = new Assembly(mostBytes);
-    this.outbox = new Outbox(channel, DirectChannel.unencrypted(channel), mostBytes);
+    this.assembly = new MessageAssembler(maxBytes);
+    this.outbox = new Outbox(channel, DirectChannel.unencrypted(channel), maxBytes);
   }
 
   /**
    * Creates the handler of an outgoing connection, which sends the greeting.
    *
-   * @param mostBytes the limit of the send queue, and also of incomplete incoming messages
+   * @param maxBytes the limit of the send queue, and also of incomplete incoming messages
    */
-  static ConnectionHandler begun(
-      Party party,
+  static ConnectionHandler outgoing(
+      Listener party,
       PeerAuth auth,
       Channel channel,
       PeerAddress self,
       PeerAddress peer,
-      long mostBytes) {
-    return new ConnectionHandler(party, auth, channel, Optional.of(self), peer, mostBytes);
+      long maxBytes) {
+    return new ConnectionHandler(party, auth, channel, Optional.of(self), peer, maxBytes);
   }
 
   /** Creates the handler of an incoming connection. */
-  static ConnectionHandler taken(Party party, PeerAuth auth, Channel channel, long mostBytes) {
-    return new ConnectionHandler(party, auth, channel, Optional.empty(), null, mostBytes);
+  static ConnectionHandler incoming(Listener party, PeerAuth auth, Channel channel, long maxBytes) {
+    return new ConnectionHandler(party, auth, channel, Optional.empty(), null, maxBytes);
   }
 
   /**
@@ -163,7 +163,12 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
 
   private static Frame greeting(PeerAddress self) {
     return new Frame(
-        Frame.Kind.GREETING, FORM, Protocol.CURRENT, 0, 1, self.toString().getBytes(UTF_8));
+        Frame.Kind.GREETING,
+        FRAME_VERSION,
+        Protocol.CURRENT,
+        0,
+        1,
+        self.toString().getBytes(UTF_8));
   }
 
   @Override
@@ -185,7 +190,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
       return;
     }
     if (handshake.trustsOther()) {
-      party.heard(sender);
+      party.recordActivity(sender);
     } else if (handshake.isRejected() || ++untrustedFrames > MAX_HANDSHAKE_FRAMES) {
       closeSoon();
       return;
@@ -210,7 +215,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   /** Continues after a handshake frame. The initiator's outbox opens after the last one. */
   private void proceed(PeerAddress sender, Optional<Frame> response) {
     if (handshake.trustsOther()) {
-      party.understands(sender, Math.toIntExact(protocol));
+      party.onProtocol(sender, Math.toIntExact(protocol));
     }
     response.ifPresent(self.isPresent() ? this::write : frame -> send(List.of(frame)));
     if (handshake.isRejected()) {
@@ -235,7 +240,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   }
 
   private static PeerAddress greeted(Frame frame) {
-    if (frame.kind() != Frame.Kind.GREETING || frame.service() != FORM) {
+    if (frame.kind() != Frame.Kind.GREETING || frame.service() != FRAME_VERSION) {
       throw new IllegalArgumentException("the first frame is not a peer greeting");
     }
     return PeerAddress.of("http://" + new String(frame.body(), UTF_8));
@@ -244,7 +249,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
     if (event instanceof IdleStateEvent) {
-      if (++silences == MOST_SILENCES) {
+      if (++silences == MAX_READ_TIMEOUTS) {
         LOG.debug("Closing the connection with {}: no response to keep-alive requests", peer);
         close();
       } else {

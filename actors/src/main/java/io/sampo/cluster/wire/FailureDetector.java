@@ -18,12 +18,12 @@ import java.util.function.LongSupplier;
  */
 final class FailureDetector {
   /** The age at which a request is first checked; nearly all complete sooner. */
-  private static final Duration FIRST_LOOK = Duration.ofMillis(150);
+  private static final Duration FIRST_CHECK_DELAY = Duration.ofMillis(150);
 
-  private static final Duration NEXT_LOOK = Duration.ofMillis(50);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
   /** The silence after which the peer's port is probed; slightly above the heartbeat interval. */
-  private static final Duration DOUBT = Duration.ofMillis(250);
+  private static final Duration PROBE_AFTER = Duration.ofMillis(250);
 
   /** The silence after which a peer counts as paused or partitioned: three missed heartbeats. */
   private static final Duration SILENCE = Duration.ofMillis(700);
@@ -34,22 +34,22 @@ final class FailureDetector {
   /** The time after a pause of this process during which no peer counts as silent. */
   private static final Duration GRACE = Duration.ofMillis(400);
 
-  private static final Duration LONGEST_TRY = Duration.ofMillis(200);
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(200);
 
   private final LongSupplier nanoTime;
   private final Executor tries;
-  private final Map<PeerAddress, Heard> peers = new ConcurrentHashMap<>();
+  private final Map<PeerAddress, PeerContact> peers = new ConcurrentHashMap<>();
   private volatile long lastStallNanos;
   private volatile boolean stalled;
 
   /** The last contact with one peer, and the result of the last port probe. */
-  private static final class Heard {
+  private static final class PeerContact {
     volatile long nanos;
     volatile boolean trying;
-    volatile long refusedNanos;
-    volatile boolean refused;
+    volatile long rejectedNanos;
+    volatile boolean rejected;
 
-    Heard(long nanos) {
+    PeerContact(long nanos) {
       this.nanos = nanos;
     }
   }
@@ -65,61 +65,64 @@ final class FailureDetector {
   }
 
   /** Records that a frame has arrived from a peer. */
-  void heard(PeerAddress peer) {
+  void recordActivity(PeerAddress peer) {
     long now = nanoTime.getAsLong();
     var known = peers.get(peer);
     if (known == null) {
-      peers.put(peer, new Heard(now));
+      peers.put(peer, new PeerContact(now));
     } else {
       known.nanos = now;
     }
   }
 
-  /** Fails a pending request with a {@link PeerFailure} if its peer turns out to be dead. */
-  void watch(PeerAddress peer, CompletableFuture<?> question) {
-    later(peer, question, nanoTime.getAsLong(), FIRST_LOOK);
+  /**
+   * Fails a pending request with a {@link PeerRequestException} if its peer turns out to be dead.
+   */
+  void watch(PeerAddress peer, CompletableFuture<?> request) {
+    later(peer, request, nanoTime.getAsLong(), FIRST_CHECK_DELAY);
   }
 
   private void later(
-      PeerAddress peer, CompletableFuture<?> question, long askedNanos, Duration pause) {
+      PeerAddress peer, CompletableFuture<?> request, long askedNanos, Duration pause) {
     long dueNanos = nanoTime.getAsLong() + pause.toNanos();
-    Timers.later(pause, () -> !question.isDone(), () -> look(peer, question, askedNanos, dueNanos));
+    Timers.later(pause, () -> !request.isDone(), () -> check(peer, request, askedNanos, dueNanos));
   }
 
-  private void look(
-      PeerAddress peer, CompletableFuture<?> question, long askedNanos, long dueNanos) {
+  private void check(
+      PeerAddress peer, CompletableFuture<?> request, long askedNanos, long dueNanos) {
     long now = nanoTime.getAsLong();
     if (now - dueNanos > LATE.toNanos()) {
       lastStallNanos = now;
       stalled = true;
     }
     boolean grace = stalled && now - lastStallNanos < GRACE.toNanos();
-    var known = peers.computeIfAbsent(peer, _ -> new Heard(askedNanos));
+    var known = peers.computeIfAbsent(peer, _ -> new PeerContact(askedNanos));
     long silence = now - known.nanos;
     if (!grace && silence >= SILENCE.toNanos()) {
-      question.completeExceptionally(new PeerFailure(peer + " sends no heartbeats"));
+      request.completeExceptionally(new PeerRequestException(peer + " sends no heartbeats"));
       return;
     }
-    if (known.refused && known.refusedNanos - known.nanos > 0) {
-      question.completeExceptionally(new PeerFailure("connection refused by " + peer));
+    if (known.rejected && known.rejectedNanos - known.nanos > 0) {
+      request.completeExceptionally(new PeerRequestException("connection refused by " + peer));
       return;
     }
-    if (silence >= DOUBT.toNanos() && !known.trying) {
+    if (silence >= PROBE_AFTER.toNanos() && !known.trying) {
       known.trying = true;
       tries.execute(() -> tryPort(peer, known));
     }
-    later(peer, question, askedNanos, NEXT_LOOK);
+    later(peer, request, askedNanos, CHECK_INTERVAL);
   }
 
-  private void tryPort(PeerAddress peer, Heard known) {
+  private void tryPort(PeerAddress peer, PeerContact known) {
     try (var socket = new Socket()) {
-      socket.connect(new InetSocketAddress(peer.host(), peer.port()), (int) LONGEST_TRY.toMillis());
-      known.refused = false;
+      socket.connect(
+          new InetSocketAddress(peer.host(), peer.port()), (int) PROBE_TIMEOUT.toMillis());
+      known.rejected = false;
     } catch (ConnectException _) {
-      known.refusedNanos = nanoTime.getAsLong();
-      known.refused = true;
+      known.rejectedNanos = nanoTime.getAsLong();
+      known.rejected = true;
     } catch (IOException _) {
-      known.refused = false; // slow or unreachable: the silence limit decides
+      known.rejected = false; // slow or unreachable: the silence limit decides
     } finally {
       known.trying = false;
     }

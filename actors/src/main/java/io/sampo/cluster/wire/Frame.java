@@ -138,7 +138,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
    * @param maxNewBytes the size limit of a new buffer, even if the body is longer
    * @throws IllegalArgumentException if the header is invalid
    */
-  static Frame begun(
+  static Frame decodeHeader(
       ByteBuffer start, LongFunction<Optional<ByteBuffer>> places, long maxNewBytes) {
     int bodyBytes = start.getInt() - HEAD_BYTES;
     var kind = Kind.of(start.get());

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-  private final IntSupplier longest;
+  private final IntSupplier maxFrameBytes;
   private final LongFunction<Optional<ByteBuffer>> places;
 
   /** The length prefix and header. The limit covers only the prefix until that is validated. */
@@ -40,13 +40,13 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   /**
    * Creates a decoder.
    *
-   * @param longest the size limit of header and body, evaluated for each frame
-   * @param places see {@link Frame#begun}
+   * @param maxFrameBytes the size limit of header and body, evaluated for each frame
+   * @param places see {@link Frame#decodeHeader}
    */
-  FrameDecoder(IntSupplier longest, LongFunction<Optional<ByteBuffer>> places) {
+  FrameDecoder(IntSupplier maxFrameBytes, LongFunction<Optional<ByteBuffer>> places) {
     super(ByteBuf.class);
     this.places = places;
-    this.longest = longest;
+    this.maxFrameBytes = maxFrameBytes;
   }
 
   @Override
@@ -72,13 +72,13 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   /** Consumes some input, and returns the current frame if it is now complete. */
   private Optional<Frame> readOn(ByteBuf in) {
     if (frame == null) {
-      frame = begun(in);
+      frame = started(in);
     }
     return frame == null ? Optional.empty() : filled(frame, in);
   }
 
   /** Reads the header; returns the frame without its body, or {@code null} if bytes are missing. */
-  private @Nullable Frame begun(ByteBuf in) {
+  private @Nullable Frame started(ByteBuf in) {
     int bytes = Math.min(in.readableBytes(), start.remaining());
     in.readBytes(start.array(), start.position(), bytes);
     start.position(start.position() + bytes);
@@ -91,13 +91,13 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
       return null;
     }
     bodyBytes = start.getInt(0) - Frame.HEAD_BYTES;
-    var begun = Frame.begun(start.flip(), places, 2 * receivedBytes);
-    rest = begun.content().duplicate();
-    return begun;
+    var started = Frame.decodeHeader(start.flip(), places, 2 * receivedBytes);
+    rest = started.content().duplicate();
+    return started;
   }
 
   private void check(int length) {
-    if (length < 0 || length > longest.getAsInt()) {
+    if (length < 0 || length > maxFrameBytes.getAsInt()) {
       throw new TooLongFrameException("a frame of " + length + " bytes");
     }
     if (length < Frame.HEAD_BYTES) {
@@ -105,31 +105,31 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
     }
   }
 
-  private Optional<Frame> filled(Frame begun, ByteBuf in) {
+  private Optional<Frame> filled(Frame started, ByteBuf in) {
     int end = rest.limit();
     in.readBytes(rest.limit(Math.min(end, rest.position() + in.readableBytes())));
     rest.limit(end);
     if (!rest.hasRemaining() && end < bodyBytes) {
-      grow(begun);
+      grow(started);
       return Optional.empty();
     }
-    return whole(begun);
+    return whole(started);
   }
 
   /** Enlarges the body's buffer. Only the first large frames of a connection need this copy. */
-  private void grow(Frame begun) {
+  private void grow(Frame started) {
     var larger = ByteBuffer.allocate((int) Math.min(bodyBytes, 2 * receivedBytes));
-    frame = begun.with(larger);
+    frame = started.with(larger);
     rest = larger.duplicate().put(rest.flip());
   }
 
-  private Optional<Frame> whole(Frame begun) {
+  private Optional<Frame> whole(Frame started) {
     if (rest.hasRemaining()) {
       return Optional.empty();
     }
     frame = null;
     rest = NOTHING;
     start.clear().limit(Integer.BYTES);
-    return Optional.of(begun);
+    return Optional.of(started);
   }
 }

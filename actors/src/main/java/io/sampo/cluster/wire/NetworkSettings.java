@@ -17,7 +17,7 @@ public record NetworkSettings(
     String bindHost,
     int bindPort,
     Duration connectTimeout,
-    Optional<LineSecurity> security,
+    Optional<PeerTlsEngines> security,
     PeerAuth auth) {
   /** Creates settings without API keys. */
   public NetworkSettings(
@@ -25,7 +25,7 @@ public record NetworkSettings(
       String bindHost,
       int bindPort,
       Duration connectTimeout,
-      Optional<LineSecurity> security) {
+      Optional<PeerTlsEngines> security) {
     this(self, bindHost, bindPort, connectTimeout, security, PeerAuth.NONE);
   }
 }

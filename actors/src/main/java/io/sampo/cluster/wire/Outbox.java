@@ -32,7 +32,7 @@ final class Outbox {
    * The bytes after which a sending thread hands draining over to the event loop. Without this
    * limit, other senders could keep it busy indefinitely.
    */
-  static final long MOST_BYTES_AT_ONCE = 1 << 20;
+  static final long MAX_DRAIN_BYTES = 1 << 20;
 
   /** A socket that any thread can write to, one thread at a time. */
   interface Socket {
@@ -46,7 +46,7 @@ final class Outbox {
   }
 
   /** The result of one attempt to drain the queue. */
-  private enum Progress {
+  private enum DrainResult {
     /** The queue is empty. */
     DONE,
     /** The event loop must continue. */
@@ -60,7 +60,7 @@ final class Outbox {
   /** The socket for direct writes; {@code null} if only the event loop may write, as with TLS. */
   private final @Nullable Socket socket;
 
-  private final long mostBytes;
+  private final long maxBytes;
   private final AtomicLong pendingBytes = new AtomicLong();
   private final Queue<Frame> queue = new ConcurrentLinkedQueue<>();
 
@@ -75,12 +75,12 @@ final class Outbox {
   /**
    * Creates a queue that buffers frames until it is opened.
    *
-   * @param mostBytes the queue's size limit; a single message may exceed it
+   * @param maxBytes the queue's size limit; a single message may exceed it
    */
-  Outbox(Channel channel, @Nullable Socket socket, long mostBytes) {
+  Outbox(Channel channel, @Nullable Socket socket, long maxBytes) {
     this.channel = channel;
     this.socket = socket;
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
   }
 
   /**
@@ -91,7 +91,7 @@ final class Outbox {
   boolean send(List<Frame> frames) {
     long bytes = frames.stream().mapToLong(Frame::bytes).sum();
     long before = pendingBytes.getAndAdd(bytes);
-    if (before > 0 && before + bytes > mostBytes) {
+    if (before > 0 && before + bytes > maxBytes) {
       pendingBytes.addAndGet(-bytes);
       return false;
     }
@@ -118,7 +118,7 @@ final class Outbox {
   /** Drains the queue, unless another thread is doing so or the queue is not open. */
   private void pump() {
     while (open && !queue.isEmpty() && pumps.compareAndSet(false, true)) {
-      switch (socket == null ? Progress.STOPPED : writeTo(socket)) {
+      switch (socket == null ? DrainResult.STOPPED : writeTo(socket)) {
         case DONE -> pumps.set(false); // the loop then picks up frames added meanwhile
         case STOPPED -> {
           channel.eventLoop().execute(this::pumpHere);
@@ -131,7 +131,7 @@ final class Outbox {
     }
   }
 
-  private Progress writeTo(Socket to) {
+  private DrainResult writeTo(Socket to) {
     boolean well = false;
     try {
       var progress = writeSome(to);
@@ -139,7 +139,7 @@ final class Outbox {
       return progress;
     } catch (IOException e) {
       LOG.debug("Closing the connection with {}: {}", channel.remoteAddress(), e.toString());
-      return Progress.FAILED;
+      return DrainResult.FAILED;
     } finally {
       if (!well) {
         fail();
@@ -147,21 +147,21 @@ final class Outbox {
     }
   }
 
-  private Progress writeSome(Socket to) throws IOException {
+  private DrainResult writeSome(Socket to) throws IOException {
     long writtenBytes = 0;
-    while (writtenBytes < MOST_BYTES_AT_ONCE) {
+    while (writtenBytes < MAX_DRAIN_BYTES) {
       var frame = next();
       if (frame == null) {
-        return Progress.DONE;
+        return DrainResult.DONE;
       }
       writtenBytes += frame.bytes();
       var bytes = frame.toBuffers();
       if (!to.writeNow(bytes)) {
         rest = Unpooled.wrappedBuffer(bytes);
-        return Progress.STOPPED;
+        return DrainResult.STOPPED;
       }
     }
-    return Progress.STOPPED;
+    return DrainResult.STOPPED;
   }
 
   private @Nullable Frame next() {

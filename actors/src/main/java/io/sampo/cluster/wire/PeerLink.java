@@ -18,20 +18,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerLink {
   /** The backoff after a refused connection. */
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration RECONNECT_BACKOFF = Duration.ofMillis(100);
 
   /** A connection that closes sooner counts as refused, for example by TLS or by a proxy. */
-  private static final Duration SHORT = Duration.ofSeconds(1);
+  private static final Duration MIN_CONNECTION_LIFETIME = Duration.ofSeconds(1);
 
   /**
    * The dependencies that all links share.
    *
-   * @param mostBytes the size limit of the send queue
+   * @param maxBytes the size limit of the send queue
    * @param connects runs connection attempts, which may block on DNS
    */
   record Dependencies(
       Sockets sockets,
-      long mostBytes,
+      long maxBytes,
       Function<Channel, ConnectionHandler> begin,
       Executor connects,
       LongSupplier nanoTime) {}
@@ -40,8 +40,8 @@ final class PeerLink {
   private final Dependencies dependencies;
   private final BiConsumer<Long, String> lost;
   private @Nullable Connection current;
-  private long refusedNanos;
-  private boolean refused;
+  private long rejectedNanos;
+  private boolean rejected;
   private boolean closed;
 
   /**
@@ -68,34 +68,34 @@ final class PeerLink {
     }
 
     /** Buffers frames until the peer's name is resolved; returns false if the buffer is full. */
-    boolean keep(List<Frame> frames, long mostBytes) {
+    boolean keep(List<Frame> frames, long maxBytes) {
       earlyBytes += frames.stream().mapToLong(Frame::bytes).sum();
-      return earlyBytes <= mostBytes && early.addAll(frames);
+      return earlyBytes <= maxBytes && early.addAll(frames);
     }
   }
 
   /**
    * Sends frames in order.
    *
-   * @param answers the correlation ids of the expected responses
+   * @param responses the correlation ids of the expected responses
    */
-  void send(List<Frame> frames, List<Long> answers) {
-    if (!accept(frames, answers)) {
-      answers.forEach(number -> lost.accept(number, to + " cannot be reached"));
+  void send(List<Frame> frames, List<Long> responses) {
+    if (!accept(frames, responses)) {
+      responses.forEach(number -> lost.accept(number, to + " cannot be reached"));
     }
   }
 
-  private boolean accept(List<Frame> frames, List<Long> answers) {
+  private boolean accept(List<Frame> frames, List<Long> responses) {
     ConnectionHandler conversation;
     synchronized (this) {
       var connection = current == null ? connect() : current;
       if (connection == null) {
         return false;
       }
-      connection.awaited.addAll(answers);
+      connection.awaited.addAll(responses);
       conversation = connection.conversation;
       if (conversation == null) {
-        return connection.keep(frames, dependencies.mostBytes());
+        return connection.keep(frames, dependencies.maxBytes());
       }
     }
     return conversation.send(frames); // outside the lock, because it may copy them into the socket
@@ -115,7 +115,7 @@ final class PeerLink {
 
   private @Nullable Connection connect() {
     long now = dependencies.nanoTime().getAsLong();
-    if (closed || (refused && now - refusedNanos < PAUSE.toNanos())) {
+    if (closed || (rejected && now - rejectedNanos < RECONNECT_BACKOFF.toNanos())) {
       return null;
     }
     var connection = new Connection(now);
@@ -127,11 +127,13 @@ final class PeerLink {
                 dependencies
                     .sockets()
                     .connect(
-                        to, channel -> begun(connection, channel), why -> ended(connection, why)));
+                        to,
+                        channel -> started(connection, channel),
+                        why -> ended(connection, why)));
     return connection;
   }
 
-  private synchronized ConnectionHandler begun(Connection connection, Channel channel) {
+  private synchronized ConnectionHandler started(Connection connection, Channel channel) {
     var conversation = dependencies.begin().apply(channel);
     connection.conversation = conversation;
     if (!connection.early.isEmpty()) {
@@ -146,8 +148,8 @@ final class PeerLink {
       if (current == connection) {
         current = null;
       }
-      refusedNanos = dependencies.nanoTime().getAsLong();
-      refused = refusedNanos - connection.begunNanos < SHORT.toNanos();
+      rejectedNanos = dependencies.nanoTime().getAsLong();
+      rejected = rejectedNanos - connection.begunNanos < MIN_CONNECTION_LIFETIME.toNanos();
     }
     connection.awaited.forEach(number -> lost.accept(number, to + ": " + why));
   }

@@ -2,7 +2,7 @@ package io.sampo.cluster.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sampo.cluster.wire.Services.Answers;
+import io.sampo.cluster.wire.ServiceRegistry.Responses;
 import io.sampo.storage.shard.Failures;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -29,22 +29,22 @@ public final class PeerNetwork implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
 
   /** The size limit of a message; large enough for any client request in the peer encoding. */
-  public static final int LARGEST_BYTES = 64 << 20;
+  public static final int MAX_MESSAGE_BYTES = 64 << 20;
 
   /** The size limit of a connection's send queue: the largest message plus other traffic. */
-  private static final long MOST_PENDING_BYTES = LARGEST_BYTES + (16L << 20);
+  private static final long MAX_PENDING_BYTES = MAX_MESSAGE_BYTES + (16L << 20);
 
   /** Responses up to this size are processed on the event loop. */
-  private static final int MOST_BYTES_HERE = 64 << 10;
+  private static final int MAX_INLINE_BYTES = 64 << 10;
 
   private final LongSupplier nanoTime;
   private final Inbound inbound = new Inbound();
   private final PeerAuth auth;
   private final Sockets sockets;
   private final PeerAddress self;
-  private final Services services = new Services();
+  private final ServiceRegistry services = new ServiceRegistry();
   private final FailureDetector failureDetector;
-  private final Map<Destination, PeerLink> lines = new ConcurrentHashMap<>();
+  private final Map<Destination, PeerLink> links = new ConcurrentHashMap<>();
   private final Map<String, PeerAddress> addresses = new ConcurrentHashMap<>();
   private final Map<PeerAddress, Integer> protocols = new ConcurrentHashMap<>();
   private final Map<Long, CompletableFuture<ByteBuffer>> waiting = new ConcurrentHashMap<>();
@@ -59,7 +59,7 @@ public final class PeerNetwork implements AutoCloseable {
     this.sockets =
         new Sockets(
             settings,
-            channel -> ConnectionHandler.taken(inbound, auth, channel, MOST_PENDING_BYTES),
+            channel -> ConnectionHandler.incoming(inbound, auth, channel, MAX_PENDING_BYTES),
             number -> Optional.ofNullable(places.remove(number)));
     var self = settings.self();
     this.self = self.port() == 0 ? new PeerAddress(self.host(), sockets.port()) : self;
@@ -70,7 +70,7 @@ public final class PeerNetwork implements AutoCloseable {
    * Binds the peer port and starts receiving. Services are registered afterwards.
    *
    * @param nanoTime a monotonic clock
-   * @throws NetworkFailure if the port cannot be bound
+   * @throws PeerBindException if the port cannot be bound
    */
   public static PeerNetwork start(NetworkSettings settings, LongSupplier nanoTime) {
     return new PeerNetwork(settings, nanoTime);
@@ -111,35 +111,35 @@ public final class PeerNetwork implements AutoCloseable {
         service,
         (from, body) -> {
           receiver.accept(from, body);
-          return Answers.once(CompletableFuture.completedFuture(new byte[0]));
+          return Responses.once(CompletableFuture.completedFuture(new byte[0]));
         });
   }
 
   /** Registers the handler of a service's requests. It must not block. */
-  public void onQuestion(Service service, Function<byte[], CompletionStage<byte[]>> answer) {
-    services.serve(service, (_, body) -> Answers.once(answer.apply(body)));
+  public void onRequest(Service service, Function<byte[], CompletionStage<byte[]>> response) {
+    services.serve(service, (_, body) -> Responses.once(response.apply(body)));
   }
 
   /**
    * Registers a request handler whose responses are slices of mapped files, sent without a copy.
    */
-  public void onFileQuestion(
-      Service service, Function<byte[], CompletionStage<ByteBuffer>> answer) {
-    services.serve(service, (_, body) -> new Answers(answer.apply(body), Optional.empty()));
+  public void onFileRequest(
+      Service service, Function<byte[], CompletionStage<ByteBuffer>> response) {
+    services.serve(service, (_, body) -> new Responses(response.apply(body), Optional.empty()));
   }
 
   /** Registers a request handler that sends two responses per request. It must not block. */
-  public void onSteps(Service service, Function<byte[], Steps> answers) {
-    services.serve(service, (_, body) -> Answers.twice(answers.apply(body)));
+  public void onSteps(Service service, Function<byte[], TwoPhaseResponse> responses) {
+    services.serve(service, (_, body) -> Responses.twice(responses.apply(body)));
   }
 
   /** Sends a one-way message, which may be lost. */
   public void tell(PeerAddress to, Service service, byte[] body) {
     if (to.equals(self)) {
-      Thread.startVirtualThread(() -> services.answer(Optional.of(service), self, body));
+      Thread.startVirtualThread(() -> services.respond(Optional.of(service), self, body));
       return;
     }
-    line(to, service.lane())
+    link(to, service.lane())
         .send(
             Frame.parts(
                 Frame.Kind.MESSAGE,
@@ -151,18 +151,18 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Sends a request. Fails with a {@code TimeoutException}, or with a {@link PeerFailure} if the
-   * peer or the connection fails. For services that the failure detector watches, it fails early if
-   * the peer is dead.
+   * Sends a request. Fails with a {@code TimeoutException}, or with a {@link PeerRequestException}
+   * if the peer or the connection fails. For services that the failure detector watches, it fails
+   * early if the peer is dead.
    */
   public CompletionStage<byte[]> ask(PeerAddress to, Service service, byte[] body, Duration limit) {
     if (to.equals(self)) {
       return own(service, body, limit).first();
     }
     long number = nextNumber();
-    var answer = wait(number, to, service, limit);
+    var response = wait(number, to, service, limit);
     ask(to, service, body, number, List.of(number));
-    return answer;
+    return response;
   }
 
   /**
@@ -173,9 +173,9 @@ public final class PeerNetwork implements AutoCloseable {
       ByteBuffer place, PeerAddress to, Service service, byte[] body, Duration limit) {
     long number = nextNumber();
     places.put(number, place);
-    var answer = expect(number, to, service, limit);
+    var response = expect(number, to, service, limit);
     ask(to, service, body, number, List.of(number));
-    return answer.whenComplete((_, _) -> places.remove(number));
+    return response.whenComplete((_, _) -> places.remove(number));
   }
 
   /**
@@ -183,7 +183,7 @@ public final class PeerNetwork implements AutoCloseable {
    *
    * @param both whether to wait for the second response; if false, that stage never completes
    */
-  public Steps askInSteps(
+  public TwoPhaseResponse askInSteps(
       PeerAddress to, Service service, byte[] body, boolean both, Duration limit) {
     if (to.equals(self)) {
       return own(service, body, limit);
@@ -192,15 +192,15 @@ public final class PeerNetwork implements AutoCloseable {
     var first = wait(number, to, service, limit);
     if (!both) {
       ask(to, service, body, number, List.of(number));
-      return new Steps(first, new CompletableFuture<>());
+      return new TwoPhaseResponse(first, new CompletableFuture<>());
     }
     var last = wait(number + 1, to, service, limit);
     ask(to, service, body, number, List.of(number, number + 1));
-    return new Steps(first, last);
+    return new TwoPhaseResponse(first, last);
   }
 
   /** Serves a request to this peer itself, without a connection. */
-  private Steps own(Service service, byte[] body, Duration limit) {
+  private TwoPhaseResponse own(Service service, byte[] body, Duration limit) {
     var first = new CompletableFuture<byte[]>();
     var last = new CompletableFuture<byte[]>();
     Timers.limit(first, limit);
@@ -208,32 +208,33 @@ public final class PeerNetwork implements AutoCloseable {
     Thread.startVirtualThread(
         () ->
             services
-                .answer(Optional.of(service), self, body)
+                .respond(Optional.of(service), self, body)
                 .ifPresent(
-                    answers -> {
-                      pass(answers.first(), first);
-                      answers.last().ifPresent(stage -> pass(stage, last));
+                    responses -> {
+                      pass(responses.first(), first);
+                      responses.last().ifPresent(stage -> pass(stage, last));
                     }));
-    return new Steps(first, last);
+    return new TwoPhaseResponse(first, last);
   }
 
   private static void pass(CompletionStage<ByteBuffer> from, CompletableFuture<byte[]> to) {
     from.whenComplete(
-        (answer, failure) -> {
+        (response, failure) -> {
           if (failure == null) {
-            to.complete(Frame.array(answer));
+            to.complete(Frame.array(response));
           } else {
-            to.completeExceptionally(new PeerFailure(reason(failure)));
+            to.completeExceptionally(new PeerRequestException(reason(failure)));
           }
         });
   }
 
-  private void ask(PeerAddress to, Service service, byte[] body, long number, List<Long> answers) {
-    line(to, service.lane())
+  private void ask(
+      PeerAddress to, Service service, byte[] body, long number, List<Long> responses) {
+    link(to, service.lane())
         .send(
             Frame.parts(
                 Frame.Kind.QUESTION, service.code(), service.lane(), number, ByteBuffer.wrap(body)),
-            answers);
+            responses);
   }
 
   private CompletableFuture<byte[]> wait(
@@ -243,23 +244,23 @@ public final class PeerNetwork implements AutoCloseable {
 
   private CompletableFuture<ByteBuffer> expect(
       long number, PeerAddress to, Service service, Duration limit) {
-    var answer = new CompletableFuture<ByteBuffer>();
-    waiting.put(number, answer);
+    var response = new CompletableFuture<ByteBuffer>();
+    waiting.put(number, response);
     if (service.isWatched()) {
-      failureDetector.watch(to, answer);
+      failureDetector.watch(to, response);
     }
-    Timers.limit(answer, limit);
-    return answer.whenComplete(
+    Timers.limit(response, limit);
+    return response.whenComplete(
         (_, _) -> {
           waiting.remove(number);
-          line(to, service.lane()).forget(number);
+          link(to, service.lane()).forget(number);
         });
   }
 
   private void lost(long number, String why) {
     var waiter = waiting.get(number);
     if (waiter != null) {
-      waiter.completeExceptionally(new PeerFailure(why));
+      waiter.completeExceptionally(new PeerRequestException(why));
     }
   }
 
@@ -271,32 +272,32 @@ public final class PeerNetwork implements AutoCloseable {
     return numbers.incrementAndGet();
   }
 
-  private PeerLink line(PeerAddress to, Service.Lane lane) {
-    return lines.computeIfAbsent(
+  private PeerLink link(PeerAddress to, Service.Lane lane) {
+    return links.computeIfAbsent(
         new Destination(to, lane),
         _ ->
             new PeerLink(
                 to,
                 new PeerLink.Dependencies(
                     sockets,
-                    MOST_PENDING_BYTES,
+                    MAX_PENDING_BYTES,
                     channel ->
-                        ConnectionHandler.begun(
-                            inbound, auth, channel, self, to, MOST_PENDING_BYTES),
+                        ConnectionHandler.outgoing(
+                            inbound, auth, channel, self, to, MAX_PENDING_BYTES),
                     Thread::startVirtualThread,
                     nanoTime),
                 this::lost));
   }
 
   /** Handles incoming frames, on the event loops. */
-  private final class Inbound implements ConnectionHandler.Party {
+  private final class Inbound implements ConnectionHandler.Listener {
     @Override
-    public void heard(PeerAddress peer) {
-      failureDetector.heard(peer);
+    public void recordActivity(PeerAddress peer) {
+      failureDetector.recordActivity(peer);
     }
 
     @Override
-    public void understands(PeerAddress peer, int protocol) {
+    public void onProtocol(PeerAddress peer, int protocol) {
       var before = protocols.put(peer, protocol);
       if (before == null || before != protocol) {
         LOG.info(
@@ -310,10 +311,10 @@ public final class PeerNetwork implements AutoCloseable {
     @Override
     public void received(Frame frame, ByteBuffer body, PeerAddress sender, ConnectionHandler from) {
       switch (frame.kind()) {
-        case MESSAGE -> services.answer(Service.of(frame.service()), sender, Frame.array(body));
+        case MESSAGE -> services.respond(Service.of(frame.service()), sender, Frame.array(body));
         case QUESTION ->
             services
-                .answer(Service.of(frame.service()), sender, Frame.array(body))
+                .respond(Service.of(frame.service()), sender, Frame.array(body))
                 .ifPresent(
                     steps -> {
                       replyTo(from, frame, frame.number(), steps.first());
@@ -321,7 +322,7 @@ public final class PeerNetwork implements AutoCloseable {
                           .last()
                           .ifPresent(last -> replyTo(from, frame, frame.number() + 1, last));
                     });
-        case ANSWER -> answered(frame, body);
+        case ANSWER -> responded(frame, body);
         case FAILURE -> lost(frame.number(), new String(Frame.array(body), UTF_8));
         case GREETING, PROBE, ECHO, PROOF -> {}
       }
@@ -331,12 +332,12 @@ public final class PeerNetwork implements AutoCloseable {
      * Completes a pending request. Small responses and those in the caller's buffer are processed
      * inline, which is cheaper than waking another thread.
      */
-    private void answered(Frame frame, ByteBuffer body) {
+    private void responded(Frame frame, ByteBuffer body) {
       var waiter = waiting.get(frame.number());
       if (waiter == null) {
         return;
       }
-      if (body.remaining() <= MOST_BYTES_HERE || body.isDirect()) {
+      if (body.remaining() <= MAX_INLINE_BYTES || body.isDirect()) {
         waiter.complete(body);
       } else {
         waiter.completeAsync(() -> body);
@@ -344,19 +345,19 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     private void replyTo(
-        ConnectionHandler asker, Frame question, long number, CompletionStage<ByteBuffer> stage) {
+        ConnectionHandler asker, Frame request, long number, CompletionStage<ByteBuffer> stage) {
       stage.whenComplete(
-          (answer, failure) -> {
-            boolean good = failure == null && answer.remaining() <= LARGEST_BYTES;
+          (response, failure) -> {
+            boolean good = failure == null && response.remaining() <= MAX_MESSAGE_BYTES;
             var body =
                 good
-                    ? answer
+                    ? response
                     : UTF_8.encode(failure == null ? "the response is too large" : reason(failure));
-            var lane = Service.of(question.service()).map(Service::lane).orElse(Service.Lane.SMALL);
+            var lane = Service.of(request.service()).map(Service::lane).orElse(Service.Lane.SMALL);
             asker.send(
                 Frame.parts(
                     good ? Frame.Kind.ANSWER : Frame.Kind.FAILURE,
-                    question.service(),
+                    request.service(),
                     lane,
                     number,
                     body));
@@ -367,7 +368,7 @@ public final class PeerNetwork implements AutoCloseable {
   /** Closes all connections and the listening socket, and waits for that. */
   @Override
   public void close() {
-    lines.values().forEach(PeerLink::close);
+    links.values().forEach(PeerLink::close);
     sockets.close();
   }
 }

@@ -39,7 +39,7 @@ final class Sockets implements AutoCloseable {
   /** The bounds on the bytes that Netty buffers for a full socket. */
   private static final WriteBufferWaterMark WRITABLE = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
-  private static final int LEAST_READ_BYTES = 1 << 10;
+  private static final int MIN_READ_BYTES = 1 << 10;
   private static final int FIRST_READ_BYTES = 16 << 10;
 
   /**
@@ -47,9 +47,9 @@ final class Sockets implements AutoCloseable {
    * KiB and allocates and clears larger ones for each read: 1.5 µs at this size, 9 µs at 512 KiB.
    * Reads of 16 KiB would always be pooled, but cost more for large messages.
    */
-  private static final int MOST_READ_BYTES = 64 << 10;
+  private static final int MAX_READ_BYTES = 64 << 10;
 
-  private static final long LONGEST_END_MILLIS = 2_000;
+  private static final long CLOSE_TIMEOUT_MILLIS = 2_000;
 
   private final NetworkSettings settings;
   private final LongFunction<Optional<ByteBuffer>> places;
@@ -64,8 +64,8 @@ final class Sockets implements AutoCloseable {
    * Binds the listening socket.
    *
    * @param taken creates the handler of an incoming connection
-   * @param places see {@link Frame#begun}
-   * @throws NetworkFailure if the port cannot be bound
+   * @param places see {@link Frame#decodeHeader}
+   * @throws PeerBindException if the port cannot be bound
    */
   Sockets(
       NetworkSettings settings,
@@ -87,7 +87,7 @@ final class Sockets implements AutoCloseable {
             .awaitUninterruptibly();
     if (!listening.isSuccess()) {
       threads.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
-      throw new NetworkFailure(
+      throw new PeerBindException(
           "cannot listen on %s:%d".formatted(settings.bindHost(), settings.bindPort()),
           listening.cause());
     }
@@ -140,10 +140,10 @@ final class Sockets implements AutoCloseable {
 
   /** Returns an allocator that sizes each read buffer by the previous reads. */
   private static RecvByteBufAllocator readBuffers() {
-    return new AdaptiveRecvByteBufAllocator(LEAST_READ_BYTES, FIRST_READ_BYTES, MOST_READ_BYTES);
+    return new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, FIRST_READ_BYTES, MAX_READ_BYTES);
   }
 
-  private static SSLEngine accepting(LineSecurity security, Channel channel) {
+  private static SSLEngine accepting(PeerTlsEngines security, Channel channel) {
     var from = (InetSocketAddress) channel.remoteAddress();
     return security.accepting(from.getAddress().getHostAddress(), from.getPort());
   }
@@ -170,10 +170,10 @@ final class Sockets implements AutoCloseable {
   /** Closes all connections and waits for that. */
   @Override
   public void close() {
-    server.close().awaitUninterruptibly(LONGEST_END_MILLIS);
-    open.close().awaitUninterruptibly(LONGEST_END_MILLIS);
+    server.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+    open.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
     threads
-        .shutdownGracefully(0, LONGEST_END_MILLIS, TimeUnit.MILLISECONDS)
-        .awaitUninterruptibly(LONGEST_END_MILLIS);
+        .shutdownGracefully(0, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
   }
 }

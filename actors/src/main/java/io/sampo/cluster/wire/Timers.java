@@ -37,13 +37,13 @@ public final class Timers {
   }
 
   /** Fails a future with a {@code TimeoutException} unless it completes within {@code limit}. */
-  static void limit(CompletableFuture<?> answer, Duration limit) {
+  static void limit(CompletableFuture<?> response, Duration limit) {
     var timeout =
         schedule(
             limit,
-            () -> !answer.isDone(),
-            () -> answer.completeExceptionally(new TimeoutException("the request timed out")));
-    answer.whenComplete((_, _) -> timeout.cancel(false));
+            () -> !response.isDone(),
+            () -> response.completeExceptionally(new TimeoutException("the request timed out")));
+    response.whenComplete((_, _) -> timeout.cancel(false));
   }
 
   private static Future<?> schedule(Duration pause, BooleanSupplier needed, Runnable work) {

@@ -18,7 +18,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * suspends their mailboxes.
  */
 final class ActorChaos {
-  private static final int LONGEST_STALL_MILLIS = 1_000;
+  private static final int MAX_STALL_MILLIS = 1_000;
 
   /** The kinds of actor to inject faults into, matched by the suffix of the actor path. */
   enum Victim {
@@ -81,7 +81,7 @@ final class ActorChaos {
       case STALLED -> {
         actor.suspend();
         SystemScheduler.INSTANCE.later(
-            Duration.ofMillis(random.nextInt(LONGEST_STALL_MILLIS)), () -> actor.resume(null));
+            Duration.ofMillis(random.nextInt(MAX_STALL_MILLIS)), () -> actor.resume(null));
       }
     }
     return true;

@@ -3,9 +3,9 @@ package io.sampo.cluster.node;
 import static io.sampo.cluster.node.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.collection.api.ReshardingChange;
-import io.sampo.cluster.collection.api.ShardChange;
-import io.sampo.cluster.membership.CollectionCluster;
+import io.sampo.cluster.control.membership.CollectionClusterInfo;
+import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ShardChange;
 import io.sampo.cluster.node.ActorChaos.Fault;
 import io.sampo.cluster.node.ActorChaos.Victim;
 import io.sampo.storage.model.ShardId;
@@ -40,7 +40,7 @@ class ActorChaosTest {
   private final SplittableRandom random = new SplittableRandom(Long.getLong("seed", 1));
   private final List<TestNode> peers = new ArrayList<>();
   private final ActorChaos chaos = new ActorChaos(peers, random);
-  private final OwnPoints client = new OwnPoints(0, peers, null);
+  private final VerifyingPointWriter client = new VerifyingPointWriter(0, peers, null);
 
   private record Strike(Victim victim, Fault fault) {}
 
@@ -104,7 +104,7 @@ class ActorChaosTest {
   private void move() {
     var from = peers.stream().filter(ActorChaosTest::holdsFirstShard).findFirst().orElseThrow();
     var to = peers.stream().filter(peer -> !holdsFirstShard(peer)).findFirst().orElseThrow();
-    var way = new ShardChange.Way(new ShardId(0), null, from.id(), to.id());
+    var way = new ShardChange.TransferRoute(new ShardId(0), null, from.id(), to.id());
     var method = random.nextBoolean() ? TransferMethod.SNAPSHOT : TransferMethod.STREAM_RECORDS;
     get(
         from.node()
@@ -118,7 +118,7 @@ class ActorChaosTest {
     get(asked.node().collections().reshard("c", start, LIMIT));
   }
 
-  private static CollectionCluster report(TestNode peer) {
+  private static CollectionClusterInfo report(TestNode peer) {
     return get(peer.node().cluster().collection("c"));
   }
 

@@ -3,7 +3,7 @@ package io.sampo.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.snapshot.BackupsApi.Backup;
+import io.sampo.cluster.operations.snapshot.BackupsApi.Backup;
 import io.sampo.cluster.wire.FreePorts;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.AliasAction;

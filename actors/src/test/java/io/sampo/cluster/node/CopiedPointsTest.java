@@ -4,8 +4,8 @@ import static io.sampo.cluster.node.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.collection.api.NewShardKey;
-import io.sampo.cluster.collection.api.ShardChange;
+import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.collection.api.ShardChange;
 import io.sampo.cluster.wire.FreePorts;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Condition;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.sampo.cluster.collection.change.CollectionDefaults;
-import io.sampo.cluster.snapshot.SnapshotSettings;
-import io.sampo.cluster.telemetry.TestInstruments;
+import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.operations.snapshot.SnapshotSettings;
+import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -21,7 +21,7 @@ import io.sampo.storage.model.Query;
 import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.UpdateRequest;
@@ -169,7 +169,7 @@ class LocalNodeTest {
   @Test
   void instrumentsRecordWhatANodeWritesAndAgreesOn() {
     long before = instruments.counted("sampo_journal_commits_total");
-    long agreed = instruments.times("sampo_raft_commit_seconds");
+    long committed = instruments.times("sampo_raft_commit_seconds");
     create("c", 1);
     update(
         new UpdateRequest.Upsert(
@@ -177,7 +177,7 @@ class LocalNodeTest {
 
     assertThat(instruments.counted("sampo_journal_commits_total")).isGreaterThan(before);
     assertThat(instruments.counted("sampo_journal_written_bytes_total")).isPositive();
-    assertThat(instruments.times("sampo_raft_commit_seconds")).isGreaterThan(agreed);
+    assertThat(instruments.times("sampo_raft_commit_seconds")).isGreaterThan(committed);
     assertThat(instruments.times("sampo_raft_append_seconds")).isPositive();
     assertThat(instruments.counted("sampo_raft_leader_changes_total")).isEqualTo(1);
   }
@@ -228,7 +228,7 @@ class LocalNodeTest {
   }
 
   @Test
-  void aWrongDimensionIsRefusedBeforeItIsLogged() {
+  void aWrongDimensionIsRejectedBeforeItIsLogged() {
     create("c", 1);
     var wrong =
         new Point(
@@ -238,7 +238,7 @@ class LocalNodeTest {
     var request =
         new UpdateRequest.Upsert(List.of(wrong), UpdateRequest.UpdateMode.UPSERT, null, null);
     assertThatThrownBy(() -> await(node().points().update("c", request, NO_WAIT)))
-        .hasRootCauseInstanceOf(RefusedException.class)
+        .hasRootCauseInstanceOf(RejectedException.class)
         .hasMessageContaining("expected dim: 2, got 3");
   }
 
@@ -280,7 +280,7 @@ class LocalNodeTest {
       await(node().points().update("c", request, NO_WAIT));
       return true;
     } catch (CompletionException e) {
-      assertThat(e).hasCauseInstanceOf(RefusedException.class);
+      assertThat(e).hasCauseInstanceOf(RejectedException.class);
       return false;
     }
   }

@@ -7,18 +7,18 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
-import io.sampo.cluster.collection.api.NewShardKey;
-import io.sampo.cluster.collection.change.CollectionDefaults;
-import io.sampo.cluster.snapshot.BucketSettings;
-import io.sampo.cluster.snapshot.Recovery;
-import io.sampo.cluster.snapshot.ShardManifest;
-import io.sampo.cluster.snapshot.SnapshotEntry;
-import io.sampo.cluster.snapshot.SnapshotScope;
-import io.sampo.cluster.snapshot.SnapshotSettings;
-import io.sampo.cluster.snapshot.SnapshotSource;
-import io.sampo.cluster.snapshot.TestBucket;
-import io.sampo.cluster.telemetry.SnapshotCounts;
-import io.sampo.cluster.telemetry.TestInstruments;
+import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.operations.snapshot.BucketSettings;
+import io.sampo.cluster.operations.snapshot.RestoreOptions;
+import io.sampo.cluster.operations.snapshot.ShardManifest;
+import io.sampo.cluster.operations.snapshot.SnapshotEntry;
+import io.sampo.cluster.operations.snapshot.SnapshotScope;
+import io.sampo.cluster.operations.snapshot.SnapshotSettings;
+import io.sampo.cluster.operations.snapshot.SnapshotSource;
+import io.sampo.cluster.operations.snapshot.TestBucket;
+import io.sampo.cluster.operations.telemetry.SnapshotCounts;
+import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.AliasAction;
 import io.sampo.storage.model.Filter;
@@ -31,8 +31,8 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
@@ -163,7 +163,7 @@ class LocalSnapshotsTest {
   }
 
   @Test
-  void oneOfLinksOutlivesItsCollectionAndIsFetchedAsAnArchive() throws Exception {
+  void aHardLinkSnapshotOutlivesItsCollectionAndDownloadsAsAnArchive() throws Exception {
     var before = points("c");
     var snapshot = linked();
     write("c", LongStream.range(500, 1500).mapToObj(id -> point(id, 2)).toList());
@@ -195,7 +195,7 @@ class LocalSnapshotsTest {
    * the damage.
    */
   @Test
-  void oneOfLinksWithADamagedFileIsRefusedBeforeAnythingChanges() throws Exception {
+  void aHardLinkSnapshotWithADamagedFileIsRejectedBeforeAnyChange() throws Exception {
     var snapshot = linked();
     write("c", LongStream.range(0, POINTS).mapToObj(id -> point(id, 2)).toList());
     var before = points("c");
@@ -315,8 +315,9 @@ class LocalSnapshotsTest {
     var all = new SnapshotScope.OfNode();
     var before = points("c");
     var snapshot = await(node().snapshots().create(all));
-    var given = new SnapshotSource.Given(folder.resolve("snapshots").resolve(snapshot.name()));
-    var careful = new Recovery(Recovery.Priority.SNAPSHOT, null, null, false);
+    var given =
+        new SnapshotSource.StartupFile(folder.resolve("snapshots").resolve(snapshot.name()));
+    var careful = new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null, false);
 
     assertThatThrownBy(() -> await(node().snapshots().recover(all, given, careful)))
         .hasMessageContaining("Collection c already exists. Use --force-snapshot");
@@ -329,7 +330,7 @@ class LocalSnapshotsTest {
   }
 
   @Test
-  void aBucketKeepsThemInsteadOfTheFolder() throws Exception {
+  void snapshotsAreStoredInTheBucketInsteadOfTheFolder() throws Exception {
     try (var bucket = TestBucket.start()) {
       await(node().stop());
       open(Optional.of(bucket.settings()));
@@ -367,14 +368,18 @@ class LocalSnapshotsTest {
     follow(source, target);
     var first = await(node().snapshots().manifest(target));
     assertThat(first).isEqualTo(await(node().snapshots().manifest(source)));
-    assertThat(await(node().snapshots().pass(source, first))).isEmpty();
+    assertThat(await(node().snapshots().createTemporary(source, first))).isEmpty();
 
     write("c", List.of(point(POINTS + 1, 7), point(POINTS + 2, 7), point(POINTS + 3, 7)));
     var missed = folder.resolve("snapshots/missed");
     save(source, first, missed);
     follow(source, target);
 
-    assertThat(await(node().snapshots().pass(source, await(node().snapshots().manifest(target)))))
+    assertThat(
+            await(
+                node()
+                    .snapshots()
+                    .createTemporary(source, await(node().snapshots().manifest(target)))))
         .isEmpty();
     var copied = points("d");
     assertThat(points("c")).containsAll(copied);
@@ -405,7 +410,11 @@ class LocalSnapshotsTest {
     follow(source, target);
 
     assertThat(await(collections.info("d")).payloadSchema()).isEmpty();
-    assertThat(await(node().snapshots().pass(source, await(node().snapshots().manifest(target)))))
+    assertThat(
+            await(
+                node()
+                    .snapshots()
+                    .createTemporary(source, await(node().snapshots().manifest(target)))))
         .isEmpty();
   }
 
@@ -420,7 +429,7 @@ class LocalSnapshotsTest {
 
   private void save(SnapshotScope.OfShard source, ShardManifest known, Path file)
       throws IOException {
-    var made = await(node().snapshots().pass(source, known)).orElseThrow();
+    var made = await(node().snapshots().createTemporary(source, known)).orElseThrow();
     try (var content = made.content().get()) {
       assertThat(Files.copy(content, file)).isEqualTo(made.sizeBytes());
     }
@@ -460,7 +469,7 @@ class LocalSnapshotsTest {
         call.sendResponseHeaders(401, -1);
         return;
       }
-      var made = await(node().snapshots().pass(source, new ShardManifest(known, null)));
+      var made = await(node().snapshots().createTemporary(source, new ShardManifest(known, null)));
       if (made.isEmpty()) {
         call.sendResponseHeaders(304, -1);
         return;
@@ -608,8 +617,8 @@ class LocalSnapshotsTest {
         .cause()
         .hasMessageContaining(message)
         .isInstanceOfSatisfying(
-            RefusedException.class,
-            e -> assertThat(e.refusal()).isInstanceOf(Refusal.BadInput.class));
+            RejectedException.class,
+            e -> assertThat(e.rejection()).isInstanceOf(Rejection.BadInput.class));
   }
 
   private void recover(SnapshotScope scope, Path file, @Nullable String checksum) {
@@ -617,7 +626,7 @@ class LocalSnapshotsTest {
   }
 
   private void recover(SnapshotScope scope, URI location, @Nullable String checksum) {
-    var recovery = new Recovery(Recovery.Priority.SNAPSHOT, checksum, null);
+    var recovery = new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, checksum, null);
     await(node().snapshots().recover(scope, new SnapshotSource.Location(location), recovery));
   }
 

@@ -2,9 +2,9 @@ package io.sampo.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.collection.api.ShardChange;
-import io.sampo.cluster.membership.CollectionCluster;
-import io.sampo.cluster.membership.TransferProgress;
+import io.sampo.cluster.control.membership.CollectionClusterInfo;
+import io.sampo.cluster.control.membership.TransferProgress;
+import io.sampo.cluster.data.collection.api.ShardChange;
 import io.sampo.cluster.wire.FreePorts;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.LocalDisk;
@@ -60,7 +60,7 @@ class MovedFilesTest {
     return TestNode.get(peer.node().points().count("c", all, ReadOptions.DEFAULT));
   }
 
-  private static CollectionCluster report(TestNode peer) {
+  private static CollectionClusterInfo report(TestNode peer) {
     return TestNode.get(peer.node().cluster().collection("c"));
   }
 
@@ -71,7 +71,7 @@ class MovedFilesTest {
   }
 
   private static void transfer(TestNode asked, TestNode from, TestNode to, boolean keepsSource) {
-    var way = new ShardChange.Way(new ShardId(0), null, from.id(), to.id());
+    var way = new ShardChange.TransferRoute(new ShardId(0), null, from.id(), to.id());
     var change = new ShardChange.Transfer(way, keepsSource, null);
     TestNode.get(asked.node().collections().changeShards("c", change, null));
   }

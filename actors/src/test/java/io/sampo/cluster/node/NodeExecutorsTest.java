@@ -46,7 +46,7 @@ class NodeExecutorsTest {
   }
 
   @Test
-  void rewritesGiveWayToRequests() throws Exception {
+  void mergesYieldToRequests() throws Exception {
     int usual = nice();
 
     assertThat(nice(executors.background())).isGreaterThanOrEqualTo(10);
@@ -55,7 +55,7 @@ class NodeExecutorsTest {
   }
 
   @Test
-  void aFlushThatARewriteBeginsHasTheUsualPriority() throws Exception {
+  void aFlushStartedByAMergeHasNormalPriority() throws Exception {
     assertThat(executors.background().submit(() -> nice(executors.flushes())).get())
         .isEqualTo(nice());
   }

@@ -2,7 +2,7 @@ package io.sampo.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.telemetry.TestInstruments;
+import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.storage.memory.MemoryBudget;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -55,7 +55,7 @@ class NodeMetricsTest {
   }
 
   @Test
-  void controlPlanesThatAreBegunAnewAreCounted() {
+  void controlPlanesThatAreRestartedEmptyAreCounted() {
     metrics.controlPlaneRestarted();
     assertThat(instruments.counted("sampo_control_plane_restarts_total")).isEqualTo(1);
   }

@@ -6,8 +6,8 @@ import static io.sampo.shard.model.ReplicaState.RESHARDING;
 import static io.sampo.shard.model.ReplicaState.RESHARDING_SCALE_DOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.collection.api.NewShardKey;
-import io.sampo.cluster.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.collection.api.ReshardingChange;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ShardId;
@@ -63,11 +63,14 @@ class ReshardingTest {
   private final class Load implements AutoCloseable {
     private final AtomicBoolean ends = new AtomicBoolean();
     private final Semaphore steps = new Semaphore(0);
-    private final List<OwnPoints> clients;
+    private final List<VerifyingPointWriter> clients;
     private final List<CompletableFuture<Void>> work;
 
     Load(@Nullable ShardKeySelector keys) {
-      clients = IntStream.range(0, CLIENTS).mapToObj(id -> new OwnPoints(id, peers, keys)).toList();
+      clients =
+          IntStream.range(0, CLIENTS)
+              .mapToObj(id -> new VerifyingPointWriter(id, peers, keys))
+              .toList();
       work =
           clients.stream()
               .map(
@@ -98,7 +101,7 @@ class ReshardingTest {
     public void close() {
       ends.set(true);
       work.forEach(CompletableFuture::join);
-      clients.forEach(OwnPoints::checkAll);
+      clients.forEach(VerifyingPointWriter::checkAll);
     }
   }
 

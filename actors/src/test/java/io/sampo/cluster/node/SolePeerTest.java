@@ -3,12 +3,12 @@ package io.sampo.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import io.sampo.cluster.balance.BalanceSettings;
-import io.sampo.cluster.collection.change.CollectionDefaults;
-import io.sampo.cluster.coordinator.SupervisorRegion;
-import io.sampo.cluster.membership.ClusterStatus;
-import io.sampo.cluster.snapshot.SnapshotSettings;
-import io.sampo.cluster.telemetry.TestInstruments;
+import io.sampo.cluster.control.coordinator.SupervisorRegion;
+import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.operations.balance.BalanceSettings;
+import io.sampo.cluster.operations.snapshot.SnapshotSettings;
+import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
@@ -105,7 +105,7 @@ class SolePeerTest {
                     "pekko.actor.provider",
                     "cluster",
                     "pekko.cluster.downing-provider-class",
-                    "io.sampo.cluster.formation.RaftDowningProvider",
+                    "io.sampo.cluster.control.formation.RaftDowningProvider",
                     "pekko.cluster.jmx.enabled",
                     "off"))
             .withFallback(TestPeer.remoting(0))
@@ -119,13 +119,13 @@ class SolePeerTest {
   }
 
   @Test
-  void whoGoesOnAnewHasWhatItHadAndIsStillAtItsAddress() {
+  void aReinitializedPeerKeepsItsDataAndAddress() {
     try (var peer = start(false)) {
       put(peer, "first");
       assertThat(peer.node().cluster().status().orElseThrow().peers())
           .containsExactly(Map.entry(SELF, KNOWN));
     }
-    assertThat(LocalNode.held(storage).flatMap(LocalNode.Held::uri)).contains(URI);
+    assertThat(LocalNode.held(storage).flatMap(LocalNode.StoredRaftState::uri)).contains(URI);
 
     for (int round = 0; round < 2; round++) {
       try (var peer = start(true)) {
@@ -134,7 +134,7 @@ class SolePeerTest {
         assertThat(peer.node().cluster().status().orElseThrow().peers())
             .containsExactly(Map.entry(SELF, KNOWN));
       }
-      assertThat(LocalNode.held(storage).flatMap(LocalNode.Held::uri)).contains(URI);
+      assertThat(LocalNode.held(storage).flatMap(LocalNode.StoredRaftState::uri)).contains(URI);
     }
 
     try (var peer = start(false)) {

@@ -1,10 +1,10 @@
 package io.sampo.cluster.node;
 
 import com.typesafe.config.ConfigFactory;
-import io.sampo.cluster.balance.BalanceSettings;
-import io.sampo.cluster.collection.change.CollectionDefaults;
-import io.sampo.cluster.snapshot.SnapshotSettings;
-import io.sampo.cluster.telemetry.TestInstruments;
+import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.operations.balance.BalanceSettings;
+import io.sampo.cluster.operations.snapshot.SnapshotSettings;
+import io.sampo.cluster.operations.telemetry.TestInstruments;
 import io.sampo.cluster.wire.FreePorts;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.storage.memory.MemoryBudget;

@@ -1,8 +1,8 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.collection.read.DividedReads;
-import io.sampo.cluster.collection.routing.ReadShard;
-import io.sampo.cluster.collection.write.DividedUpdates;
+import io.sampo.cluster.data.collection.read.ReshardingAwareReads;
+import io.sampo.cluster.data.collection.routing.ReadShard;
+import io.sampo.cluster.data.collection.write.ShardedUpdates;
 import io.sampo.shard.core.ReplicaSetRules;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -45,7 +45,7 @@ final class CollectionClients {
   private static final long SECOND = 1_000_000_000;
 
   private final SimulatedCluster cluster;
-  private final Clients clients;
+  private final SimulatedShardClients clients;
   private final PointHistory history;
   private final SplittableRandom random;
 
@@ -56,7 +56,10 @@ final class CollectionClients {
   private int unused = 2 * LASTING;
 
   CollectionClients(
-      SimulatedCluster cluster, Clients clients, PointHistory history, SplittableRandom random) {
+      SimulatedCluster cluster,
+      SimulatedShardClients clients,
+      PointHistory history,
+      SplittableRandom random) {
     this.cluster = cluster;
     this.clients = clients;
     this.history = history;
@@ -115,7 +118,7 @@ final class CollectionClients {
     clients.byAnyPeer(
         entry -> {
           var target = entry.life().routes.of("c");
-          new DividedUpdates(entry.life().routes, entry.process())
+          new ShardedUpdates(entry.life().routes, entry.process())
               .write(target, target.writers(null), request, options)
               .thenRun(acknowledged);
         });
@@ -136,9 +139,9 @@ final class CollectionClients {
         entry -> {
           var life = entry.life();
           var found =
-              cluster.lacks(Guard.REREAD)
+              cluster.lacks(SafetyMechanism.REREAD)
                   ? scan(entry)
-                  : new DividedReads(life.routes, life.view, life.process)
+                  : new ReshardingAwareReads(life.routes, life.view, life.process)
                       .read("c", () -> scan(entry));
           found.thenAccept(
               points -> {
@@ -155,7 +158,7 @@ final class CollectionClients {
         || (cluster.network().isWholeFor(4 * SECOND)
             && !entry.wasFullWithin(4 * SECOND)
             && cluster.peers().stream()
-                .allMatch(other -> other == entry || other.agreedFor(4 * SECOND)));
+                .allMatch(other -> other == entry || other.committedFor(4 * SECOND)));
   }
 
   private CompletionStage<List<PointRecord>> scan(SimulatedPeer entry) {
@@ -179,25 +182,27 @@ final class CollectionClients {
             entry.life().view::isAlive,
             random.nextBoolean());
     if (peers.isEmpty()) {
-      return unanswered();
+      return pending();
     }
-    var filter = ((ShardRead.Matching) shard.ofOwn(new ShardRead.Matching(Filter.ALL))).filter();
+    var filter =
+        ((ShardRead.MatchingIds) shard.restrictToOwned(new ShardRead.MatchingIds(Filter.ALL)))
+            .filter();
     return cluster
         .network()
         .ask(
             entry,
             cluster.peer(peers.getFirst()),
             1,
-            other -> List.of(answer(other, id, filter)),
+            other -> List.of(respond(other, id, filter)),
             5 * SECOND)
         .getFirst();
   }
 
   /**
    * Reads the matching points of one replica. Stale reads from a replica just marked Dead are
-   * checked by {@link Book}, not here.
+   * checked by {@link ReplicationInvariants}, not here.
    */
-  private CompletionStage<List<PointRecord>> answer(
+  private CompletionStage<List<PointRecord>> respond(
       SimulatedPeer peer, ReplicaId id, Filter filter) {
     var state = cluster.consensus().collection().stateAt(peer.id(), id.shard());
     return peer.life()
@@ -205,10 +210,10 @@ final class CollectionClients {
         .readable(id)
         .filter(_ -> state.filter(ReplicaState::isActive).isPresent())
         .map(points -> CompletableFuture.completedStage(points.matching(filter)))
-        .orElseGet(CollectionClients::unanswered);
+        .orElseGet(CollectionClients::pending);
   }
 
-  private static <T> CompletionStage<T> unanswered() {
+  private static <T> CompletionStage<T> pending() {
     return CompletableFuture.failedFuture(new TimeoutException("no replica answers"));
   }
 }

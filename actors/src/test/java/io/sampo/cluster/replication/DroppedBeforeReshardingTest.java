@@ -3,8 +3,8 @@ package io.sampo.cluster.replication;
 import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.catalog.CatalogCommand;
-import io.sampo.cluster.placement.HashRing;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.storage.model.PointId;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;

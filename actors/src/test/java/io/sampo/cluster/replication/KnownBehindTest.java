@@ -15,7 +15,7 @@ class KnownBehindTest {
   void itDoesNotServeUntilTheOthersAreBack() {
     var random = new SplittableRandom(1);
     var cluster = new SimulatedCluster(random, 3, 1_000, 1, Set.of(), null);
-    var clients = new Clients(cluster, random);
+    var clients = new SimulatedShardClients(cluster, random);
     var behind = cluster.peers().getFirst();
     var others = cluster.peers().subList(1, 3);
     ReplicationSimulation.begin(cluster, 2, 1);
@@ -36,6 +36,6 @@ class KnownBehindTest {
         .withThrowableThat()
         .withMessageContaining("peer 2 cannot answer");
     others.forEach(SimulatedPeer::start);
-    new Healing(cluster).await();
+    new ConvergenceCheck(cluster).await();
   }
 }

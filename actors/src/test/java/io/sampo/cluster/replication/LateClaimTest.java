@@ -2,7 +2,7 @@ package io.sampo.cluster.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.catalog.CatalogEvent.ReplicaStateSet;
+import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
 import io.sampo.shard.model.ReplicaState;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -20,10 +20,10 @@ class LateClaimTest {
   @Test
   void onlyTheReplicaThatWasLeftBehindIsDeclaredDead() {
     assertThat(declaredDead(Set.of())).containsExactly(3L);
-    assertThat(declaredDead(Set.of(Guard.CLAIMANT))).hasSize(2);
+    assertThat(declaredDead(Set.of(SafetyMechanism.CLAIMANT))).hasSize(2);
   }
 
-  private static Set<Long> declaredDead(Set<Guard> lacking) {
+  private static Set<Long> declaredDead(Set<SafetyMechanism> lacking) {
     var cluster = new SimulatedCluster(new SplittableRandom(1), 3, 1_000_000, 1, lacking, null);
     var dead = new TreeSet<Long>();
     cluster
@@ -36,7 +36,7 @@ class LateClaimTest {
               }
             });
     ReplicationSimulation.begin(cluster, 3, 1);
-    var clients = new Clients(cluster, new SplittableRandom(1));
+    var clients = new SimulatedShardClients(cluster, new SplittableRandom(1));
     var alone = cluster.peers().getLast();
     var others = cluster.peers().subList(0, 2);
     for (var other : others) {

@@ -15,13 +15,13 @@ class LateSnapshotTest {
   @Test
   void anActiveReplicaKeepsItsLatestWrites() {
     assertThat(losesWrites(Set.of())).isFalse();
-    assertThat(losesWrites(Set.of(Guard.FILLED))).isTrue();
+    assertThat(losesWrites(Set.of(SafetyMechanism.FILLED))).isTrue();
   }
 
-  private static boolean losesWrites(Set<Guard> lacking) {
+  private static boolean losesWrites(Set<SafetyMechanism> lacking) {
     var cluster = new SimulatedCluster(new SplittableRandom(1), 3, 1_000_000, 1, lacking, null);
     ReplicationSimulation.begin(cluster, 3, 1);
-    var clients = new Clients(cluster, new SplittableRandom(1));
+    var clients = new SimulatedShardClients(cluster, new SplittableRandom(1));
     var source = cluster.peers().getFirst();
     var target = cluster.peers().getLast();
     target.process().run(() -> target.life().takeFiles(source.id(), SHARD));

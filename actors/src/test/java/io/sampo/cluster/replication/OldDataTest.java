@@ -3,7 +3,7 @@ package io.sampo.cluster.replication;
 import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.shard.model.ReplicaState;
 import java.time.Duration;
 import java.util.List;

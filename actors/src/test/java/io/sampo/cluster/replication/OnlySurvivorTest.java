@@ -26,7 +26,7 @@ class OnlySurvivorTest {
     cluster.pass(SECOND / 2);
     assertThat(survivor.life().replicas.readable(ReplicationSimulation.SHARD)).isEmpty();
 
-    var written = new Clients(cluster, random).upsert(cluster.peers().get(asked));
+    var written = new SimulatedShardClients(cluster, random).upsert(cluster.peers().get(asked));
     cluster.pass(10 * SECOND);
 
     assertThat(written).isCompleted();

@@ -1,6 +1,6 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * with them. Independent of sharding.
  */
 final class PointHistory {
-  static final int MOST_SKEW_MILLIS = 2000;
+  static final int MAX_SKEW_MILLIS = 2000;
   private static final long NEVER = Long.MAX_VALUE;
   private static final long ANTI_ENTROPY_NANOS = 15_000_000_000L;
 
@@ -69,7 +69,7 @@ final class PointHistory {
      */
     long overwritableNanos() {
       return leaders.size() > 1 && bindsNanos != NEVER
-          ? bindsNanos + MOST_SKEW_MILLIS * 1_000_000L
+          ? bindsNanos + MAX_SKEW_MILLIS * 1_000_000L
           : bindsNanos;
     }
 
@@ -106,7 +106,7 @@ final class PointHistory {
     return write;
   }
 
-  private void stamped(ReplicaId shard, OperationTaken taken) {
+  private void stamped(ReplicaId shard, OperationLogged taken) {
     if (taken.update() instanceof UpdateOperation.Upsert(var points)) {
       points.forEach(point -> led(shard, point.id(), point.payload(), taken.stamp().peer()));
     } else if (taken.update() instanceof UpdateOperation.DeletePoints(var ids)) {
@@ -147,7 +147,7 @@ final class PointHistory {
     boolean alone = leaders.anyMatch(peer -> peer.wasAloneSince(write.begunNanos));
     if (alone) {
       takenAlone.add(write);
-      agreed();
+      committed();
     }
     cluster.trace(alone ? "acknowledged alone" : "acknowledged", write);
     write.bindsNanos =
@@ -155,7 +155,7 @@ final class PointHistory {
   }
 
   /** Updates the tracked writes after a committed metadata change. */
-  void agreed() {
+  void committed() {
     var entry = cluster.consensus().collection();
     for (var write : takenAlone) {
       write.orphaned |=

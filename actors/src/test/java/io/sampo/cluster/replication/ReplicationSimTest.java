@@ -15,9 +15,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class ReplicationSimTest {
   private static final int SEEDS = 300;
-  private static final int MOST_SEARCHED = 3_000;
+  private static final int MAX_SEARCHED = 3_000;
 
-  private static SimulationCounts run(long seed, Set<Guard> lacking) {
+  private static SimulationCounts run(long seed, Set<SafetyMechanism> lacking) {
     try {
       return new ReplicationSimulation(seed, lacking, null).run();
     } catch (AssertionError | RuntimeException e) {
@@ -26,7 +26,7 @@ class ReplicationSimTest {
   }
 
   @Test
-  void replicasKeepWhatClientsWereTold() {
+  void acknowledgedWritesSurvive() {
     var all = SimulationCounts.NONE;
     for (long seed = 1; seed <= SEEDS; seed++) {
       all = all.plus(run(seed, Set.of()));
@@ -54,9 +54,10 @@ class ReplicationSimTest {
     "HANDOVER, 5, NoResurrection",
     "ANTI_ENTROPY, 251, ReplicasConverge",
   })
-  void withoutOneOfTheseGuardsTheProtocolFails(Guard guard, long first, String invariant) {
+  void withoutOneOfTheseGuardsTheProtocolFails(
+      SafetyMechanism guard, long first, String invariant) {
     var seed =
-        LongStream.range(first, first + MOST_SEARCHED)
+        LongStream.range(first, first + MAX_SEARCHED)
             .filter(tried -> breaks(invariant, tried, guard))
             .findFirst();
 
@@ -64,7 +65,7 @@ class ReplicationSimTest {
     run(seed.orElseThrow(), Set.of());
   }
 
-  private static boolean breaks(String invariant, long seed, Guard lacking) {
+  private static boolean breaks(String invariant, long seed, SafetyMechanism lacking) {
     var failure = catchThrowable(() -> run(seed, Set.of(lacking)));
     return failure != null && failure.toString().contains(invariant);
   }

@@ -1,7 +1,7 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.catalog.CatalogCommand;
-import io.sampo.cluster.catalog.CatalogEvent;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.ShardId;
@@ -51,8 +51,8 @@ final class ReplicationSimulation {
 
   private final SplittableRandom random;
   private final SimulatedCluster cluster;
-  private final Clients clients;
-  private final Faults faults;
+  private final SimulatedShardClients clients;
+  private final ClusterFaultInjector faults;
 
   /**
    * Sets up a run without starting it.
@@ -60,15 +60,15 @@ final class ReplicationSimulation {
    * @param lacking the safety mechanisms to disable
    * @param lines receives the trace lines
    */
-  ReplicationSimulation(long seed, Set<Guard> lacking, @Nullable Consumer<String> lines) {
+  ReplicationSimulation(long seed, Set<SafetyMechanism> lacking, @Nullable Consumer<String> lines) {
     random = new SplittableRandom(seed);
     int size = random.nextInt(4) == 0 ? 5 : 3;
     cluster =
         new SimulatedCluster(
             random.split(), size, KEPT_EVENTS[random.nextInt(3)], 2000, lacking, lines);
-    clients = new Clients(cluster, random.split());
-    faults = new Faults(cluster, clients, random.split());
-    cluster.consensus().listen(this::agreed);
+    clients = new SimulatedShardClients(cluster, random.split());
+    faults = new ClusterFaultInjector(cluster, clients, random.split());
+    cluster.consensus().listen(this::committed);
     begin(cluster, random.nextInt(3) == 0 ? 2 : 3, random.nextInt(1, 3));
   }
 
@@ -115,7 +115,7 @@ final class ReplicationSimulation {
     sometime(10, CALM, clients::write);
     sometime(40, CALM, clients::read);
     cluster.pass(CALM);
-    new Healing(cluster).await();
+    new ConvergenceCheck(cluster).await();
     return new SimulationCounts(
         faults.count(),
         cluster.consensus().transfers(),
@@ -131,8 +131,8 @@ final class ReplicationSimulation {
   }
 
   /** Adds faults and load right after a metadata change, when races are most likely. */
-  private void agreed(CatalogEvent event) {
-    faults.agreed(event);
+  private void committed(CatalogEvent event) {
+    faults.committed(event);
     for (int i = 0; i < 3; i++) {
       cluster.time().after(random.nextLong(SECOND / 50), clients::write);
     }

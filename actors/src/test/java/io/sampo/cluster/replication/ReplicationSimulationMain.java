@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * {@code ./dev sim replicas|resharding [--seeds N] [--from S] [--trace yes] [--without GUARD]}:
  * runs the replication or resharding simulation for many seeds and prints the failing ones. {@code
- * --without} disables a {@link Guard}.
+ * --without} disables a {@link SafetyMechanism}.
  */
 public final class ReplicationSimulationMain {
   private static final String USAGE =
@@ -23,14 +23,14 @@ public final class ReplicationSimulationMain {
     long from = 1;
     int seeds = 1000;
     boolean trace = false;
-    var lacking = EnumSet.noneOf(Guard.class);
+    var lacking = EnumSet.noneOf(SafetyMechanism.class);
     for (int i = 1; i < arguments.length; i += 2) {
       var value = i + 1 < arguments.length ? arguments[i + 1] : "";
       switch (arguments[i]) {
         case "--seeds" -> seeds = Integer.parseInt(value);
         case "--from" -> from = Long.parseLong(value);
         case "--trace" -> trace = value.equals("yes");
-        case "--without" -> lacking.add(Guard.valueOf(value));
+        case "--without" -> lacking.add(SafetyMechanism.valueOf(value));
         default -> throw new IllegalArgumentException(USAGE);
       }
     }

@@ -3,7 +3,7 @@ package io.sampo.cluster.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.storage.model.PeerId;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +21,7 @@ class ReshardingSimTest {
   private static final int SEEDS = 200;
   private static final long SECOND = 1_000_000_000;
 
-  private static SimulationCounts run(long seed, Set<Guard> lacking) {
+  private static SimulationCounts run(long seed, Set<SafetyMechanism> lacking) {
     try {
       return new ReshardingSimulation(seed, lacking, null).run();
     } catch (AssertionError | RuntimeException e) {
@@ -49,7 +49,7 @@ class ReshardingSimTest {
   void manyShardsHandTheirPointsOverInTime() {
     var random = new SplittableRandom(1);
     var cluster = new SimulatedCluster(random, 3, 1_000, 1, Set.of(), null);
-    var operators = new Clients(cluster, random);
+    var operators = new SimulatedShardClients(cluster, random);
     var consensus = cluster.consensus();
     var peers = cluster.peers().stream().map(SimulatedPeer::id).toList();
     ReplicationSimulation.begin(cluster, 3, 1);
@@ -69,16 +69,16 @@ class ReshardingSimTest {
 
   @ParameterizedTest
   @EnumSource(names = {"REREAD", "WAKING"})
-  void aPeerThatHasMissedAReshardingFindsAllPoints(Guard guard) {
+  void aPeerThatHasMissedAReshardingFindsAllPoints(SafetyMechanism guard) {
     assertThat(readsAfterAbsence(Set.of())).isOne();
     assertThatThrownBy(() -> readsAfterAbsence(Set.of(guard)))
         .hasMessageContaining("ReshardKeepsAll");
   }
 
-  private static int readsAfterAbsence(Set<Guard> lacking) {
+  private static int readsAfterAbsence(Set<SafetyMechanism> lacking) {
     var random = new SplittableRandom(1);
     var cluster = new SimulatedCluster(random, 3, 1_000, 1, lacking, null);
-    var operators = new Clients(cluster, random);
+    var operators = new SimulatedShardClients(cluster, random);
     var history = new PointHistory(cluster);
     var clients = new CollectionClients(cluster, operators, history, random);
     var away = cluster.peers().getLast();

@@ -1,8 +1,8 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.catalog.CatalogCommand;
-import io.sampo.cluster.catalog.CatalogEvent;
-import io.sampo.cluster.placement.HashRing;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogEvent;
+import io.sampo.cluster.control.placement.HashRing;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointRecord;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One seeded run: shards are added and removed, replicas move and faults occur while clients write
- * and read. Invariants, in addition to those of {@link Healing}:
+ * and read. Invariants, in addition to those of {@link ConvergenceCheck}:
  *
  * <ul>
  *   <li>ReshardKeepsAll: in every stage, a read returns each point once, with its last acknowledged
@@ -29,18 +29,18 @@ final class ReshardingSimulation {
   private static final long SECOND = 1_000_000_000;
   private static final long FAULTS = 15 * SECOND;
   private static final long CALM = 5 * SECOND;
-  private static final int MOST_SHARDS = 4;
+  private static final int MAX_SHARDS = 4;
 
   private final SplittableRandom random;
   private final SimulatedCluster cluster;
-  private final Clients operators;
+  private final SimulatedShardClients operators;
   private final PointHistory history;
   private final CollectionClients clients;
-  private final Faults faults;
+  private final ClusterFaultInjector faults;
   private int reshardings;
 
   /** Sets up a run. See {@link ReplicationSimulation#ReplicationSimulation} for the parameters. */
-  ReshardingSimulation(long seed, Set<Guard> lacking, @Nullable Consumer<String> lines) {
+  ReshardingSimulation(long seed, Set<SafetyMechanism> lacking, @Nullable Consumer<String> lines) {
     random = new SplittableRandom(seed);
     int size = random.nextInt(4) == 0 ? 5 : 3;
     cluster =
@@ -48,16 +48,16 @@ final class ReshardingSimulation {
             random.split(),
             size,
             KEPT_EVENTS[random.nextInt(3)],
-            PointHistory.MOST_SKEW_MILLIS,
+            PointHistory.MAX_SKEW_MILLIS,
             lacking,
             lines);
-    operators = new Clients(cluster, random.split());
+    operators = new SimulatedShardClients(cluster, random.split());
     history = new PointHistory(cluster);
     clients = new CollectionClients(cluster, operators, history, random.split());
-    faults = new Faults(cluster, operators, random.split());
+    faults = new ClusterFaultInjector(cluster, operators, random.split());
     int replicas = random.nextInt(1, 4);
     ReplicationSimulation.begin(cluster, replicas, Math.min(replicas, random.nextInt(1, 3)));
-    cluster.consensus().listen(this::agreed);
+    cluster.consensus().listen(this::committed);
   }
 
   SimulationCounts run() {
@@ -72,7 +72,7 @@ final class ReshardingSimulation {
     cluster.pass(FAULTS);
     faults.end();
     cluster.pass(CALM);
-    var healing = new Healing(cluster);
+    var healing = new ConvergenceCheck(cluster);
     healing.await();
     history.survives(owned(healing));
     return new SimulationCounts(
@@ -83,7 +83,7 @@ final class ReshardingSimulation {
         history.reads());
   }
 
-  private List<PointRecord> owned(Healing healed) {
+  private List<PointRecord> owned(ConvergenceCheck healed) {
     var entry = cluster.consensus().collection();
     var ring = new HashRing(entry.shardIds());
     var all = new ArrayList<PointRecord>();
@@ -103,7 +103,7 @@ final class ReshardingSimulation {
     var entry = cluster.consensus().collection();
     var peers = new ArrayList<>(cluster.peers().stream().map(SimulatedPeer::id).toList());
     Collections.shuffle(peers, random);
-    boolean up = entry.shards().size() <= random.nextInt(1, MOST_SHARDS);
+    boolean up = entry.shards().size() <= random.nextInt(1, MAX_SHARDS);
     operators.ask(
         new CatalogCommand.StartResharding(
             entry.uuid(),
@@ -131,9 +131,9 @@ final class ReshardingSimulation {
   }
 
   /** Adds faults and load right after a metadata change, while only some peers have applied it. */
-  private void agreed(CatalogEvent event) {
-    history.agreed();
-    faults.agreed(event);
+  private void committed(CatalogEvent event) {
+    history.committed();
+    faults.committed(event);
     sometime(2, SECOND / 50, clients::write);
     sometime(1, SECOND / 50, clients::read);
     if (event instanceof CatalogEvent.ReshardingStarted) {

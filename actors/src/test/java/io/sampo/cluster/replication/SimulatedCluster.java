@@ -1,7 +1,7 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.consensus.EventScheduler;
-import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.cluster.control.consensus.EventScheduler;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
@@ -18,41 +18,41 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedCluster {
   private final EventScheduler time = new EventScheduler();
   private final List<SimulatedPeer> peers = new ArrayList<>();
-  private final Set<Guard> lacking;
+  private final Set<SafetyMechanism> lacking;
   private final SimulatedNetwork network;
   private final SimulatedConsensus consensus;
-  private final Book book;
+  private final ReplicationInvariants book;
   private final @Nullable Consumer<String> lines;
   private @Nullable Throwable bug;
-  private BiConsumer<ReplicaId, OperationTaken> stamps = (_, _) -> {};
+  private BiConsumer<ReplicaId, OperationLogged> stamps = (_, _) -> {};
 
   SimulatedCluster(
       SplittableRandom random,
       int size,
       int keptEvents,
-      int mostSkewMillis,
-      Set<Guard> lacking,
+      int maxSkewMillis,
+      Set<SafetyMechanism> lacking,
       @Nullable Consumer<String> lines) {
     this.lines = lines;
     this.lacking = lacking;
     this.network = new SimulatedNetwork(time, random.split());
-    this.book = new Book(this);
+    this.book = new ReplicationInvariants(this);
     this.consensus = new SimulatedConsensus(this, random.split());
     for (int i = 1; i <= size; i++) {
       peers.add(
           new SimulatedPeer(
-              new PeerId(i), random.nextInt(mostSkewMillis), keptEvents, this, random.split()));
+              new PeerId(i), random.nextInt(maxSkewMillis), keptEvents, this, random.split()));
     }
   }
 
   /** Returns true if the safety mechanism is disabled in this run. */
-  boolean lacks(Guard guard) {
+  boolean lacks(SafetyMechanism guard) {
     return lacking.contains(guard);
   }
 
   /** Returns true if there has been no fault for the last {@code nanos}. */
   boolean isCalmFor(long nanos) {
-    return network.isWholeFor(nanos) && peers.stream().allMatch(peer -> peer.agreedFor(nanos));
+    return network.isWholeFor(nanos) && peers.stream().allMatch(peer -> peer.committedFor(nanos));
   }
 
   EventScheduler time() {
@@ -67,7 +67,7 @@ final class SimulatedCluster {
     return consensus;
   }
 
-  Book book() {
+  ReplicationInvariants book() {
     return book;
   }
 
@@ -90,11 +90,11 @@ final class SimulatedCluster {
   }
 
   /** Sets the listener that is called whenever a leader replica stamps an operation. */
-  void onStamp(BiConsumer<ReplicaId, OperationTaken> listener) {
+  void onStamp(BiConsumer<ReplicaId, OperationLogged> listener) {
     stamps = listener;
   }
 
-  void stamped(ReplicaId replica, OperationTaken taken) {
+  void stamped(ReplicaId replica, OperationLogged taken) {
     trace("shard", replica.shard(), "begins", taken);
     book.stamped(taken.update(), taken.stamp());
     stamps.accept(replica, taken);

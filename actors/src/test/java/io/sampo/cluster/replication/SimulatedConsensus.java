@@ -1,18 +1,18 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.catalog.CatalogChange;
-import io.sampo.cluster.catalog.CatalogCommand;
-import io.sampo.cluster.catalog.CatalogDecision;
-import io.sampo.cluster.catalog.CatalogEvent;
-import io.sampo.cluster.catalog.CatalogMachine;
-import io.sampo.cluster.catalog.CatalogState;
-import io.sampo.cluster.catalog.CollectionEntry;
-import io.sampo.cluster.catalog.ReshardingStates;
-import io.sampo.cluster.catalog.TransferPolicy;
-import io.sampo.cluster.consensus.MemberId;
-import io.sampo.cluster.coordinator.Coordinator;
-import io.sampo.cluster.coordinator.CoordinatorRequest;
-import io.sampo.cluster.recovery.Recoveries;
+import io.sampo.cluster.control.catalog.CatalogChange;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogDecision;
+import io.sampo.cluster.control.catalog.CatalogEvent;
+import io.sampo.cluster.control.catalog.CatalogMachine;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingStates;
+import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.coordinator.Coordinator;
+import io.sampo.cluster.control.coordinator.CoordinatorRequest;
+import io.sampo.cluster.operations.recovery.RecoveryScheduler;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -42,13 +42,13 @@ final class SimulatedConsensus {
   private static final long MILLI = 1_000_000;
   private static final long LOOK = 100 * MILLI;
   private static final Duration TEND = Duration.ofMillis(300);
-  private static final Duration LONGEST_PROPOSAL = Duration.ofSeconds(5);
-  private static final int MOST_COLLECTIONS = 10;
+  private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
+  private static final int MAX_COLLECTIONS = 10;
 
   private final SimulatedCluster cluster;
   private final SplittableRandom random;
   private CatalogState latest = CatalogState.EMPTY;
-  private @Nullable Host host;
+  private @Nullable CoordinatorHost host;
   private Consumer<CatalogEvent> listener = _ -> {};
   private Consumer<TransferStage> stages = _ -> {};
   private int transfers;
@@ -124,7 +124,7 @@ final class SimulatedConsensus {
     looksWithout = works ? 0 : looksWithout + 1;
     if (looksWithout > electedAfter) {
       var able = cluster.peers().stream().filter(this::hasMajority).toList();
-      host = able.isEmpty() ? null : new Host(able.get(random.nextInt(able.size())));
+      host = able.isEmpty() ? null : new CoordinatorHost(able.get(random.nextInt(able.size())));
       cluster.trace("coordinated by", host == null ? "nobody" : host.peer.id());
       looksWithout = 0;
       electedAfter = random.nextInt(8, 25);
@@ -144,7 +144,7 @@ final class SimulatedConsensus {
   }
 
   /** Sends a request to the current coordinator. */
-  CompletionStage<Coordinator.Answer> ask(
+  CompletionStage<Coordinator.Response> ask(
       SimulatedPeer from, CoordinatorRequest request, Duration limit) {
     var now = host;
     return now == null
@@ -162,7 +162,7 @@ final class SimulatedConsensus {
 
   /** Commits the command that creates the collection, before the simulation starts. */
   void begin(CatalogCommand command) {
-    agree(CatalogMachine.decide(latest, command, MOST_COLLECTIONS).change(new UUID(0, 0)));
+    agree(CatalogMachine.decide(latest, command, MAX_COLLECTIONS).change(new UUID(0, 0)));
     cluster.peers().forEach(peer -> peer.learn(latest));
   }
 
@@ -173,27 +173,27 @@ final class SimulatedConsensus {
     for (var event : change.events()) {
       transfers += event instanceof CatalogEvent.TransferStarted ? 1 : 0;
     }
-    cluster.book().agreed(before, latest, change);
+    cluster.book().committed(before, latest, change);
     change.events().forEach(listener);
   }
 
   /** The coordinator and its child workflows, running on one peer. */
-  private final class Host {
+  private final class CoordinatorHost {
     final SimulatedPeer peer;
     final VirtualProcess process;
-    final Map<Long, TransferRun> running = new HashMap<>();
-    final Recoveries recoveries;
-    @Nullable ReshardingRun resharding;
+    final Map<Long, SimulatedTransferMailbox> running = new HashMap<>();
+    final RecoveryScheduler recoveries;
+    @Nullable SimulatedReshardingActor resharding;
 
-    Host(SimulatedPeer peer) {
+    CoordinatorHost(SimulatedPeer peer) {
       this.peer = peer;
       this.process = peer.process();
       this.recoveries =
-          new Recoveries(
-              new Recoveries.Dependencies(
+          new RecoveryScheduler(
+              new RecoveryScheduler.Dependencies(
                   () -> TransferPolicy.DEFAULT,
                   peer.life()::silence,
-                  recover -> peer.life().gateway.execute(recover, LONGEST_PROPOSAL),
+                  recover -> peer.life().gateway.execute(recover, PROPOSAL_TIMEOUT),
                   cluster.time()::nowNanos));
       process.execute(this::tend);
     }
@@ -204,7 +204,7 @@ final class SimulatedConsensus {
 
     private void tend() {
       if (isOver()) {
-        running.values().forEach(TransferRun::stop);
+        running.values().forEach(SimulatedTransferMailbox::stop);
         stopResharding();
         return;
       }
@@ -212,8 +212,8 @@ final class SimulatedConsensus {
       process.later(TEND, this::tend);
     }
 
-    CompletionStage<Coordinator.Answer> execute(CoordinatorRequest request) {
-      var answer = new CompletableFuture<Coordinator.Answer>();
+    CompletionStage<Coordinator.Response> execute(CoordinatorRequest request) {
+      var response = new CompletableFuture<Coordinator.Response>();
       process.later(
           Duration.ofNanos(random.nextLong(MILLI, 8 * MILLI)),
           () -> {
@@ -228,26 +228,26 @@ final class SimulatedConsensus {
               cluster.peers().forEach(SimulatedConsensus.this::tell);
               follow();
             }
-            answer.complete(
-                new Coordinator.Answer(
+            response.complete(
+                new Coordinator.Response(
                     latest.outcomes().of(request.id()).orElseThrow(), latest.index()));
           });
-      return answer;
+      return response;
     }
 
     private CatalogDecision decide(CatalogCommand command) {
       if (command instanceof CatalogCommand.DeclareDead(var id, var shard, var dead, var from, _)) {
-        if (cluster.lacks(Guard.CLAIMANT)) {
+        if (cluster.lacks(SafetyMechanism.CLAIMANT)) {
           command = new CatalogCommand.DeclareDead(id, shard, dead, from, dead);
         }
-        if (cluster.lacks(Guard.LAST_COPY)) {
+        if (cluster.lacks(SafetyMechanism.LAST_COPY)) {
           var event =
               new CatalogEvent.ReplicaStateSet(
                   latest.index() + 1, "c", shard.value(), dead.value(), ReplicaState.DEAD);
           return new CatalogDecision(List.of(event), true, Optional.empty());
         }
       }
-      var decision = CatalogMachine.decide(latest, command, MOST_COLLECTIONS);
+      var decision = CatalogMachine.decide(latest, command, MAX_COLLECTIONS);
       return ReshardingStates.align(latest, decision, supportsReshardingStates);
     }
 
@@ -263,7 +263,8 @@ final class SimulatedConsensus {
                 entry.stateAt(whole.to(), new ShardId(transfer.target())).orElse(ReplicaState.DEAD);
             running.put(
                 transfer.number(),
-                new TransferRun(whole, target, peer.life().transfers, process, stages));
+                new SimulatedTransferMailbox(
+                    whole, target, peer.life().transfers, process, stages));
           }
         }
       }
@@ -277,7 +278,7 @@ final class SimulatedConsensus {
                 }
                 return over;
               });
-      latest.collections().values().forEach(recoveries::look);
+      latest.collections().values().forEach(recoveries::check);
       latest.collections().values().forEach(this::followResharding);
     }
 
@@ -285,7 +286,7 @@ final class SimulatedConsensus {
       if (entry.resharding() == null) {
         stopResharding();
       } else if (resharding == null) {
-        resharding = new ReshardingRun(entry, peer.life());
+        resharding = new SimulatedReshardingActor(entry, peer.life());
       } else {
         resharding.follow(entry);
       }

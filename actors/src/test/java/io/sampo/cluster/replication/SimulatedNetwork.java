@@ -1,6 +1,6 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.consensus.EventScheduler;
+import io.sampo.cluster.control.consensus.EventScheduler;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,11 +23,11 @@ final class SimulatedNetwork {
   /** The failure detector's heartbeat timeout. */
   private static final long SILENCE = 700 * MILLI;
 
-  private record Way(PeerId from, PeerId to) {}
+  private record DirectedLink(PeerId from, PeerId to) {}
 
   private final EventScheduler time;
   private final SplittableRandom random;
-  private final Set<Way> cut = new HashSet<>();
+  private final Set<DirectedLink> cut = new HashSet<>();
   private int lostInThousand;
   private long wholeSinceNanos;
 
@@ -42,7 +42,7 @@ final class SimulatedNetwork {
   }
 
   void cut(PeerId from, PeerId to) {
-    cut.add(new Way(from, to));
+    cut.add(new DirectedLink(from, to));
   }
 
   void heal() {
@@ -56,7 +56,7 @@ final class SimulatedNetwork {
   }
 
   boolean connects(PeerId from, PeerId to) {
-    return !cut.contains(new Way(from, to)) && !cut.contains(new Way(to, from));
+    return !cut.contains(new DirectedLink(from, to)) && !cut.contains(new DirectedLink(to, from));
   }
 
   long travel() {
@@ -66,7 +66,7 @@ final class SimulatedNetwork {
   }
 
   private boolean arrives(PeerId from, PeerId to) {
-    return !cut.contains(new Way(from, to)) && random.nextInt(1000) >= lostInThousand;
+    return !cut.contains(new DirectedLink(from, to)) && random.nextInt(1000) >= lostInThousand;
   }
 
   /** Sends a one-way message. */
@@ -81,26 +81,26 @@ final class SimulatedNetwork {
   <T> List<CompletableFuture<T>> ask(
       SimulatedPeer from,
       SimulatedPeer to,
-      int answers,
+      int responses,
       Function<SimulatedPeer, List<CompletionStage<T>>> work,
       long limitNanos) {
-    var call = new Call<T>(from.process(), to, to.process(), answers);
+    var call = new Call<T>(from.process(), to, to.process(), responses);
     if (from == to) {
-      from.process().execute(() -> call.answer(work, 0, true));
+      from.process().execute(() -> call.respond(work, 0, true));
     } else if (!arrives(from.id(), to.id())) {
       call.broken = true;
     } else {
       time.after(
           travel(),
-          () -> call.at.run(() -> call.answer(work, travel(), arrives(to.id(), from.id()))));
+          () -> call.at.run(() -> call.respond(work, travel(), arrives(to.id(), from.id()))));
     }
     call.watch(from, time.nowNanos(), time.nowNanos() + limitNanos);
-    return call.answers;
+    return call.responses;
   }
 
   /** An in-flight request. */
   private final class Call<T> {
-    final List<CompletableFuture<T>> answers = new ArrayList<>();
+    final List<CompletableFuture<T>> responses = new ArrayList<>();
     final VirtualProcess asker;
     final SimulatedPeer to;
     final VirtualProcess at;
@@ -111,15 +111,15 @@ final class SimulatedNetwork {
       this.to = to;
       this.at = at;
       for (int i = 0; i < count; i++) {
-        answers.add(new CompletableFuture<>());
+        responses.add(new CompletableFuture<>());
       }
     }
 
-    void answer(
+    void respond(
         Function<SimulatedPeer, List<CompletionStage<T>>> work, long back, boolean comesBack) {
       var stages = work.apply(to);
       for (int i = 0; i < stages.size(); i++) {
-        var answer = answers.get(i);
+        var response = responses.get(i);
         stages
             .get(i)
             .whenComplete(
@@ -137,9 +137,9 @@ final class SimulatedNetwork {
                           asker.run(
                               () -> {
                                 if (failure == null) {
-                                  answer.complete(result);
+                                  response.complete(result);
                                 } else {
-                                  answer.completeExceptionally(failure);
+                                  response.completeExceptionally(failure);
                                 }
                               }));
                 });
@@ -150,7 +150,7 @@ final class SimulatedNetwork {
       time.after(
           LOOK,
           () -> {
-            if (!asker.runs() || answers.stream().allMatch(CompletableFuture::isDone)) {
+            if (!asker.runs() || responses.stream().allMatch(CompletableFuture::isDone)) {
               return;
             }
             long now = time.nowNanos();
@@ -168,7 +168,9 @@ final class SimulatedNetwork {
 
     private void fail(String why) {
       asker.run(
-          () -> answers.forEach(answer -> answer.completeExceptionally(new TimeoutException(why))));
+          () ->
+              responses.forEach(
+                  response -> response.completeExceptionally(new TimeoutException(why))));
     }
   }
 }

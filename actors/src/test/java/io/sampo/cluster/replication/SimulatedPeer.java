@@ -1,8 +1,8 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.catalog.CatalogState;
-import io.sampo.cluster.collection.routing.ShardWrite;
-import io.sampo.cluster.consensus.MemberId;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.data.collection.routing.ShardWrite;
 import io.sampo.shard.actor.ModelledDisk;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
@@ -36,7 +36,7 @@ final class SimulatedPeer {
   /** Time at which the peer's latest fault ends. */
   private long faultNanos;
 
-  private SimulatedLife life;
+  private SimulatedPeerProcess life;
 
   SimulatedPeer(
       PeerId id,
@@ -49,7 +49,7 @@ final class SimulatedPeer {
     this.cluster = cluster;
     this.random = random;
     this.disk = new ModelledDisk(keptEvents);
-    this.life = new SimulatedLife(this, cluster, random.split());
+    this.life = new SimulatedPeerProcess(this, cluster, random.split());
   }
 
   PeerId id() {
@@ -64,7 +64,7 @@ final class SimulatedPeer {
     return disk;
   }
 
-  SimulatedLife life() {
+  SimulatedPeerProcess life() {
     return life;
   }
 
@@ -107,7 +107,7 @@ final class SimulatedPeer {
   /**
    * Returns true if the peer has been able to take part in consensus for the last {@code nanos}.
    */
-  boolean agreedFor(long nanos) {
+  boolean committedFor(long nanos) {
     return agrees() && cluster.time().nowNanos() - faultNanos >= nanos;
   }
 
@@ -128,7 +128,7 @@ final class SimulatedPeer {
   void start() {
     if (!runs()) {
       faultNanos = Math.max(faultNanos, cluster.time().nowNanos());
-      life = new SimulatedLife(this, cluster, random.split());
+      life = new SimulatedPeerProcess(this, cluster, random.split());
       life.start();
     }
   }

@@ -3,7 +3,7 @@ package io.sampo.cluster.replication;
 import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PointId;
 import java.time.Duration;
@@ -23,19 +23,19 @@ class TakenAloneTest {
   private static final int WRITES = 3 * KEPT_IN_LOG;
 
   @Test
-  void alsoWhatItsLogHasGivenUp() {
-    assertNeeded(Guard.JOIN, _ -> {});
+  void writesSurviveWalTruncation() {
+    assertNeeded(SafetyMechanism.JOIN, _ -> {});
   }
 
   @Test
-  void alsoWhereItStartsAgainAndIsFilledFromAnother() {
-    assertNeeded(Guard.GIVE_BACK, Cut::crash);
+  void writesSurviveARestartAndRecoveryFromAnotherReplica() {
+    assertNeeded(SafetyMechanism.GIVE_BACK, PartitionScenario::crash);
   }
 
   @Test
-  void alsoWhereItsReplicaIsDroppedMeanwhile() {
+  void writesSurviveDroppingTheirReplica() {
     assertNeeded(
-        Guard.DEPARTURE,
+        SafetyMechanism.DEPARTURE,
         cut -> {
           cut.drop();
           cut.crash();
@@ -44,9 +44,9 @@ class TakenAloneTest {
 
   /** Receiving the points of one dropped replica must not count as receiving those of the other. */
   @Test
-  void alsoWhereTwoSuchReplicasAreDroppedByTheSameMetadata() {
+  void writesSurviveDroppingTwoIsolatedReplicasAtOnce() {
     assertNeeded(
-        Guard.DEPARTURE,
+        SafetyMechanism.DEPARTURE,
         2,
         cut -> {
           cut.drop();
@@ -54,7 +54,7 @@ class TakenAloneTest {
         });
   }
 
-  private static void assertNeeded(Guard guard, Consumer<Cut> more) {
+  private static void assertNeeded(SafetyMechanism guard, Consumer<PartitionScenario> more) {
     assertNeeded(guard, 1, more);
   }
 
@@ -64,22 +64,23 @@ class TakenAloneTest {
    * @param alone the number of isolated peers
    * @param more runs before the partition heals
    */
-  private static void assertNeeded(Guard guard, int alone, Consumer<Cut> more) {
-    assertThat(new Cut(alone, Set.of()).lost(more)).isEmpty();
-    assertThat(new Cut(alone, Set.of(guard)).lost(more)).isNotEmpty();
+  private static void assertNeeded(
+      SafetyMechanism guard, int alone, Consumer<PartitionScenario> more) {
+    assertThat(new PartitionScenario(alone, Set.of()).lost(more)).isEmpty();
+    assertThat(new PartitionScenario(alone, Set.of(guard)).lost(more)).isNotEmpty();
   }
 
   /**
    * A scenario in which all replicas but one are on isolated peers. The remaining peers form a
    * quorum.
    */
-  private static final class Cut {
+  private static final class PartitionScenario {
     private final SimulatedCluster cluster;
     private final List<SimulatedPeer> alone;
     private final SimulatedPeer other;
     private final Set<PointId> acknowledged = new HashSet<>();
 
-    Cut(int count, Set<Guard> lacking) {
+    PartitionScenario(int count, Set<SafetyMechanism> lacking) {
       cluster =
           new SimulatedCluster(
               new SplittableRandom(1), 2 * count + 1, KEPT_IN_LOG, 1, lacking, null);
@@ -90,7 +91,7 @@ class TakenAloneTest {
     /**
      * Runs the scenario, and returns the acknowledged points that some replica lacks at the end.
      */
-    Set<PointId> lost(Consumer<Cut> more) {
+    Set<PointId> lost(Consumer<PartitionScenario> more) {
       ReplicationSimulation.begin(cluster, alone.size() + 1, 1);
       alone.forEach(cluster::isolate);
       for (int i = 0; i < WRITES; i++) {

@@ -3,7 +3,7 @@ package io.sampo.cluster.replication;
 import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.transfer.model.TransferMethod;
 import io.sampo.transfer.model.TransferStage;
 import java.time.Duration;
@@ -33,7 +33,7 @@ class TransferStagesSimTest {
         List.of(TransferMethod.SNAPSHOT, TransferMethod.STREAM_RECORDS, TransferMethod.WAL_DELTA)) {
       for (var stage : stages(method)) {
         for (var party : Party.values()) {
-          for (var fault : Faults.Kind.values()) {
+          for (var fault : ClusterFaultInjector.Kind.values()) {
             cases.add(Arguments.of(fault, party, stage, method));
           }
         }
@@ -56,12 +56,12 @@ class TransferStagesSimTest {
   @ParameterizedTest(name = "{0} of the {1} in {2} of {3}")
   @MethodSource("cases")
   void noWriteIsLostOrDoubled(
-      Faults.Kind fault, Party party, TransferStage stage, TransferMethod method) {
+      ClusterFaultInjector.Kind fault, Party party, TransferStage stage, TransferMethod method) {
     for (int seed = 1; seed <= SEEDS; seed++) {
       var random = new SplittableRandom(seed);
       var cluster = new SimulatedCluster(random.split(), 5, 1_000, 2_000, Set.of(), null);
-      var clients = new Clients(cluster, random.split());
-      var faults = new Faults(cluster, clients, random.split());
+      var clients = new SimulatedShardClients(cluster, random.split());
+      var faults = new ClusterFaultInjector(cluster, clients, random.split());
       ReplicationSimulation.begin(cluster, 2, 1);
       var victim = peer(cluster, party);
       cluster
@@ -79,7 +79,7 @@ class TransferStagesSimTest {
       move(cluster, method);
       cluster.pass(8_000 * MILLI);
       faults.end();
-      new Healing(cluster).await();
+      new ConvergenceCheck(cluster).await();
 
       assertThat(faults.count()).as("faults with seed %d", seed).isOne();
       assertThat(cluster.book().acknowledged()).isGreaterThan(40);
@@ -88,7 +88,11 @@ class TransferStagesSimTest {
 
   /** Schedules {@code times} writes and as many reads within {@code millis}. */
   private static void work(
-      SimulatedCluster cluster, Clients clients, SplittableRandom random, int times, long millis) {
+      SimulatedCluster cluster,
+      SimulatedShardClients clients,
+      SplittableRandom random,
+      int times,
+      long millis) {
     for (int i = 0; i < times; i++) {
       cluster.time().after(random.nextLong(millis * MILLI), clients::write);
       cluster.time().after(random.nextLong(millis * MILLI), clients::read);

@@ -3,8 +3,8 @@ package io.sampo.cluster.replication;
 import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.catalog.CatalogCommand;
-import io.sampo.cluster.collection.routing.ShardWrite;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.data.collection.routing.ShardWrite;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.consensus.EventScheduler;
+import io.sampo.cluster.control.consensus.EventScheduler;
 import io.sampo.shard.port.Scheduler;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * permanently.
  */
 final class VirtualProcess implements Scheduler {
-  private static final int LONGEST_HOP_NANOS = 100_000;
+  private static final int MAX_HOP_NANOS = 100_000;
 
   private final EventScheduler time;
   private final SplittableRandom random;
@@ -72,7 +72,7 @@ final class VirtualProcess implements Scheduler {
 
   @Override
   public void execute(Runnable task) {
-    time.after(random.nextInt(LONGEST_HOP_NANOS), () -> run(task));
+    time.after(random.nextInt(MAX_HOP_NANOS), () -> run(task));
   }
 
   @Override

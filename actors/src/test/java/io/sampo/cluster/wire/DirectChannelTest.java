@@ -34,7 +34,7 @@ class DirectChannelTest {
   }
 
   /** A server whose first connection is already closed when it is accepted. */
-  private static final class UnluckyServer extends DirectChannel.Server {
+  private static final class FirstAcceptFailsServer extends DirectChannel.Server {
     private boolean unlucky = true;
 
     @Override
@@ -49,7 +49,7 @@ class DirectChannelTest {
   }
 
   /** A handler that sends a short greeting on each new connection. */
-  private static final class Welcome extends ChannelInboundHandlerAdapter {
+  private static final class GreetingHandler extends ChannelInboundHandlerAdapter {
     @Override
     public boolean isSharable() {
       return true;
@@ -76,8 +76,8 @@ class DirectChannelTest {
     var server =
         new ServerBootstrap()
             .group(threads)
-            .channelFactory(UnluckyServer::new)
-            .childHandler(new Welcome())
+            .channelFactory(FirstAcceptFailsServer::new)
+            .childHandler(new GreetingHandler())
             .bind(InetAddress.getLoopbackAddress(), 0)
             .sync()
             .channel();

@@ -19,16 +19,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class FrameDecoderTest {
-  private static final int LONGEST = 20_000;
+  private static final int MAX_LENGTH = 20_000;
 
   private static final Frame SHORT =
       new Frame(Frame.Kind.QUESTION, (byte) 6, Long.MIN_VALUE + 7, 2, 3, "short".getBytes(UTF_8));
   private static final Frame LONG =
-      new Frame(Frame.Kind.ANSWER, (byte) 0, 8, 0, 1, random(LONGEST - Frame.HEAD_BYTES));
+      new Frame(Frame.Kind.ANSWER, (byte) 0, 8, 0, 1, random(MAX_LENGTH - Frame.HEAD_BYTES));
   private static final Frame BARE = Frame.probe();
 
   private final EmbeddedChannel channel =
-      new EmbeddedChannel(new FrameDecoder(() -> LONGEST, _ -> Optional.empty()));
+      new EmbeddedChannel(new FrameDecoder(() -> MAX_LENGTH, _ -> Optional.empty()));
   private final List<ByteBuf> given = new ArrayList<>();
 
   @AfterEach
@@ -59,9 +59,9 @@ class FrameDecoderTest {
     channel.writeInbound(buffer.writeBytes(bytes));
   }
 
-  private void giveInPieces(ByteBuf bytes, int pieceBytes) {
+  private void giveInChunks(ByteBuf bytes, int chunkBytes) {
     while (bytes.isReadable()) {
-      give(bytes.readSlice(Math.min(pieceBytes, bytes.readableBytes())));
+      give(bytes.readSlice(Math.min(chunkBytes, bytes.readableBytes())));
     }
   }
 
@@ -76,7 +76,7 @@ class FrameDecoderTest {
 
   @Test
   void framesComeWholeByteByByte() {
-    giveInPieces(bytes(SHORT, BARE, SHORT), 1);
+    giveInChunks(bytes(SHORT, BARE, SHORT), 1);
 
     assertComes(SHORT);
     assertComes(BARE);
@@ -96,8 +96,8 @@ class FrameDecoderTest {
 
   @Test
   void aFrameComesWholeOverManyBuffers() {
-    for (int pieceBytes : new int[] {4, 5, Frame.START_BYTES, 23, 1000, 16_000}) {
-      giveInPieces(bytes(SHORT, LONG, SHORT), pieceBytes);
+    for (int chunkBytes : new int[] {4, 5, Frame.START_BYTES, 23, 1000, 16_000}) {
+      giveInChunks(bytes(SHORT, LONG, SHORT), chunkBytes);
 
       assertComes(SHORT);
       assertComes(LONG);
@@ -130,8 +130,9 @@ class FrameDecoderTest {
   }
 
   @Test
-  void aLengthThatCannotBeIsRefusedAsSoonAsItIsKnown() {
-    assertThatThrownBy(() -> give(length(LONGEST + 1))).isInstanceOf(TooLongFrameException.class);
+  void aLengthThatCannotBeIsRejectedAsSoonAsItIsKnown() {
+    assertThatThrownBy(() -> give(length(MAX_LENGTH + 1)))
+        .isInstanceOf(TooLongFrameException.class);
   }
 
   @Test
@@ -148,18 +149,18 @@ class FrameDecoderTest {
   }
 
   @Test
-  void aLengthBelowZeroIsRefused() {
-    assertThatThrownBy(() -> giveInPieces(length(-1), 1)).isInstanceOf(TooLongFrameException.class);
+  void aLengthBelowZeroIsRejected() {
+    assertThatThrownBy(() -> giveInChunks(length(-1), 1)).isInstanceOf(TooLongFrameException.class);
   }
 
   @Test
-  void aLengthWithoutRoomForAHeadIsRefused() {
+  void aLengthWithoutRoomForAHeadIsRejected() {
     assertThatThrownBy(() -> give(length(Frame.HEAD_BYTES - 1)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void whatStandsBehindWhatIsNoFrameIsNotRead() {
+  void bytesAfterAnInvalidFrameAreNotRead() {
     var nonsense = bytes(SHORT).setByte(Integer.BYTES, 'x');
     var all = Unpooled.wrappedBuffer(bytes(BARE), nonsense, bytes(BARE));
     assertThatThrownBy(() -> give(all)).isInstanceOf(IllegalArgumentException.class);
@@ -183,7 +184,7 @@ class FrameDecoderTest {
   }
 
   @Test
-  void manyFramesInPiecesOfAnySizeComeInTheirOrder() {
+  void manyFramesInChunksOfAnySizeComeInTheirOrder() {
     var random = new Random(2);
     var frames = new ArrayList<>(Collections.nCopies(200, BARE));
     frames.replaceAll(
@@ -193,8 +194,8 @@ class FrameDecoderTest {
         });
     var bytes = bytes(frames.toArray(Frame[]::new));
     while (bytes.isReadable()) {
-      int pieceBytes = 1 + random.nextInt(1 << random.nextInt(14));
-      give(bytes.readSlice(Math.min(pieceBytes, bytes.readableBytes())));
+      int chunkBytes = 1 + random.nextInt(1 << random.nextInt(14));
+      give(bytes.readSlice(Math.min(chunkBytes, bytes.readableBytes())));
     }
     frames.forEach(this::assertComes);
   }

@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 
 class FreePortsTest {
   @Test
-  void noneIsGivenTwiceOrIsOneThatTheSystemChooses() {
+  void portsAreUniqueAndOutsideTheEphemeralRange() {
     assertThat(next(1_000)).doesNotHaveDuplicates().allMatch(port -> port < 32_768);
   }
 
   @Test
-  void oneThatIsListenedOnIsPassedOver() throws IOException {
+  void aPortInUseIsSkipped() throws IOException {
     try (var taken = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
       assertThat(next(32_768)).doesNotContain(taken.getLocalPort());
     }

@@ -17,7 +17,7 @@ class OutboxTest {
   private static final int BODY_BYTES = 64 << 10;
   private static final int FRAME_BYTES = Frame.START_BYTES + BODY_BYTES;
 
-  private static final int MOST_BYTES = 10 * FRAME_BYTES;
+  private static final int MAX_BYTES = 10 * FRAME_BYTES;
 
   /** More frames than a sending thread writes in one batch. */
   private static final int MANY = 40;
@@ -26,7 +26,7 @@ class OutboxTest {
   private static final int FRAMES = 1_000;
 
   private final ScriptedChannel channel = new ScriptedChannel();
-  private final Outbox outbox = new Outbox(channel, channel, MOST_BYTES);
+  private final Outbox outbox = new Outbox(channel, channel, MAX_BYTES);
 
   private static Frame frame(long number) {
     return new Frame(Frame.Kind.MESSAGE, (byte) 1, number, 0, 1, new byte[BODY_BYTES]);
@@ -66,7 +66,7 @@ class OutboxTest {
   void theConnectionsThreadGoesOnWhereASocketIsFull() {
     for (int room : new int[] {0, 1, Frame.START_BYTES, FRAME_BYTES - 1}) {
       var channel = new ScriptedChannel();
-      var outbox = new Outbox(channel, channel, MOST_BYTES);
+      var outbox = new Outbox(channel, channel, MAX_BYTES);
       outbox.open();
       channel.room(room);
       send(outbox, 1);
@@ -119,7 +119,7 @@ class OutboxTest {
   void aFullSocketIsNotHandedAllThatWaits() {
     outbox.open();
     channel.room(0);
-    for (int number = 0; number < MOST_BYTES / FRAME_BYTES; number++) {
+    for (int number = 0; number < MAX_BYTES / FRAME_BYTES; number++) {
       send(outbox, number);
     }
 
@@ -155,7 +155,7 @@ class OutboxTest {
   }
 
   @Test
-  void nothingFollowsAPartOfAFrameOverWhichAWriterStumbled() {
+  void nothingFollowsAPartialFrameAfterAWriterThrows() {
     outbox.open();
     channel.whileWriting(
         () -> {
@@ -193,7 +193,7 @@ class OutboxTest {
   @Test
   void aThreadThatSendsReturnsWhileOthersAddMore() {
     outbox.open();
-    long last = 10 * Outbox.MOST_BYTES_AT_ONCE / FRAME_BYTES;
+    long last = 10 * Outbox.MAX_DRAIN_BYTES / FRAME_BYTES;
     var numbers = new AtomicInteger(1);
     channel.whileWriting(
         () -> {
@@ -205,7 +205,7 @@ class OutboxTest {
     send(outbox, 1);
 
     assertThat((long) channel.takenBytes())
-        .isBetween(Outbox.MOST_BYTES_AT_ONCE, Outbox.MOST_BYTES_AT_ONCE + FRAME_BYTES);
+        .isBetween(Outbox.MAX_DRAIN_BYTES, Outbox.MAX_DRAIN_BYTES + FRAME_BYTES);
     channel.runPendingTasks();
     assertThat(channel.numbers()).hasSize(numbers.get()).isSorted();
   }
@@ -213,7 +213,7 @@ class OutboxTest {
   @Test
   void whatWaitsIsBounded() {
     assertThat(outbox.send(List.of(frame(1), frame(2)))).isTrue();
-    for (int number = 3; number < MOST_BYTES / FRAME_BYTES + 1; number++) {
+    for (int number = 3; number < MAX_BYTES / FRAME_BYTES + 1; number++) {
       assertThat(send(outbox, number)).isTrue();
     }
 
@@ -253,7 +253,7 @@ class OutboxTest {
 
   @Test
   void whereOnlyTheConnectionsThreadCanWriteItDoes() {
-    var encrypted = new Outbox(channel, null, MOST_BYTES);
+    var encrypted = new Outbox(channel, null, MAX_BYTES);
     encrypted.open();
     send(encrypted, 1);
     send(encrypted, 2);
@@ -269,7 +269,7 @@ class OutboxTest {
 
   @Test
   void aFailedWriteOfTheConnectionsThreadEndsTheConnection() {
-    var encrypted = new Outbox(channel, null, MOST_BYTES);
+    var encrypted = new Outbox(channel, null, MAX_BYTES);
     encrypted.open();
     channel.room(30);
     channel.broken(true);
@@ -294,7 +294,7 @@ class OutboxTest {
                 end.setFailure(new IllegalStateException("cannot be encrypted"));
               }
             });
-    var encrypted = new Outbox(channel, null, MOST_BYTES);
+    var encrypted = new Outbox(channel, null, MAX_BYTES);
     encrypted.open();
     send(encrypted, 1);
 

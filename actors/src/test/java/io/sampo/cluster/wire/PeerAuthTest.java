@@ -54,7 +54,7 @@ class PeerAuthTest {
         new NetworkSettings(new PeerAddress(HOST, 0), HOST, 0, PATIENCE, Optional.empty(), auth);
     var peer = new Peer(PeerNetwork.start(settings, System::nanoTime), auth, new AtomicInteger());
     peer.network()
-        .onQuestion(
+        .onRequest(
             Service.STATUS,
             body -> {
               peer.served().incrementAndGet();
@@ -71,7 +71,7 @@ class PeerAuthTest {
 
   private static void assertRejected(Peer from, Peer to) {
     int before = to.served().get();
-    assertThatThrownBy(() -> from.ask(to, 1)).hasCauseInstanceOf(PeerFailure.class);
+    assertThatThrownBy(() -> from.ask(to, 1)).hasCauseInstanceOf(PeerRequestException.class);
     assertThat(to.served()).hasValue(before);
   }
 

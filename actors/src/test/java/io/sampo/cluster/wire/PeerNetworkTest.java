@@ -38,7 +38,7 @@ class PeerNetworkTest {
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
   private static final int THREADS = 8;
-  private static final int QUESTIONS = 30;
+  private static final int REQUESTS = 30;
 
   /** Number of large messages, enough to overflow the socket buffers. */
   private static final int UNREAD = 60;
@@ -70,7 +70,7 @@ class PeerNetworkTest {
     assertThatThrownBy(() -> get(stage))
         .isInstanceOf(ExecutionException.class)
         .cause()
-        .isInstanceOf(PeerFailure.class)
+        .isInstanceOf(PeerRequestException.class)
         .hasMessageContaining(text);
   }
 
@@ -89,9 +89,9 @@ class PeerNetworkTest {
   }
 
   @Test
-  void aQuestionIsAnsweredByTheServiceItIsFor() throws Exception {
-    other.network().onQuestion(Service.STATUS, body -> answer("status " + new String(body, UTF_8)));
-    other.network().onQuestion(Service.JOIN, body -> answer("join " + new String(body, UTF_8)));
+  void aRequestIsAnsweredByTheServiceItIsFor() throws Exception {
+    other.network().onRequest(Service.STATUS, body -> respond("status " + new String(body, UTF_8)));
+    other.network().onRequest(Service.JOIN, body -> respond("join " + new String(body, UTF_8)));
 
     assertThat(get(ask(Service.JOIN, "a".getBytes(UTF_8), PATIENCE)))
         .asString()
@@ -101,13 +101,13 @@ class PeerNetworkTest {
         .isEqualTo("status b");
   }
 
-  private static CompletionStage<byte[]> answer(String text) {
+  private static CompletionStage<byte[]> respond(String text) {
     return CompletableFuture.completedFuture(text.getBytes(UTF_8));
   }
 
   @Test
   void bodiesOfAllSizesArriveAsTheyAre() throws Exception {
-    other.network().onQuestion(Service.PROPOSE, CompletableFuture::completedFuture);
+    other.network().onRequest(Service.PROPOSE, CompletableFuture::completedFuture);
     BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(1);
     other.network().onMessage(Service.RAFT, received::add);
     var random = new Random(1);
@@ -125,17 +125,17 @@ class PeerNetworkTest {
   }
 
   @Test
-  void aFailureOfTheServiceIsTheAnswer() {
+  void aFailureOfTheServiceIsTheResponse() {
     other
         .network()
-        .onQuestion(
+        .onRequest(
             Service.JOIN,
             _ -> CompletableFuture.failedFuture(new IllegalStateException("not now")));
     assertFails(ask(Service.JOIN, new byte[0], PATIENCE), "not now");
 
     other
         .network()
-        .onQuestion(
+        .onRequest(
             Service.JOIN,
             _ -> {
               throw new IllegalArgumentException("nonsense");
@@ -144,7 +144,7 @@ class PeerNetworkTest {
   }
 
   @Test
-  void aMessageThatItsServiceStumblesOverDoesNoHarm() throws Exception {
+  void aServiceThatThrowsOnAMessageDoesNoHarm() throws Exception {
     other
         .network()
         .onMessage(
@@ -152,7 +152,7 @@ class PeerNetworkTest {
             _ -> {
               throw new IllegalArgumentException("nonsense");
             });
-    other.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
+    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
 
     one.network().tell(other.address(), Service.HEARTBEAT, new byte[0]);
 
@@ -160,22 +160,24 @@ class PeerNetworkTest {
   }
 
   @Test
-  void aQuestionWithoutAnAnswerTimesOut() {
-    other.network().onQuestion(Service.JOIN, _ -> new CompletableFuture<>());
+  void aRequestWithoutAResponseTimesOut() {
+    other.network().onRequest(Service.JOIN, _ -> new CompletableFuture<>());
     assertTimesOut(ask(Service.JOIN, new byte[0], SHORT));
   }
 
   /** Rejecting the request during startup would make the caller treat the replica as failed. */
   @Test
-  void aQuestionAboutAReplicaWaitsUntilThePeerHasStarted() throws Exception {
+  void aRequestAboutAReplicaWaitsUntilThePeerHasStarted() throws Exception {
     var about = ask(Service.SHARD, new byte[1], PATIENCE);
     var steps =
         one.network().askInSteps(other.address(), Service.COPY, new byte[2], true, PATIENCE);
-    other.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
+    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
     assertThat(get(ask(Service.JOIN, new byte[0], PATIENCE))).isEmpty();
 
-    other.network().onQuestion(Service.SHARD, CompletableFuture::completedFuture);
-    other.network().onSteps(Service.COPY, body -> new Steps(answer("first"), answer("last")));
+    other.network().onRequest(Service.SHARD, CompletableFuture::completedFuture);
+    other
+        .network()
+        .onSteps(Service.COPY, body -> new TwoPhaseResponse(respond("first"), respond("last")));
 
     assertThat(get(about)).hasSize(1);
     assertThat(get(steps.first())).asString().isEqualTo("first");
@@ -184,24 +186,24 @@ class PeerNetworkTest {
   }
 
   @Test
-  void aServiceThatIsNotThereYetSaysSoToWhoeverAsksAgain() throws Exception {
+  void aMissingServiceIsReportedToRetryingCallers() throws Exception {
     assertFails(ask(Service.STATUS, new byte[0], PATIENCE), "not served yet");
 
-    other.network().onQuestion(Service.STATUS, CompletableFuture::completedFuture);
+    other.network().onRequest(Service.STATUS, CompletableFuture::completedFuture);
 
     assertThat(get(ask(Service.STATUS, new byte[0], PATIENCE))).isEmpty();
   }
 
   @Test
   void aPeerThatIsNotThereIsKnownAtOnceAndReachedWhenItComesBack() throws Exception {
-    other.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
+    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
     assertThat(get(ask(Service.JOIN, new byte[1], PATIENCE))).hasSize(1);
     var at = other.address();
     other.close();
     assertFails(one.network().ask(at, Service.JOIN, new byte[0], PATIENCE), at.toString());
 
     other = TestPeer.start(at.port());
-    other.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
+    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
 
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
@@ -218,24 +220,24 @@ class PeerNetworkTest {
   @Test
   void aPeerThatAsksItselfWaitsAsLongAsItTakes() throws Exception {
     var slow = new CompletableFuture<byte[]>();
-    one.network().onQuestion(Service.SHARD, _ -> slow);
-    var answer = one.network().ask(one.address(), Service.SHARD, new byte[0], PATIENCE);
+    one.network().onRequest(Service.SHARD, _ -> slow);
+    var response = one.network().ask(one.address(), Service.SHARD, new byte[0], PATIENCE);
     assertTimesOut(one.network().ask(one.address(), Service.SHARD, new byte[0], SILENCE));
 
     slow.complete(new byte[5]);
 
-    assertThat(get(answer)).hasSize(5);
+    assertThat(get(response)).hasSize(5);
   }
 
   @Test
   void aPeerReachesItself() throws Exception {
-    one.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
+    one.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
     assertThat(get(one.network().ask(one.address(), Service.JOIN, new byte[4], PATIENCE)))
         .hasSize(4);
   }
 
   @Test
-  void whoWaitsForAPeerThatEndsHearsItAtOnce() throws Exception {
+  void pendingRequestsFailAtOnceWhenThePeerStops() throws Exception {
     var asked = new CompletableFuture<byte[]>();
     other
         .network()
@@ -243,7 +245,7 @@ class PeerNetworkTest {
             Service.COPY,
             body -> {
               asked.complete(body);
-              return new Steps(answer("first"), new CompletableFuture<>());
+              return new TwoPhaseResponse(respond("first"), new CompletableFuture<>());
             });
     var steps =
         one.network()
@@ -261,7 +263,7 @@ class PeerNetworkTest {
    */
   @Test
   void whatManyThreadsSayAtOnceArrivesWhole() throws Exception {
-    other.network().onQuestion(Service.SHARD, CompletableFuture::completedFuture);
+    other.network().onRequest(Service.SHARD, CompletableFuture::completedFuture);
     var failures = new ConcurrentLinkedQueue<Throwable>();
     var threads = new ArrayList<Thread>();
     for (int seed = 0; seed < THREADS; seed++) {
@@ -271,7 +273,7 @@ class PeerNetworkTest {
               .start(
                   () -> {
                     try {
-                      for (int i = 0; i < QUESTIONS; i++) {
+                      for (int i = 0; i < REQUESTS; i++) {
                         var body = new byte[random.nextInt(1 << random.nextInt(1, 22))];
                         random.nextBytes(body);
                         assertThat(get(ask(Service.SHARD, body, PATIENCE))).isEqualTo(body);
@@ -332,7 +334,7 @@ class PeerNetworkTest {
   }
 
   @Test
-  void whoReceivesAMessageCanAnswerItsSender() throws Exception {
+  void aReceiverCanReplyToTheSender() throws Exception {
     var senders = new ArrayBlockingQueue<PeerAddress>(1);
     other.network().onMessage(Service.HEARTBEAT, (from, _) -> senders.add(from));
 
@@ -343,7 +345,7 @@ class PeerNetworkTest {
 
   @Test
   void peersLearnWhatTheOtherUnderstandsWhicheverOfThemConnects() throws Exception {
-    other.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
+    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
     assertThat(one.network().protocolOf(other.address())).isEqualTo(Protocol.MIN_SUPPORTED);
 
     // The handshake response arrives before the response to this request.
@@ -368,7 +370,7 @@ class PeerNetworkTest {
 
   @Test
   void aPeerOfTheOldestSupportedReleaseIsServed() throws Exception {
-    other.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
+    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
     try (var socket = connectAs(9)) {
       var in = new DataInputStream(socket.getInputStream());
       in.skipNBytes(in.readInt()); // the echo
@@ -413,14 +415,14 @@ class PeerNetworkTest {
         assertThat(response.toCompletableFuture())
             .failsWithin(PATIENCE)
             .withThrowableThat()
-            .withCauseInstanceOf(PeerFailure.class);
+            .withCauseInstanceOf(PeerRequestException.class);
       }
     }
   }
 
   @Test
-  void whatDoesNotSpeakAsAPeerIsSentAway() throws Exception {
-    other.network().onQuestion(Service.JOIN, CompletableFuture::completedFuture);
+  void aConnectionWithAnotherProtocolIsClosed() throws Exception {
+    other.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
     for (var words : new String[] {"GET / HTTP/1.1\r\n\r\n", "\0\0\0\u0012m"}) {
       try (var socket = new Socket(other.address().host(), other.address().port())) {
         socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));

@@ -29,10 +29,10 @@ class TimersTest {
   }
 
   @Test
-  void anAnswerThatDoesNotComeFails() {
-    var answer = new CompletableFuture<Void>();
-    Timers.limit(answer, Duration.ofMillis(1));
-    assertThat(answer)
+  void aResponseThatDoesNotComeFails() {
+    var response = new CompletableFuture<Void>();
+    Timers.limit(response, Duration.ofMillis(1));
+    assertThat(response)
         .failsWithin(PATIENCE)
         .withThrowableThat()
         .withCauseInstanceOf(TimeoutException.class);

@@ -1,8 +1,8 @@
 package io.sampo.shard.actor;
 
 import io.sampo.shard.core.ReplicaMachine;
-import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaEvent;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.OperationHistory;
 import io.sampo.storage.model.PointId;
@@ -19,15 +19,15 @@ public final class ModelledDisk implements OperationHistory {
   /** The WAL and last flush of one replica, and the state and points that they lead to. */
   static final class Log {
     private final List<ReplicaEvent> events = new ArrayList<>();
-    private Replica state = Replica.NEW;
+    private ReplicaFsmState state = ReplicaFsmState.NEW;
     private ModelledPoints points = new ModelledPoints();
-    private Frozen flushed = new Frozen(Replica.NEW, new ModelledPoints());
+    private ReplicaImage flushed = new ReplicaImage(ReplicaFsmState.NEW, new ModelledPoints());
 
-    Frozen flushed() {
+    ReplicaImage flushed() {
       return flushed;
     }
 
-    void flush(Frozen content) {
+    void flush(ReplicaImage content) {
       flushed = content;
     }
 
@@ -35,7 +35,7 @@ public final class ModelledDisk implements OperationHistory {
       return events.subList((int) operation, events.size());
     }
 
-    Replica state() {
+    ReplicaFsmState state() {
       return state;
     }
 
@@ -46,21 +46,21 @@ public final class ModelledDisk implements OperationHistory {
     void append(ReplicaEvent event) {
       events.add(event);
       state = ReplicaMachine.evolve(state, event);
-      if (event instanceof ReplicaEvent.OperationTaken(_, var stamp, var update)) {
+      if (event instanceof ReplicaEvent.OperationLogged(_, var stamp, var update)) {
         points.apply(stamp, update);
       }
     }
 
     /** Replaces this replica's points with those of another replica's snapshot. */
-    void adopt(Frozen frozen) {
+    void adopt(ReplicaImage frozen) {
       state = state.adopting(frozen.state());
       points = frozen.points().copy();
-      flushed = new Frozen(state, points.copy());
+      flushed = new ReplicaImage(state, points.copy());
     }
   }
 
   /** A point-in-time snapshot of a replica. */
-  public record Frozen(Replica state, ModelledPoints points) {}
+  public record ReplicaImage(ReplicaFsmState state, ModelledPoints points) {}
 
   private final TreeMap<String, Log> logs = new TreeMap<>();
   private final int keptEvents;
@@ -83,7 +83,7 @@ public final class ModelledDisk implements OperationHistory {
   }
 
   /** Returns the replica's state according to its WAL, if the replica exists. */
-  public Optional<Replica> logged(ReplicaId id) {
+  public Optional<ReplicaFsmState> logged(ReplicaId id) {
     return Optional.ofNullable(logs.get(id.persistenceId())).map(Log::state);
   }
 
@@ -93,7 +93,7 @@ public final class ModelledDisk implements OperationHistory {
   }
 
   @Override
-  public long firstKept(String persistenceId) {
+  public long firstRetained(String persistenceId) {
     var log = logs.get(persistenceId);
     return log == null ? 1 : Math.max(1, log.state().lastOperation() - keptEvents + 1);
   }
@@ -101,7 +101,7 @@ public final class ModelledDisk implements OperationHistory {
   @Override
   public boolean read(String persistenceId, long from, long to, Predicate<ReplicaEvent> sink) {
     var log = logs.get(persistenceId);
-    if (log == null || from < firstKept(persistenceId)) {
+    if (log == null || from < firstRetained(persistenceId)) {
       return false;
     }
     for (var event : log.events.subList((int) from - 1, (int) to)) {

@@ -4,17 +4,17 @@ import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointRecord;
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.FrozenFiles;
 import io.sampo.storage.shard.LocalView;
 import io.sampo.storage.shard.ShardEngine;
-import io.sampo.storage.shard.ShardFigures;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import io.sampo.storage.shard.ShardStats;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 final class ModelledEngine implements ShardEngine {
   private final ModelledDisk.Log log;
   private final ModelledPoints points;
-  private final Map<Path, ModelledDisk.Frozen> frozen = new HashMap<>();
+  private final Map<Path, ModelledDisk.ReplicaImage> frozen = new HashMap<>();
   private long applied;
   private int folders;
 
@@ -46,7 +46,7 @@ final class ModelledEngine implements ShardEngine {
   }
 
   /** Removes and returns the snapshot that the files stand for. */
-  ModelledDisk.Frozen take(FrozenFiles files) {
+  ModelledDisk.ReplicaImage take(ShardSnapshotFiles files) {
     return Objects.requireNonNull(frozen.remove(files.folder()));
   }
 
@@ -55,7 +55,7 @@ final class ModelledEngine implements ShardEngine {
   }
 
   @Override
-  public Optional<Refusal> apply(long operation, Stamp stamp, UpdateOperation update) {
+  public Optional<Rejection> apply(long operation, Stamp stamp, UpdateOperation update) {
     if (operation > applied) {
       applied = operation;
       points.apply(stamp, update);
@@ -64,7 +64,7 @@ final class ModelledEngine implements ShardEngine {
   }
 
   @Override
-  public void forgetDeletions(long hltBelow) {
+  public void purgeTombstones(long hltBelow) {
     points.forgetDeletions(hltBelow);
     log.points().forgetDeletions(hltBelow);
   }
@@ -81,7 +81,7 @@ final class ModelledEngine implements ShardEngine {
 
   @Override
   public byte[] replicaState() {
-    return ReplicaBytes.write(log.flushed().state());
+    return ReplicaStateCodec.write(log.flushed().state());
   }
 
   @Override
@@ -90,7 +90,7 @@ final class ModelledEngine implements ShardEngine {
   }
 
   @Override
-  public ShardFigures figures() {
+  public ShardStats stats() {
     throw new UnsupportedOperationException();
   }
 
@@ -104,13 +104,13 @@ final class ModelledEngine implements ShardEngine {
   }
 
   @Override
-  public CompletionStage<FrozenFiles> freeze(Path folder, byte[] replicaState) {
+  public CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState) {
     frozen.put(folder, copy(replicaState));
-    return CompletableFuture.completedStage(new FrozenFiles(folder, new TreeMap<>()));
+    return CompletableFuture.completedStage(new ShardSnapshotFiles(folder, new TreeMap<>()));
   }
 
-  private ModelledDisk.Frozen copy(byte[] replicaState) {
-    return new ModelledDisk.Frozen(ReplicaBytes.read(replicaState), points.copy());
+  private ModelledDisk.ReplicaImage copy(byte[] replicaState) {
+    return new ModelledDisk.ReplicaImage(ReplicaStateCodec.read(replicaState), points.copy());
   }
 
   @Override
@@ -119,27 +119,27 @@ final class ModelledEngine implements ShardEngine {
   private final class View implements LocalView {
     @Override
     public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
-      return CompletableFuture.completedStage(answer(request));
+      return CompletableFuture.completedStage(respond(request));
     }
 
     @Override
-    public <A> A readHere(ShardRead.Direct<A> request, Deadline deadline) {
-      return answer(request);
+    public <A> A readSync(ShardRead.SingleThreaded<A> request, Deadline deadline) {
+      return respond(request);
     }
 
-    private <A> A answer(ShardRead<A> request) {
-      if (request instanceof ShardRead.States states) {
-        return request.answer(points.after(states.after(), states.limit(), states.among()));
+    private <A> A respond(ShardRead<A> request) {
+      if (request instanceof ShardRead.ReadPointStates states) {
+        return request.respond(points.after(states.after(), states.limit(), states.among()));
       }
-      if (request instanceof ShardRead.Matching(var filter)) {
-        return request.answer(points.matching(filter).stream().map(PointRecord::id).toList());
+      if (request instanceof ShardRead.MatchingIds(var filter)) {
+        return request.respond(points.matching(filter).stream().map(PointRecord::id).toList());
       }
       if (request instanceof ShardRead.Retrieve retrieve) {
-        return request.answer(
+        return request.respond(
             points.matching(Filter.must(new Condition.HasId(Set.copyOf(retrieve.ids())))));
       }
-      if (request instanceof ShardRead.Sum) {
-        return request.answer(points.digest());
+      if (request instanceof ShardRead.ComputeDigest) {
+        return request.respond(points.digest());
       }
       throw new IllegalArgumentException("not modelled: " + request);
     }

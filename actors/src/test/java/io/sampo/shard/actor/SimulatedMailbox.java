@@ -2,7 +2,7 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.actor.ReplicaLogic.Step;
 import io.sampo.shard.actor.ShardReplica.Command;
-import io.sampo.shard.model.Replica;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.port.Scheduler;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,7 +22,7 @@ final class SimulatedMailbox implements ReplicaLogic.Shell {
   private final Scheduler process;
   private final LongSupplier diskNanos;
   private final ArrayDeque<Command> commands = new ArrayDeque<>();
-  private Replica state;
+  private ReplicaFsmState state;
   private boolean persisting;
 
   /**

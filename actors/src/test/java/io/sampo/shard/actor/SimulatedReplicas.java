@@ -2,8 +2,8 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,13 +46,13 @@ public final class SimulatedReplicas {
   }
 
   /** Opens the desired replicas and removes all others. */
-  public void want(ReplicaHost.Command.Want want) {
+  public void want(ReplicaHost.Command.SetDesired want) {
     var wanted = want.replicas().stream().map(DesiredReplica::id).toList();
     for (var gone : List.copyOf(new ArrayList<>(desired.keySet()))) {
       if (!wanted.contains(gone)) {
         desired.remove(gone);
         end(gone);
-        registry.remove(gone, new Refusal.ShardUnavailable("the shard was removed"));
+        registry.remove(gone, new Rejection.ShardUnavailable("the shard was removed"));
         disk.remove(gone);
       }
     }
@@ -76,7 +76,7 @@ public final class SimulatedReplicas {
         registry.serve(
             id,
             new ModelledEngine(log),
-            new HistoryReader(disk),
+            new WalDeltaReader(disk),
             process,
             new ApplyWorker.Setup(wanted.folder(), process, _ -> {}));
     if (wanted.alone()) {
@@ -104,19 +104,19 @@ public final class SimulatedReplicas {
   }
 
   /** Takes a snapshot of the replica for transfer to another peer. */
-  public CompletionStage<ModelledDisk.Frozen> freeze(ReplicaId id) {
+  public CompletionStage<ModelledDisk.ReplicaImage> freeze(ReplicaId id) {
     return Optional.ofNullable(running.get(id))
         .map(SimulatedReplicas::freeze)
         .orElseGet(() -> CompletableFuture.failedFuture(closed()));
   }
 
-  private static CompletionStage<ModelledDisk.Frozen> freeze(SimulatedMailbox actor) {
+  private static CompletionStage<ModelledDisk.ReplicaImage> freeze(SimulatedMailbox actor) {
     var engine = (ModelledEngine) actor.replica.engine();
     return actor.replica.freeze(engine.newFolder()).thenApply(engine::take);
   }
 
   /** Installs another replica's snapshot into a local replica. */
-  public void adopt(ReplicaHost.Command.Adopt adopt, ModelledDisk.Frozen frozen) {
+  public void adopt(ReplicaHost.Command.Adopt adopt, ModelledDisk.ReplicaImage frozen) {
     var id = adopt.id();
     var actor = running.get(id);
     if (actor == null) {
@@ -143,8 +143,8 @@ public final class SimulatedReplicas {
             process);
   }
 
-  private static RefusedException closed() {
-    return new RefusedException(new Refusal.ShardUnavailable("the shard is not open"));
+  private static RejectedException closed() {
+    return new RejectedException(new Rejection.ShardUnavailable("the shard is not open"));
   }
 
   /** Returns the replica's points if it is serving reads. */

@@ -1,6 +1,6 @@
 package io.sampo.grpc.call;
 
-import io.sampo.cluster.access.Rights;
+import io.sampo.cluster.data.access.Rights;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UsageAccount;
 import java.time.Duration;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param rights the client's permissions
  * @param timeout the {@code grpc-timeout} header, or {@code null}
- * @param agent the {@code user-agent} header, or {@code null}
+ * @param userAgent the {@code user-agent} header, or {@code null}
  * @param affinity the key that routes related reads to the same replicas, or {@code null}
  * @param usage collects hardware usage, or {@code null} if usage reporting is off
  * @param memory the reservation of this call, which already covers its message
@@ -21,7 +21,7 @@ public record Call<Q>(
     Q message,
     Rights rights,
     @Nullable Duration timeout,
-    @Nullable String agent,
+    @Nullable String userAgent,
     @Nullable String affinity,
     long startedNanos,
     LongSupplier clock,
@@ -35,11 +35,12 @@ public record Call<Q>(
 
   Call<Q> chargedTo(UsageAccount account) {
     return new Call<>(
-        message, rights, timeout, agent, affinity, startedNanos, clock, account, memory);
+        message, rights, timeout, userAgent, affinity, startedNanos, clock, account, memory);
   }
 
   /** Returns this call with its message replaced by {@code part}. */
-  public <P> Call<P> about(P part) {
-    return new Call<>(part, rights, timeout, agent, affinity, startedNanos, clock, usage, memory);
+  public <P> Call<P> withMessage(P part) {
+    return new Call<>(
+        part, rights, timeout, userAgent, affinity, startedNanos, clock, usage, memory);
   }
 }

@@ -46,8 +46,8 @@ final class FrameReceiver {
     receivedBytes += part.length();
     if (error == null && frame == null) {
       pending = pending.concat(part);
-      if (pending.length() >= Frames.HEAD_BYTES) {
-        return allocate(Frames.HEAD_BYTES + Frames.announcedBytes(pending));
+      if (pending.length() >= Frames.HEADER_BYTES) {
+        return allocate(Frames.HEADER_BYTES + Frames.announcedBytes(pending));
       }
     } else if (frame != null && receivedBytes <= frame.length) {
       part.asByteBuffer().get(frame, (int) receivedBytes - part.length(), part.length());
@@ -95,7 +95,8 @@ final class FrameReceiver {
       throw new GrpcServiceException(
           Status.INTERNAL.withDescription(
               "a frame of %d bytes was announced and %d came"
-                  .formatted(frame.length - Frames.HEAD_BYTES, receivedBytes - Frames.HEAD_BYTES)));
+                  .formatted(
+                      frame.length - Frames.HEADER_BYTES, receivedBytes - Frames.HEADER_BYTES)));
     }
     return frame;
   }

@@ -33,7 +33,7 @@ final class Frames {
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
   /** The size of the compression flag and the length. */
-  static final int HEAD_BYTES = 5;
+  static final int HEADER_BYTES = 5;
 
   /**
    * Smaller responses are sent uncompressed, because gzip would dominate their CPU cost and save
@@ -48,14 +48,14 @@ final class Frames {
 
   /** Returns the message length from a frame's header. */
   static long announcedBytes(ByteString frame) {
-    return Integer.toUnsignedLong((int) INT_AT.get(frame.take(HEAD_BYTES).toArray(), 1));
+    return Integer.toUnsignedLong((int) INT_AT.get(frame.take(HEADER_BYTES).toArray(), 1));
   }
 
   /** Returns the message of a complete frame. Decompression is charged to {@code memory}. */
   static ByteBuffer open(byte[] frame, boolean gzip, int maxBytes, MemoryMeter memory)
       throws IOException {
     if (frame[0] == 0) {
-      return ByteBuffer.wrap(frame, HEAD_BYTES, frame.length - HEAD_BYTES);
+      return ByteBuffer.wrap(frame, HEADER_BYTES, frame.length - HEADER_BYTES);
     }
     if (frame[0] != 1 || !gzip) {
       throw new GrpcServiceException(
@@ -69,7 +69,7 @@ final class Frames {
    * Decompresses a frame. The gzip trailer states the size, so one allocation is usually enough.
    */
   private static byte[] inflate(byte[] frame, int maxBytes, MemoryMeter memory) throws IOException {
-    var compressed = new ByteArrayInputStream(frame, HEAD_BYTES, frame.length - HEAD_BYTES);
+    var compressed = new ByteArrayInputStream(frame, HEADER_BYTES, frame.length - HEADER_BYTES);
     try (var in = new GZIPInputStream(compressed, 8192)) {
       int stated = Integer.reverseBytes((int) INT_AT.get(frame, frame.length - Integer.BYTES));
       long capacity = Math.min(Integer.toUnsignedLong(stated), MAX_GZIP_RATIO * frame.length);
@@ -116,9 +116,9 @@ final class Frames {
   }
 
   private static byte[] plain(MessageLite message, int size) throws IOException {
-    byte[] frame = new byte[HEAD_BYTES + size];
+    byte[] frame = new byte[HEADER_BYTES + size];
     INT_AT.set(frame, 1, size);
-    var out = CodedOutputStream.newInstance(frame, HEAD_BYTES, size);
+    var out = CodedOutputStream.newInstance(frame, HEADER_BYTES, size);
     message.writeTo(out);
     out.checkNoSpaceLeft();
     return frame;
@@ -126,13 +126,13 @@ final class Frames {
 
   private static byte[] deflate(MessageLite message, int size) throws IOException {
     var buffer = new ByteArrayOutputStream(size / 2);
-    buffer.writeBytes(new byte[HEAD_BYTES]);
+    buffer.writeBytes(new byte[HEADER_BYTES]);
     try (var gzip = new FastGzip(buffer)) {
       message.writeTo(gzip);
     }
     byte[] frame = buffer.toByteArray();
     frame[0] = 1;
-    INT_AT.set(frame, 1, frame.length - HEAD_BYTES);
+    INT_AT.set(frame, 1, frame.length - HEADER_BYTES);
     return frame;
   }
 

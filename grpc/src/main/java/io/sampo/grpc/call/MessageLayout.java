@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a message type in an array indexed by wire tag. {@link MessageCost} looks up every
- * field of every request, and descriptors are too slow for that. Immutable once published.
+ * The fields of a message type in an array indexed by wire tag. {@link RequestHeapEstimator} looks
+ * up every field of every request, and descriptors are too slow for that. Immutable once published.
  */
 final class MessageLayout {
   private static final int WIRE_TYPE_BITS = 3;
@@ -19,7 +19,7 @@ final class MessageLayout {
   private static final Map<Descriptor, MessageLayout> LAYOUTS = new ConcurrentHashMap<>();
 
   /**
-   * The properties of a field that {@link MessageCost} uses.
+   * The properties of a field that {@link RequestHeapEstimator} uses.
    *
    * @param message the layout of the field's type, or {@code null} unless that is a message
    */

@@ -1,8 +1,8 @@
 package io.sampo.grpc.call;
 
 import com.google.protobuf.MessageLite;
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.access.Rights;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.access.Rights;
 import io.sampo.grpc.error.Statuses;
 import io.sampo.storage.memory.MemoryMeter;
 import io.sampo.storage.model.Reservation;
@@ -26,29 +26,29 @@ final class StreamEndpoint<Q, A extends MessageLite> implements Endpoint {
   /**
    * A small limit is enough: only health and reflection stream, and their requests hold one name.
    */
-  private static final int MAX_MESSAGE_BYTES = Access.MAX_OPEN_REQUEST_BYTES;
+  private static final int MAX_MESSAGE_BYTES = RequiredAccess.MAX_OPEN_REQUEST_BYTES;
 
-  private final Method.Streaming<Q, A> method;
-  private final Wire wire;
+  private final GrpcMethod.Streaming<Q, A> method;
+  private final EndpointContext context;
 
-  StreamEndpoint(Method.Streaming<Q, A> method, Wire wire) {
+  StreamEndpoint(GrpcMethod.Streaming<Q, A> method, EndpointContext context) {
     this.method = method;
-    this.wire = wire;
+    this.context = context;
   }
 
   @Override
-  public CompletionStage<HttpResponse> answer(HttpRequest request, Rights rights) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, Rights rights) {
     return GrpcMarshalling.<HttpResponse>negotiated(
             request,
             (reader, writer) ->
                 CompletableFuture.completedFuture(
                     GrpcMarshalling.marshalStream(
-                        method.answer().apply(messages(request, reader)),
-                        new Writing<>(),
+                        method.handler().apply(messages(request, reader)),
+                        new ResponseSerializer<>(),
                         writer,
-                        wire.system(),
+                        context.system(),
                         _ -> failure -> new Trailers(Statuses.of(failure).status()))))
-        .orElseGet(Wire::notGrpc);
+        .orElseGet(EndpointContext::notGrpc);
   }
 
   /** Decodes the request stream. Pekko gRPC's reader is not used because it has no size limit. */
@@ -71,7 +71,7 @@ final class StreamEndpoint<Q, A extends MessageLite> implements Endpoint {
         .mapMaterializedValue(_ -> NotUsed.getInstance());
   }
 
-  private record Writing<A extends MessageLite>() implements ProtobufSerializer<A> {
+  private record ResponseSerializer<A extends MessageLite>() implements ProtobufSerializer<A> {
     @Override
     public ByteString serialize(A message) {
       return ByteString.fromArrayUnsafe(message.toByteArray());

@@ -3,14 +3,14 @@ package io.sampo.grpc.call;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.access.Rights;
-import io.sampo.cluster.response.ResponseMemory;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.data.response.ResponseMemory;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.memory.MemoryMeter;
 import io.sampo.storage.model.ReadOptions;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,46 +42,48 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
   private static final String GZIP = "gzip";
   private static final HttpHeader GZIPPED = RawHeader.create("grpc-encoding", GZIP);
   private static final Trailer DONE =
-      Trailer.create().addHeader(RawHeader.create(Wire.STATUS, "0"));
+      Trailer.create().addHeader(RawHeader.create(EndpointContext.STATUS, "0"));
 
   /**
    * An oversized request is drained up to this multiple of the size limit, so that the client
    * receives the error instead of a stream reset.
    */
-  private static final int READ_TIMES = 4;
+  private static final int MAX_DRAIN_FACTOR = 4;
 
   /**
    * Fails a call whose client stalls in the middle of the request, which frees its reserved memory.
    */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
-  private final Method.Unary<Q, A> method;
-  private final Wire wire;
+  private final GrpcMethod.Unary<Q, A> method;
+  private final EndpointContext context;
   private final String path;
   private final int maxMessageBytes;
 
-  UnaryEndpoint(Method.Unary<Q, A> method, Wire wire) {
+  UnaryEndpoint(GrpcMethod.Unary<Q, A> method, EndpointContext context) {
     this.method = method;
-    this.wire = wire;
+    this.context = context;
     path = '/' + method.name();
     maxMessageBytes =
-        method.access() == Access.OPEN ? Access.MAX_OPEN_REQUEST_BYTES : wire.maxMessageBytes();
+        method.access() == RequiredAccess.OPEN
+            ? RequiredAccess.MAX_OPEN_REQUEST_BYTES
+            : context.maxMessageBytes();
   }
 
   @Override
-  public CompletionStage<HttpResponse> answer(HttpRequest request, Rights rights) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, Rights rights) {
     return GrpcMarshalling.<HttpResponse>negotiated(
-            request, (reader, writer) -> answer(request, rights, reader, writer))
-        .orElseGet(Wire::notGrpc);
+            request, (reader, writer) -> handle(request, rights, reader, writer))
+        .orElseGet(EndpointContext::notGrpc);
   }
 
-  private CompletionStage<HttpResponse> answer(
+  private CompletionStage<HttpResponse> handle(
       HttpRequest request, Rights rights, GrpcProtocolReader reader, GrpcProtocolWriter writer) {
-    long startedNanos = wire.clock().getAsLong();
-    var memory = wire.memory().open(MemoryBudget.Use.REQUEST);
+    long startedNanos = context.clock().getAsLong();
+    var memory = context.memory().open(MemoryBudget.Use.REQUEST);
     var receiver = new FrameReceiver(maxMessageBytes, memory);
     // A cancelled call holds its permit until its work is done.
-    boolean admitted = wire.calls().tryAcquire();
+    boolean admitted = context.calls().tryAcquire();
     if (!admitted) {
       receiver.reject(
           new GrpcServiceException(
@@ -94,10 +96,10 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     return then(
             decoded,
             message ->
-                answer(request, call(message, request, rights, startedNanos, memory), gzipOut))
+                handle(request, call(message, request, rights, startedNanos, memory), gzipOut))
         .exceptionally(failure -> failed(request, failure, startedNanos, null))
         .thenApply(response -> releasing(response, memory))
-        .whenComplete((_, _) -> wire.calls().release(admitted ? 1 : 0));
+        .whenComplete((_, _) -> context.calls().release(admitted ? 1 : 0));
   }
 
   /**
@@ -108,11 +110,11 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
       CompletionStage<T> stage, Function<T, CompletionStage<R>> next) {
     return stage.toCompletableFuture().isDone()
         ? stage.thenCompose(next)
-        : stage.thenComposeAsync(next, wire.executor());
+        : stage.thenComposeAsync(next, context.executor());
   }
 
   /** Runs the call and encodes its result or error. The returned stage never fails. */
-  private CompletionStage<HttpResponse> answer(HttpRequest request, Call<Q> call, boolean gzip) {
+  private CompletionStage<HttpResponse> handle(HttpRequest request, Call<Q> call, boolean gzip) {
     var collection = method.collection().apply(call.message()).orElse(null);
     return CompletableFuture.completedFuture(call)
         .thenCompose(allowed -> serve(allowed, collection))
@@ -126,30 +128,31 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
   }
 
   private CompletionStage<A> serve(Call<Q> call, @Nullable String collection) {
-    var refusal = call.rights().refusal(method.access(), collection);
-    if (refusal.isPresent()) {
-      throw new RefusedException(new Refusal.Forbidden(refusal.get()));
+    var rejection = call.rights().rejection(method.access(), collection);
+    if (rejection.isPresent()) {
+      throw new RejectedException(new Rejection.Forbidden(rejection.get()));
     }
-    return method.answer().apply(call);
+    return method.handler().apply(call);
   }
 
   private HttpResponse failed(
       HttpRequest request, Throwable failure, long startedNanos, @Nullable String collection) {
-    var response = Wire.failed(failure);
-    record(request, Wire.status(response), startedNanos, collection);
+    var response = EndpointContext.errorResponse(failure);
+    record(request, EndpointContext.status(response), startedNanos, collection);
     return response;
   }
 
   private void record(
       HttpRequest request, int status, long startedNanos, @Nullable String collection) {
-    if (method.access() != Access.OPEN) {
-      wire.audit(request, status, collection);
+    if (method.access() != RequiredAccess.OPEN) {
+      context.audit(request, status, collection);
     }
-    wire.responses()
+    context
+        .responses()
         .record(
             path,
             status,
-            wire.clock().getAsLong() - startedNanos,
+            context.clock().getAsLong() - startedNanos,
             status == Status.Code.OK.value(),
             collection);
   }
@@ -160,10 +163,10 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     }
     return request
         .entity()
-        .withSizeLimit((long) READ_TIMES * wire.maxMessageBytes())
+        .withSizeLimit((long) MAX_DRAIN_FACTOR * context.maxMessageBytes())
         .getDataBytes()
         .idleTimeout(IDLE_TIMEOUT)
-        .runWith(Sink.foldAsync(receiver, FrameReceiver::accept), wire.materializer())
+        .runWith(Sink.foldAsync(receiver, FrameReceiver::accept), context.materializer())
         .thenApply(FrameReceiver::frame);
   }
 
@@ -186,7 +189,8 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     }
     long parsed =
         method.prototype() instanceof Message known
-            ? MessageCost.of(MessageLayout.of(known.getDescriptorForType()), Frames.reader(message))
+            ? RequestHeapEstimator.of(
+                MessageLayout.of(known.getDescriptorForType()), Frames.reader(message))
             : 0;
     long missing = encoded + parsed - memory.bytes();
     return missing > 0 ? then(memory.growAsync(missing), _ -> parse(message)) : parse(message);
@@ -210,11 +214,11 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     return new Call<>(
         message,
         rights,
-        Timeouts.of(request),
+        GrpcTimeoutHeader.of(request),
         header(request, "user-agent"),
         header(request, ReadOptions.AFFINITY_HEADER),
         startedNanos,
-        wire.clock(),
+        context.clock(),
         null,
         memory);
   }
@@ -230,7 +234,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     }
     var response =
         HttpResponse.create()
-            .withEntity(HttpEntities.create(Wire.GRPC, Frames.of(message, gzip)))
+            .withEntity(HttpEntities.create(EndpointContext.GRPC, Frames.of(message, gzip)))
             .addAttribute(AttributeKeys.trailer, DONE);
     return gzip ? response.addHeader(GZIPPED) : response;
   }
@@ -245,6 +249,6 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
       return response;
     }
     return response.withEntity(
-        HttpEntities.createChunked(Wire.GRPC, ResponseMemory.sending(frame, memory)));
+        HttpEntities.createChunked(EndpointContext.GRPC, ResponseMemory.sending(frame, memory)));
   }
 }

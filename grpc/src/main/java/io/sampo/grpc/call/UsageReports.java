@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.UsageAccount;
-import io.sampo.storage.shard.UsageSums;
+import io.sampo.storage.shard.InMemoryUsageAccount;
 import java.util.Map;
 
 /** Adds the hardware usage of a request to its response. */
@@ -12,12 +12,12 @@ public final class UsageReports {
   private UsageReports() {}
 
   /** Wraps a method so that it fills the {@code usage} field of responses that have one. */
-  public static Method of(Method method) {
-    return method instanceof Method.Unary<?, ?> unary ? reporting(unary) : method;
+  public static GrpcMethod of(GrpcMethod method) {
+    return method instanceof GrpcMethod.Unary<?, ?> unary ? reporting(unary) : method;
   }
 
-  private static <Q> Method reporting(Method.Unary<Q, ?> method) {
-    return new Method.Unary<Q, MessageLite>(
+  private static <Q> GrpcMethod reporting(GrpcMethod.Unary<Q, ?> method) {
+    return new GrpcMethod.Unary<Q, MessageLite>(
         method.name(),
         method.access(),
         method.prototype(),
@@ -25,26 +25,27 @@ public final class UsageReports {
         method.fastPath(),
         method.collection(),
         call -> {
-          var account = new UsageSums();
+          var account = new InMemoryUsageAccount();
           return method
-              .answer()
+              .handler()
               .apply(call.chargedTo(account))
               .thenApply(
-                  answer -> answer instanceof Message known ? with(known, account.sums()) : answer);
+                  response ->
+                      response instanceof Message known ? with(known, account.sums()) : response);
         });
   }
 
-  private static Message with(Message answer, Map<UsageAccount.Counter, Long> sums) {
-    var field = answer.getDescriptorForType().findFieldByName("usage");
+  private static Message with(Message response, Map<UsageAccount.Counter, Long> sums) {
+    var field = response.getDescriptorForType().findFieldByName("usage");
     if (field == null || sums.isEmpty()) {
-      return answer;
+      return response;
     }
     var hardware = Points.HardwareUsage.newBuilder();
     sums.forEach(
         (counter, bytes) ->
             hardware.setField(
                 hardware.getDescriptorForType().findFieldByName(counter.label()), bytes));
-    return answer.toBuilder()
+    return response.toBuilder()
         .setField(field, Points.Usage.newBuilder().setHardware(hardware).build())
         .build();
   }

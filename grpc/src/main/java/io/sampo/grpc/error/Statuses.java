@@ -2,8 +2,8 @@ package io.sampo.grpc.error;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.apache.pekko.grpc.GrpcServiceException;
@@ -19,59 +19,61 @@ public final class Statuses {
   private Statuses() {}
 
   /** Returns the status for a failure. An unexpected exception is logged and becomes INTERNAL. */
-  public static Ending of(Throwable failure) {
+  public static ErrorTrailers of(Throwable failure) {
     return switch (failure) {
       case CompletionException e when e.getCause() != null -> of(e.getCause());
-      case RefusedException e -> new Ending(status(e.refusal()), metadata(e.refusal()));
-      case BadCall e -> new Ending(Status.INVALID_ARGUMENT.withDescription(e.text()));
-      case GrpcServiceException e -> new Ending(e.status());
+      case RejectedException e -> new ErrorTrailers(status(e.rejection()), metadata(e.rejection()));
+      case InvalidArgumentException e ->
+          new ErrorTrailers(Status.INVALID_ARGUMENT.withDescription(e.text()));
+      case GrpcServiceException e -> new ErrorTrailers(e.status());
       case InvalidProtocolBufferException e ->
-          new Ending(
+          new ErrorTrailers(
               Status.INTERNAL.withDescription(
                   "failed to decode Protobuf message: " + e.getMessage()));
       case EntityStreamSizeException e ->
-          new Ending(
+          new ErrorTrailers(
               Status.RESOURCE_EXHAUSTED.withDescription(
                   "the message is larger than the limit of " + e.limit() + " bytes"));
       case StreamIdleTimeoutException _ ->
-          new Ending(
+          new ErrorTrailers(
               Status.DEADLINE_EXCEEDED.withDescription("the rest of the message did not arrive"));
       default -> {
         LOG.error("A gRPC call failed with an unexpected error", failure);
-        yield new Ending(status(new Refusal.Internal(String.valueOf(failure.getMessage()))));
+        yield new ErrorTrailers(
+            status(new Rejection.Internal(String.valueOf(failure.getMessage()))));
       }
     };
   }
 
   /** Returns the gRPC status for a rejected request. */
-  public static Status status(Refusal refusal) {
+  public static Status status(Rejection rejection) {
     var code =
-        switch (refusal) {
-          case Refusal.BadInput _, Refusal.BadRequest _, Refusal.Inference _ ->
+        switch (rejection) {
+          case Rejection.BadInput _, Rejection.BadRequest _, Rejection.Inference _ ->
               Status.INVALID_ARGUMENT;
-          case Refusal.ChecksumMismatch _ -> Status.DATA_LOSS;
-          case Refusal.NotFound _ -> Status.NOT_FOUND;
-          case Refusal.AlreadyExists _ -> Status.ALREADY_EXISTS;
-          case Refusal.Forbidden _ -> Status.PERMISSION_DENIED;
-          case Refusal.Locked _, Refusal.Precondition _ -> Status.FAILED_PRECONDITION;
-          case Refusal.Standalone _, Refusal.NotImplemented _ -> Status.UNIMPLEMENTED;
-          case Refusal.Timeout _ -> Status.DEADLINE_EXCEEDED;
-          case Refusal.RateLimited _,
-              Refusal.Overloaded _,
-              Refusal.TooLarge _,
-              Refusal.InsufficientStorage _ ->
+          case Rejection.ChecksumMismatch _ -> Status.DATA_LOSS;
+          case Rejection.NotFound _ -> Status.NOT_FOUND;
+          case Rejection.AlreadyExists _ -> Status.ALREADY_EXISTS;
+          case Rejection.Forbidden _ -> Status.PERMISSION_DENIED;
+          case Rejection.Locked _, Rejection.Precondition _ -> Status.FAILED_PRECONDITION;
+          case Rejection.Standalone _, Rejection.NotImplemented _ -> Status.UNIMPLEMENTED;
+          case Rejection.Timeout _ -> Status.DEADLINE_EXCEEDED;
+          case Rejection.RateLimited _,
+              Rejection.Overloaded _,
+              Rejection.TooLarge _,
+              Rejection.InsufficientStorage _ ->
               Status.RESOURCE_EXHAUSTED;
-          case Refusal.Internal _ -> Status.INTERNAL;
-          case Refusal.ShardUnavailable _ -> Status.UNAVAILABLE;
+          case Rejection.Internal _ -> Status.INTERNAL;
+          case Rejection.ShardUnavailable _ -> Status.UNAVAILABLE;
         };
-    return code.withDescription(refusal.text());
+    return code.withDescription(rejection.text());
   }
 
-  private static Map<String, String> metadata(Refusal refusal) {
-    if (refusal instanceof Refusal.InsufficientStorage) {
+  private static Map<String, String> metadata(Rejection rejection) {
+    if (rejection instanceof Rejection.InsufficientStorage) {
       return Map.of("qdrant-insufficient-storage", "1");
     }
-    var seconds = refusal.retryAfterSeconds();
+    var seconds = rejection.retryAfterSeconds();
     return seconds.isPresent()
         ? Map.of("retry-after", Long.toString(seconds.getAsLong()))
         : Map.of();

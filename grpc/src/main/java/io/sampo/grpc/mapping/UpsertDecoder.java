@@ -218,7 +218,7 @@ public final class UpsertDecoder {
       }
       case NULL -> {
         in.readEnum();
-        out.nothing();
+        out.writeNull();
       }
       case STRUCT -> struct(out, depth);
       case LIST -> list(out, depth);

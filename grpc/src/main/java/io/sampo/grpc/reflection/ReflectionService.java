@@ -9,8 +9,8 @@ import io.grpc.reflection.v1.FileDescriptorResponse;
 import io.grpc.reflection.v1.ListServiceResponse;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
-import io.sampo.cluster.access.Access;
-import io.sampo.grpc.call.Method;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.grpc.call.GrpcMethod;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,13 +29,13 @@ public final class ReflectionService {
   }
 
   /** Returns the reflection methods that describe these services. */
-  public static List<Method> methods(List<ServiceDescriptor> services) {
+  public static List<GrpcMethod> methods(List<ServiceDescriptor> services) {
     return Stream.of("v1", "v1alpha")
-        .<Method>map(
+        .<GrpcMethod>map(
             version ->
-                new Method.Streaming<>(
+                new GrpcMethod.Streaming<>(
                     "grpc.reflection." + version + ".ServerReflection/ServerReflectionInfo",
-                    Access.ANY,
+                    RequiredAccess.ANY,
                     ServerReflectionRequest.parser(),
                     requests -> requests.map(new ReflectionService(services)::respond)))
         .toList();

@@ -1,25 +1,25 @@
 package io.sampo.grpc.services;
 
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.cluster.membership.ClusterApi;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
 import io.sampo.grpc.call.Call;
-import io.sampo.grpc.call.Method;
-import io.sampo.grpc.error.BadCall;
-import io.sampo.grpc.mapping.ClusterInfos;
-import io.sampo.grpc.mapping.CollectionInfos;
-import io.sampo.grpc.mapping.CollectionRules;
-import io.sampo.grpc.mapping.CollectionSettings;
-import io.sampo.grpc.mapping.Options;
-import io.sampo.grpc.mapping.Rules;
-import io.sampo.grpc.mapping.ShardChanges;
-import io.sampo.grpc.mapping.ShardKeys;
+import io.sampo.grpc.call.GrpcMethod;
+import io.sampo.grpc.error.InvalidArgumentException;
+import io.sampo.grpc.mapping.ClusterInfoMapper;
+import io.sampo.grpc.mapping.CollectionInfoMapper;
+import io.sampo.grpc.mapping.CollectionRequestMapper;
+import io.sampo.grpc.mapping.CollectionRequestValidator;
+import io.sampo.grpc.mapping.PointRequestValidator;
+import io.sampo.grpc.mapping.RequestOptionsMapper;
+import io.sampo.grpc.mapping.ShardKeyMapper;
+import io.sampo.grpc.mapping.ShardOperationMapper;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Collections.CollectionOperationResponse;
 import io.sampo.proto.CollectionsGrpc;
 import io.sampo.storage.model.Alias;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,31 +36,42 @@ public final class CollectionsService {
     this.cluster = cluster;
   }
 
-  public static List<Method> methods(CollectionsApi collections, ClusterApi cluster) {
+  public static List<GrpcMethod> methods(CollectionsApi collections, ClusterApi cluster) {
     var service = new CollectionsService(collections, cluster);
     return List.of(
-        Method.unary(Access.READ, CollectionsGrpc.getGetMethod(), service::get),
-        Method.unary(Access.ANY, CollectionsGrpc.getListMethod(), service::list),
-        Method.unary(Access.READ, CollectionsGrpc.getCollectionExistsMethod(), service::exists),
-        Method.unary(Access.MANAGE, CollectionsGrpc.getCreateMethod(), service::create),
-        Method.unary(Access.MANAGE, CollectionsGrpc.getUpdateMethod(), service::update),
-        Method.unary(Access.MANAGE, CollectionsGrpc.getDeleteMethod(), service::delete),
-        Method.unary(
-            Access.MANAGE, CollectionsGrpc.getUpdateAliasesMethod(), service::updateAliases),
-        Method.unary(Access.ANY, CollectionsGrpc.getListAliasesMethod(), service::listAliases),
-        Method.unary(
-            Access.READ,
+        GrpcMethod.unary(RequiredAccess.READ, CollectionsGrpc.getGetMethod(), service::get),
+        GrpcMethod.unary(RequiredAccess.ANY, CollectionsGrpc.getListMethod(), service::list),
+        GrpcMethod.unary(
+            RequiredAccess.READ, CollectionsGrpc.getCollectionExistsMethod(), service::exists),
+        GrpcMethod.unary(RequiredAccess.MANAGE, CollectionsGrpc.getCreateMethod(), service::create),
+        GrpcMethod.unary(RequiredAccess.MANAGE, CollectionsGrpc.getUpdateMethod(), service::update),
+        GrpcMethod.unary(RequiredAccess.MANAGE, CollectionsGrpc.getDeleteMethod(), service::delete),
+        GrpcMethod.unary(
+            RequiredAccess.MANAGE,
+            CollectionsGrpc.getUpdateAliasesMethod(),
+            service::updateAliases),
+        GrpcMethod.unary(
+            RequiredAccess.ANY, CollectionsGrpc.getListAliasesMethod(), service::listAliases),
+        GrpcMethod.unary(
+            RequiredAccess.READ,
             CollectionsGrpc.getListCollectionAliasesMethod(),
             service::listCollectionAliases),
-        Method.unary(Access.READ, CollectionsGrpc.getListShardKeysMethod(), service::listShardKeys),
-        Method.unary(
-            Access.INSPECT, CollectionsGrpc.getCollectionClusterInfoMethod(), service::clusterInfo),
-        Method.unary(
-            Access.MANAGE, CollectionsGrpc.getCreateShardKeyMethod(), service::createShardKey),
-        Method.unary(
-            Access.MANAGE, CollectionsGrpc.getDeleteShardKeyMethod(), service::deleteShardKey),
-        Method.unary(
-            Access.MANAGE,
+        GrpcMethod.unary(
+            RequiredAccess.READ, CollectionsGrpc.getListShardKeysMethod(), service::listShardKeys),
+        GrpcMethod.unary(
+            RequiredAccess.INSPECT,
+            CollectionsGrpc.getCollectionClusterInfoMethod(),
+            service::clusterInfo),
+        GrpcMethod.unary(
+            RequiredAccess.MANAGE,
+            CollectionsGrpc.getCreateShardKeyMethod(),
+            service::createShardKey),
+        GrpcMethod.unary(
+            RequiredAccess.MANAGE,
+            CollectionsGrpc.getDeleteShardKeyMethod(),
+            service::deleteShardKey),
+        GrpcMethod.unary(
+            RequiredAccess.MANAGE,
             CollectionsGrpc.getUpdateCollectionClusterSetupMethod(),
             service::updateShards));
   }
@@ -68,13 +79,13 @@ public final class CollectionsService {
   private CompletionStage<Collections.GetCollectionInfoResponse> get(
       Call<Collections.GetCollectionInfoRequest> call) {
     var request = call.message();
-    Rules.named(request.getCollectionName());
+    PointRequestValidator.collectionName(request.getCollectionName());
     return collections
         .info(request.getCollectionName())
         .thenApply(
             info ->
                 Collections.GetCollectionInfoResponse.newBuilder()
-                    .setResult(CollectionInfos.info(info))
+                    .setResult(CollectionInfoMapper.info(info))
                     .setTime(call.seconds())
                     .build());
   }
@@ -91,7 +102,7 @@ public final class CollectionsService {
   private CompletionStage<Collections.CollectionExistsResponse> exists(
       Call<Collections.CollectionExistsRequest> call) {
     String name = call.message().getCollectionName();
-    Rules.named(name);
+    PointRequestValidator.collectionName(name);
     var response = Collections.CollectionExistsResponse.newBuilder();
     response.getResultBuilder().setExists(collections.exists(name));
     return CompletableFuture.completedFuture(response.setTime(call.seconds()).build());
@@ -100,31 +111,31 @@ public final class CollectionsService {
   private CompletionStage<CollectionOperationResponse> create(
       Call<Collections.CreateCollection> call) {
     var request = call.message();
-    CollectionRules.create(request);
+    CollectionRequestValidator.create(request);
     return done(
         call,
         collections.create(
             request.getCollectionName(),
-            CollectionSettings.create(request),
+            CollectionRequestMapper.create(request),
             timeout(request.hasTimeout(), request.getTimeout())));
   }
 
   private CompletionStage<CollectionOperationResponse> update(
       Call<Collections.UpdateCollection> call) {
     var request = call.message();
-    CollectionRules.update(request);
+    CollectionRequestValidator.update(request);
     return done(
         call,
         collections.update(
             request.getCollectionName(),
-            CollectionSettings.update(request),
+            CollectionRequestMapper.update(request),
             timeout(request.hasTimeout(), request.getTimeout())));
   }
 
   private CompletionStage<CollectionOperationResponse> delete(
       Call<Collections.DeleteCollection> call) {
     var request = call.message();
-    Rules.named(request.getCollectionName());
+    PointRequestValidator.collectionName(request.getCollectionName());
     return done(
         call,
         collections.delete(
@@ -137,13 +148,13 @@ public final class CollectionsService {
     return done(
         call,
         collections.changeAliases(
-            CollectionSettings.aliases(request),
+            CollectionRequestMapper.aliases(request),
             timeout(request.hasTimeout(), request.getTimeout())));
   }
 
   /** Maps the timeout of a collection operation. Zero counts as unset. */
   private static @Nullable Duration timeout(boolean given, long seconds) {
-    return Options.seconds(given && seconds != 0, seconds);
+    return RequestOptionsMapper.seconds(given && seconds != 0, seconds);
   }
 
   private static CompletionStage<CollectionOperationResponse> done(
@@ -164,14 +175,14 @@ public final class CollectionsService {
   private CompletionStage<Collections.ListAliasesResponse> listCollectionAliases(
       Call<Collections.ListCollectionAliasesRequest> call) {
     String name = call.message().getCollectionName();
-    Rules.named(name);
+    PointRequestValidator.collectionName(name);
     return CompletableFuture.completedFuture(aliases(call, collections.aliases(name)));
   }
 
   private static Collections.ListAliasesResponse aliases(Call<?> call, List<Alias> aliases) {
     return Collections.ListAliasesResponse.newBuilder()
         .addAllAliases(
-            aliases.stream().filter(call.rights()::sees).map(CollectionInfos::alias).toList())
+            aliases.stream().filter(call.rights()::sees).map(CollectionInfoMapper::alias).toList())
         .setTime(call.seconds())
         .build();
   }
@@ -180,33 +191,33 @@ public final class CollectionsService {
   private CompletionStage<Collections.ListShardKeysResponse> listShardKeys(
       Call<Collections.ListShardKeysRequest> call) {
     String name = call.message().getCollectionName();
-    Rules.named(name);
+    PointRequestValidator.collectionName(name);
     var response = Collections.ListShardKeysResponse.newBuilder();
     collections
         .shardKeys(name)
         .orElse(List.of())
-        .forEach(key -> response.addShardKeysBuilder().setKey(ShardKeys.key(key)));
+        .forEach(key -> response.addShardKeysBuilder().setKey(ShardKeyMapper.key(key)));
     return CompletableFuture.completedFuture(response.setTime(call.seconds()).build());
   }
 
   private CompletionStage<Collections.CollectionClusterInfoResponse> clusterInfo(
       Call<Collections.CollectionClusterInfoRequest> call) {
     String name = call.message().getCollectionName();
-    Rules.named(name);
+    PointRequestValidator.collectionName(name);
     return cluster
         .collection(name)
-        .thenApply(info -> ClusterInfos.collection(info, call.seconds()));
+        .thenApply(info -> ClusterInfoMapper.collection(info, call.seconds()));
   }
 
   private CompletionStage<Collections.CreateShardKeyResponse> createShardKey(
       Call<Collections.CreateShardKeyRequest> call) {
     var request = call.message();
-    inCluster();
-    Rules.named(request.getCollectionName());
+    requireClusterMode();
+    PointRequestValidator.collectionName(request.getCollectionName());
     return collections
         .createShardKey(
             request.getCollectionName(),
-            ShardKeys.wanted(request.getRequest()),
+            ShardKeyMapper.newShardKey(request.getRequest()),
             timeout(request.hasTimeout(), request.getTimeout()))
         .thenApply(
             result ->
@@ -219,12 +230,12 @@ public final class CollectionsService {
   private CompletionStage<Collections.DeleteShardKeyResponse> deleteShardKey(
       Call<Collections.DeleteShardKeyRequest> call) {
     var request = call.message();
-    inCluster();
-    Rules.named(request.getCollectionName());
+    requireClusterMode();
+    PointRequestValidator.collectionName(request.getCollectionName());
     return collections
         .deleteShardKey(
             request.getCollectionName(),
-            ShardKeys.key(request.getRequest().getShardKey()),
+            ShardKeyMapper.key(request.getRequest().getShardKey()),
             timeout(request.hasTimeout(), request.getTimeout()))
         .thenApply(
             result ->
@@ -237,35 +248,37 @@ public final class CollectionsService {
   private CompletionStage<Collections.UpdateCollectionClusterSetupResponse> updateShards(
       Call<Collections.UpdateCollectionClusterSetupRequest> call) {
     var request = call.message();
-    inCluster();
+    requireClusterMode();
     String name = request.getCollectionName();
-    Rules.named(name);
+    PointRequestValidator.collectionName(name);
     var timeout = timeout(request.hasTimeout(), request.getTimeout());
     CompletionStage<Boolean> done =
         switch (request.getOperationCase()) {
           case CREATE_SHARD_KEY ->
               collections.createShardKey(
-                  name, ShardKeys.wanted(request.getCreateShardKey()), timeout);
+                  name, ShardKeyMapper.newShardKey(request.getCreateShardKey()), timeout);
           case DELETE_SHARD_KEY ->
               collections.deleteShardKey(
-                  name, ShardKeys.key(request.getDeleteShardKey().getShardKey()), timeout);
+                  name, ShardKeyMapper.key(request.getDeleteShardKey().getShardKey()), timeout);
           case MOVE_SHARD ->
-              collections.changeShards(name, ShardChanges.move(request.getMoveShard()), timeout);
+              collections.changeShards(
+                  name, ShardOperationMapper.move(request.getMoveShard()), timeout);
           case REPLICATE_SHARD ->
               collections.changeShards(
-                  name, ShardChanges.replicate(request.getReplicateShard()), timeout);
+                  name, ShardOperationMapper.replicate(request.getReplicateShard()), timeout);
           case ABORT_TRANSFER ->
               collections.changeShards(
-                  name, ShardChanges.abort(request.getAbortTransfer()), timeout);
+                  name, ShardOperationMapper.abort(request.getAbortTransfer()), timeout);
           case RESTART_TRANSFER ->
               collections.changeShards(
-                  name, ShardChanges.restart(request.getRestartTransfer()), timeout);
+                  name, ShardOperationMapper.restart(request.getRestartTransfer()), timeout);
           case DROP_REPLICA ->
-              collections.changeShards(name, ShardChanges.drop(request.getDropReplica()), timeout);
+              collections.changeShards(
+                  name, ShardOperationMapper.drop(request.getDropReplica()), timeout);
           case REPLICATE_POINTS ->
               collections.changeShards(
-                  name, ShardChanges.copy(request.getReplicatePoints()), timeout);
-          case OPERATION_NOT_SET -> throw new BadCall("empty operation");
+                  name, ShardOperationMapper.copy(request.getReplicatePoints()), timeout);
+          case OPERATION_NOT_SET -> throw new InvalidArgumentException("empty operation");
         };
     return done.thenApply(
         result ->
@@ -276,9 +289,9 @@ public final class CollectionsService {
   }
 
   /** Rejects the request if the node runs in standalone mode. */
-  private void inCluster() {
+  private void requireClusterMode() {
     if (cluster.status().isEmpty()) {
-      throw new RefusedException(new Refusal.Standalone());
+      throw new RejectedException(new Rejection.Standalone());
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.sampo.grpc.services;
 
 import io.grpc.Status;
-import io.sampo.cluster.access.Access;
-import io.sampo.grpc.call.Method;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.proto.HealthCheck.HealthCheckRequest;
 import io.sampo.proto.HealthCheck.HealthCheckResponse;
 import io.sampo.proto.HealthCheck.HealthCheckResponse.ServingStatus;
@@ -38,15 +38,17 @@ public final class HealthService {
    * @param services the known service names
    * @param ready reports whether the node is ready
    */
-  public static List<Method> methods(
+  public static List<GrpcMethod> methods(
       Set<String> services, Supplier<CompletionStage<Boolean>> ready) {
     var service = new HealthService(services, ready);
     return List.of(
-        Method.unary(
-            Access.OPEN, HealthGrpc.getCheckMethod(), call -> service.check(call.message())),
-        new Method.Streaming<>(
+        GrpcMethod.unary(
+            RequiredAccess.OPEN,
+            HealthGrpc.getCheckMethod(),
+            call -> service.check(call.message())),
+        new GrpcMethod.Streaming<>(
             HealthGrpc.getWatchMethod().getFullMethodName(),
-            Access.OPEN,
+            RequiredAccess.OPEN,
             HealthCheckRequest.parser(),
             service::watch));
   }

@@ -1,23 +1,23 @@
 package io.sampo.grpc.services;
 
 import com.google.protobuf.Message;
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.cluster.collection.api.PointsApi;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.grpc.call.Call;
-import io.sampo.grpc.call.Method;
-import io.sampo.grpc.mapping.Answers;
-import io.sampo.grpc.mapping.CollectionRules;
-import io.sampo.grpc.mapping.FieldSchemas;
-import io.sampo.grpc.mapping.Options;
-import io.sampo.grpc.mapping.Paths;
-import io.sampo.grpc.mapping.Reads;
-import io.sampo.grpc.mapping.Rules;
-import io.sampo.grpc.mapping.Updates;
+import io.sampo.grpc.call.GrpcMethod;
+import io.sampo.grpc.mapping.CollectionRequestValidator;
+import io.sampo.grpc.mapping.JsonPathMapper;
+import io.sampo.grpc.mapping.PayloadIndexMapper;
+import io.sampo.grpc.mapping.PointRequestValidator;
+import io.sampo.grpc.mapping.ReadRequestMapper;
+import io.sampo.grpc.mapping.RequestOptionsMapper;
+import io.sampo.grpc.mapping.ResultMapper;
+import io.sampo.grpc.mapping.UpdateMapper;
 import io.sampo.grpc.mapping.UpsertDecoder;
 import io.sampo.grpc.mapping.UpsertMessage;
-import io.sampo.grpc.mapping.VectorConfigs;
-import io.sampo.grpc.mapping.VectorForm;
+import io.sampo.grpc.mapping.VectorConfigMapper;
+import io.sampo.grpc.mapping.VectorOutputFormat;
 import io.sampo.proto.Points;
 import io.sampo.proto.Points.PointsOperationResponse;
 import io.sampo.proto.PointsGrpc;
@@ -40,117 +40,128 @@ public final class PointsService {
     this.points = points;
   }
 
-  public static List<Method> methods(CollectionsApi collections, PointsApi points) {
+  public static List<GrpcMethod> methods(CollectionsApi collections, PointsApi points) {
     var service = new PointsService(collections, points);
     return List.of(
-        new Method.Unary<>(
+        new GrpcMethod.Unary<>(
             PointsGrpc.getUpsertMethod().getFullMethodName(),
-            Access.CHANGE_POINTS,
+            RequiredAccess.CHANGE_POINTS,
             Points.UpsertPoints.getDefaultInstance(),
             UpsertMessage::parse,
             UpsertDecoder::tryDecode,
             upsert -> Optional.of(upsert.rest().getCollectionName()),
             service::upsert),
-        Method.unary(Access.CHANGE_POINTS, PointsGrpc.getDeleteMethod(), service::delete),
-        Method.unary(
-            Access.CHANGE_POINTS, PointsGrpc.getUpdateVectorsMethod(), service::updateVectors),
-        Method.unary(
-            Access.CHANGE_POINTS, PointsGrpc.getDeleteVectorsMethod(), service::deleteVectors),
-        Method.unary(Access.CHANGE_POINTS, PointsGrpc.getSetPayloadMethod(), service::setPayload),
-        Method.unary(
-            Access.CHANGE_POINTS,
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_POINTS, PointsGrpc.getDeleteMethod(), service::delete),
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_POINTS,
+            PointsGrpc.getUpdateVectorsMethod(),
+            service::updateVectors),
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_POINTS,
+            PointsGrpc.getDeleteVectorsMethod(),
+            service::deleteVectors),
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_POINTS, PointsGrpc.getSetPayloadMethod(), service::setPayload),
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_POINTS,
             PointsGrpc.getOverwritePayloadMethod(),
             service::overwritePayload),
-        Method.unary(
-            Access.CHANGE_POINTS, PointsGrpc.getDeletePayloadMethod(), service::deletePayload),
-        Method.unary(
-            Access.CHANGE_POINTS, PointsGrpc.getClearPayloadMethod(), service::clearPayload),
-        Method.unary(Access.CHANGE_POINTS, PointsGrpc.getUpdateBatchMethod(), service::updateBatch),
-        Method.unary(
-            Access.CHANGE_COLLECTION,
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_POINTS,
+            PointsGrpc.getDeletePayloadMethod(),
+            service::deletePayload),
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_POINTS,
+            PointsGrpc.getClearPayloadMethod(),
+            service::clearPayload),
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_POINTS, PointsGrpc.getUpdateBatchMethod(), service::updateBatch),
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_COLLECTION,
             PointsGrpc.getCreateFieldIndexMethod(),
             service::createFieldIndex),
-        Method.unary(
-            Access.CHANGE_COLLECTION,
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_COLLECTION,
             PointsGrpc.getDeleteFieldIndexMethod(),
             service::deleteFieldIndex),
-        Method.unary(
-            Access.CHANGE_COLLECTION,
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_COLLECTION,
             PointsGrpc.getCreateVectorNameMethod(),
             service::createVectorName),
-        Method.unary(
-            Access.CHANGE_COLLECTION,
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_COLLECTION,
             PointsGrpc.getDeleteVectorNameMethod(),
             service::deleteVectorName),
-        Method.unary(Access.READ, PointsGrpc.getGetMethod(), service::get),
-        Method.unary(Access.READ, PointsGrpc.getScrollMethod(), service::scroll),
-        Method.unary(Access.READ, PointsGrpc.getCountMethod(), service::count));
+        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getGetMethod(), service::get),
+        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getScrollMethod(), service::scroll),
+        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getCountMethod(), service::count));
   }
 
   private CompletionStage<PointsOperationResponse> upsert(Call<UpsertMessage> call) {
     var m = call.message().rest();
-    Rules.filtered(
+    PointRequestValidator.filtered(
         m.getCollectionName(), "update_filter", m.hasUpdateFilter(), m.getUpdateFilter());
-    return update(call.about(m), m.getCollectionName(), Updates.upsert(call.message()));
+    return update(call.withMessage(m), m.getCollectionName(), UpdateMapper.upsert(call.message()));
   }
 
   private CompletionStage<PointsOperationResponse> delete(Call<Points.DeletePoints> call) {
     var m = call.message();
-    Rules.selected(m.getCollectionName(), "points", m.getPoints());
-    return update(call, m.getCollectionName(), Updates.delete(m));
+    PointRequestValidator.selected(m.getCollectionName(), "points", m.getPoints());
+    return update(call, m.getCollectionName(), UpdateMapper.delete(m));
   }
 
   private CompletionStage<PointsOperationResponse> updateVectors(
       Call<Points.UpdatePointVectors> call) {
     var m = call.message();
-    Rules.updateVectors(m);
-    return update(call, m.getCollectionName(), Updates.updateVectors(m));
+    PointRequestValidator.updateVectors(m);
+    return update(call, m.getCollectionName(), UpdateMapper.updateVectors(m));
   }
 
   private CompletionStage<PointsOperationResponse> deleteVectors(
       Call<Points.DeletePointVectors> call) {
     var m = call.message();
-    Rules.deleteVectors(m);
-    return update(call, m.getCollectionName(), Updates.deleteVectors(m));
+    PointRequestValidator.deleteVectors(m);
+    return update(call, m.getCollectionName(), UpdateMapper.deleteVectors(m));
   }
 
   private CompletionStage<PointsOperationResponse> setPayload(Call<Points.SetPayloadPoints> call) {
     var m = call.message();
-    Rules.selected(m.getCollectionName(), "points_selector", m.getPointsSelector());
-    return update(call, m.getCollectionName(), Updates.setPayload(m));
+    PointRequestValidator.selected(m.getCollectionName(), "points_selector", m.getPointsSelector());
+    return update(call, m.getCollectionName(), UpdateMapper.setPayload(m));
   }
 
   private CompletionStage<PointsOperationResponse> overwritePayload(
       Call<Points.SetPayloadPoints> call) {
     var m = call.message();
-    Rules.selected(m.getCollectionName(), "points_selector", m.getPointsSelector());
-    return update(call, m.getCollectionName(), Updates.overwritePayload(m));
+    PointRequestValidator.selected(m.getCollectionName(), "points_selector", m.getPointsSelector());
+    return update(call, m.getCollectionName(), UpdateMapper.overwritePayload(m));
   }
 
   private CompletionStage<PointsOperationResponse> deletePayload(
       Call<Points.DeletePayloadPoints> call) {
     var m = call.message();
-    Rules.selected(m.getCollectionName(), "points_selector", m.getPointsSelector());
-    return update(call, m.getCollectionName(), Updates.deletePayload(m));
+    PointRequestValidator.selected(m.getCollectionName(), "points_selector", m.getPointsSelector());
+    return update(call, m.getCollectionName(), UpdateMapper.deletePayload(m));
   }
 
   private CompletionStage<PointsOperationResponse> clearPayload(
       Call<Points.ClearPayloadPoints> call) {
     var m = call.message();
-    Rules.selected(m.getCollectionName(), "points", m.getPoints());
-    return update(call, m.getCollectionName(), Updates.clearPayload(m));
+    PointRequestValidator.selected(m.getCollectionName(), "points", m.getPoints());
+    return update(call, m.getCollectionName(), UpdateMapper.clearPayload(m));
   }
 
   private CompletionStage<Points.UpdateBatchResponse> updateBatch(
       Call<Points.UpdateBatchPoints> call) {
     var m = call.message();
-    Rules.updateBatch(m);
+    PointRequestValidator.updateBatch(m);
     return points
-        .updateBatch(m.getCollectionName(), Updates.batch(m), Options.write(call))
+        .updateBatch(m.getCollectionName(), UpdateMapper.batch(m), RequestOptionsMapper.write(call))
         .thenApply(
             results ->
                 Points.UpdateBatchResponse.newBuilder()
-                    .addAllResult(results.stream().map(Answers::update).toList())
+                    .addAllResult(results.stream().map(ResultMapper::update).toList())
                     .setTime(call.seconds())
                     .build());
   }
@@ -158,52 +169,54 @@ public final class PointsService {
   private CompletionStage<PointsOperationResponse> createFieldIndex(
       Call<Points.CreateFieldIndexCollection> call) {
     var m = call.message();
-    CollectionRules.createFieldIndex(m);
+    CollectionRequestValidator.createFieldIndex(m);
     return changed(
         call,
         collections.createFieldIndex(
             m.getCollectionName(),
-            Paths.path(m.getFieldName()),
-            FieldSchemas.schema(m),
-            Options.write(call)));
+            JsonPathMapper.path(m.getFieldName()),
+            PayloadIndexMapper.schema(m),
+            RequestOptionsMapper.write(call)));
   }
 
   private CompletionStage<PointsOperationResponse> deleteFieldIndex(
       Call<Points.DeleteFieldIndexCollection> call) {
     var m = call.message();
-    Rules.named(m.getCollectionName());
+    PointRequestValidator.collectionName(m.getCollectionName());
     return changed(
         call,
         collections.deleteFieldIndex(
-            m.getCollectionName(), Paths.path(m.getFieldName()), Options.write(call)));
+            m.getCollectionName(),
+            JsonPathMapper.path(m.getFieldName()),
+            RequestOptionsMapper.write(call)));
   }
 
   private CompletionStage<PointsOperationResponse> createVectorName(
       Call<Points.CreateVectorNameRequest> call) {
     var m = call.message();
-    CollectionRules.createVectorName(m);
+    CollectionRequestValidator.createVectorName(m);
     return changed(
         call,
         collections.createVectorName(
             m.getCollectionName(),
             m.getVectorName(),
-            VectorConfigs.newVector(m),
-            Options.write(call)));
+            VectorConfigMapper.newVector(m),
+            RequestOptionsMapper.write(call)));
   }
 
   private CompletionStage<PointsOperationResponse> deleteVectorName(
       Call<Points.DeleteVectorNameRequest> call) {
     var m = call.message();
-    Rules.named(m.getCollectionName());
+    PointRequestValidator.collectionName(m.getCollectionName());
     return changed(
         call,
         collections.deleteVectorName(
-            m.getCollectionName(), m.getVectorName(), Options.write(call)));
+            m.getCollectionName(), m.getVectorName(), RequestOptionsMapper.write(call)));
   }
 
   private CompletionStage<PointsOperationResponse> update(
       Call<? extends Message> call, String collection, UpdateRequest operation) {
-    return changed(call, points.update(collection, operation, Options.write(call)));
+    return changed(call, points.update(collection, operation, RequestOptionsMapper.write(call)));
   }
 
   /**
@@ -215,7 +228,7 @@ public final class PointsService {
     return change.thenApply(
         result ->
             PointsOperationResponse.newBuilder()
-                .setResult(Answers.update(result))
+                .setResult(ResultMapper.update(result))
                 .setTime(call.seconds())
                 .setUsage(Points.Usage.getDefaultInstance())
                 .build());
@@ -223,39 +236,40 @@ public final class PointsService {
 
   private CompletionStage<Points.GetResponse> get(Call<Points.GetPoints> call) {
     var m = call.message();
-    Rules.get(m);
+    PointRequestValidator.get(m);
     return points
-        .retrieve(m.getCollectionName(), Reads.retrieve(m), Options.read(call))
+        .retrieve(
+            m.getCollectionName(), ReadRequestMapper.retrieve(m), RequestOptionsMapper.read(call))
         .thenApply(
             records ->
-                VectorForm.ofRecords(
+                VectorOutputFormat.ofRecords(
                     call,
                     records,
                     form ->
                         Points.GetResponse.newBuilder()
-                            .addAllResult(Answers.records(records, form))
+                            .addAllResult(ResultMapper.records(records, form))
                             .setTime(call.seconds())
                             .build()));
   }
 
   private CompletionStage<Points.ScrollResponse> scroll(Call<Points.ScrollPoints> call) {
     var m = call.message();
-    Rules.scroll(m);
+    PointRequestValidator.scroll(m);
     return points
-        .scroll(m.getCollectionName(), Reads.scroll(m), Options.read(call))
+        .scroll(m.getCollectionName(), ReadRequestMapper.scroll(m), RequestOptionsMapper.read(call))
         .thenApply(
             page ->
-                VectorForm.ofRecords(
+                VectorOutputFormat.ofRecords(
                     call,
                     page.points(),
-                    form -> Answers.page(page, form).setTime(call.seconds()).build()));
+                    form -> ResultMapper.page(page, form).setTime(call.seconds()).build()));
   }
 
   private CompletionStage<Points.CountResponse> count(Call<Points.CountPoints> call) {
     var m = call.message();
-    Rules.count(m);
+    PointRequestValidator.count(m);
     return points
-        .count(m.getCollectionName(), Reads.count(m), Options.read(call))
+        .count(m.getCollectionName(), ReadRequestMapper.count(m), RequestOptionsMapper.read(call))
         .thenApply(
             count ->
                 Points.CountResponse.newBuilder()

@@ -1,7 +1,7 @@
 package io.sampo.grpc.services;
 
-import io.sampo.cluster.access.Access;
-import io.sampo.grpc.call.Method;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.proto.QdrantGrpc;
 import io.sampo.proto.QdrantOuterClass.HealthCheckReply;
 import java.util.List;
@@ -17,12 +17,12 @@ public final class QdrantService {
    * @param version the Qdrant API version, which clients check
    * @param commit the 40-digit commit hash
    */
-  public static List<Method> methods(String title, String version, String commit) {
+  public static List<GrpcMethod> methods(String title, String version, String commit) {
     var reply =
         HealthCheckReply.newBuilder().setTitle(title).setVersion(version).setCommit(commit).build();
     return List.of(
-        Method.unary(
-            Access.OPEN,
+        GrpcMethod.unary(
+            RequiredAccess.OPEN,
             QdrantGrpc.getHealthCheckMethod(),
             _ -> CompletableFuture.completedFuture(reply)));
   }

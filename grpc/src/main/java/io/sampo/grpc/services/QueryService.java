@@ -2,19 +2,19 @@ package io.sampo.grpc.services;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.collection.api.PointsApi;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.grpc.call.Call;
-import io.sampo.grpc.call.Method;
-import io.sampo.grpc.mapping.Answers;
-import io.sampo.grpc.mapping.GatherRules;
-import io.sampo.grpc.mapping.Gathered;
-import io.sampo.grpc.mapping.OlderQueries;
-import io.sampo.grpc.mapping.Options;
-import io.sampo.grpc.mapping.Queries;
-import io.sampo.grpc.mapping.ResponseCost;
-import io.sampo.grpc.mapping.Rules;
-import io.sampo.grpc.mapping.VectorForm;
+import io.sampo.grpc.call.GrpcMethod;
+import io.sampo.grpc.mapping.AggregationMapper;
+import io.sampo.grpc.mapping.LegacyQueryMapper;
+import io.sampo.grpc.mapping.PointRequestValidator;
+import io.sampo.grpc.mapping.QueryMapper;
+import io.sampo.grpc.mapping.RequestOptionsMapper;
+import io.sampo.grpc.mapping.ResponseHeapEstimator;
+import io.sampo.grpc.mapping.ResultMapper;
+import io.sampo.grpc.mapping.SearchRequestValidator;
+import io.sampo.grpc.mapping.VectorOutputFormat;
 import io.sampo.proto.Points;
 import io.sampo.proto.PointsGrpc;
 import io.sampo.storage.model.DistanceMatrix;
@@ -33,56 +33,65 @@ public final class QueryService {
     this.points = points;
   }
 
-  public static List<Method> methods(PointsApi points) {
+  public static List<GrpcMethod> methods(PointsApi points) {
     var service = new QueryService(points);
     return List.of(
-        Method.unary(Access.READ, PointsGrpc.getQueryMethod(), service::query),
-        Method.unary(Access.READ, PointsGrpc.getQueryBatchMethod(), service::queryBatch),
-        Method.unary(Access.READ, PointsGrpc.getQueryGroupsMethod(), service::queryGroups),
-        Method.unary(Access.READ, PointsGrpc.getSearchMethod(), service::search),
-        Method.unary(Access.READ, PointsGrpc.getSearchBatchMethod(), service::searchBatch),
-        Method.unary(Access.READ, PointsGrpc.getSearchGroupsMethod(), service::searchGroups),
-        Method.unary(Access.READ, PointsGrpc.getRecommendMethod(), service::recommend),
-        Method.unary(Access.READ, PointsGrpc.getRecommendBatchMethod(), service::recommendBatch),
-        Method.unary(Access.READ, PointsGrpc.getRecommendGroupsMethod(), service::recommendGroups),
-        Method.unary(Access.READ, PointsGrpc.getDiscoverMethod(), service::discover),
-        Method.unary(Access.READ, PointsGrpc.getDiscoverBatchMethod(), service::discoverBatch),
-        Method.unary(Access.READ, PointsGrpc.getFacetMethod(), service::facet),
-        Method.unary(Access.READ, PointsGrpc.getSearchMatrixPairsMethod(), service::pairs),
-        Method.unary(Access.READ, PointsGrpc.getSearchMatrixOffsetsMethod(), service::offsets));
+        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getQueryMethod(), service::query),
+        GrpcMethod.unary(
+            RequiredAccess.READ, PointsGrpc.getQueryBatchMethod(), service::queryBatch),
+        GrpcMethod.unary(
+            RequiredAccess.READ, PointsGrpc.getQueryGroupsMethod(), service::queryGroups),
+        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getSearchMethod(), service::search),
+        GrpcMethod.unary(
+            RequiredAccess.READ, PointsGrpc.getSearchBatchMethod(), service::searchBatch),
+        GrpcMethod.unary(
+            RequiredAccess.READ, PointsGrpc.getSearchGroupsMethod(), service::searchGroups),
+        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getRecommendMethod(), service::recommend),
+        GrpcMethod.unary(
+            RequiredAccess.READ, PointsGrpc.getRecommendBatchMethod(), service::recommendBatch),
+        GrpcMethod.unary(
+            RequiredAccess.READ, PointsGrpc.getRecommendGroupsMethod(), service::recommendGroups),
+        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getDiscoverMethod(), service::discover),
+        GrpcMethod.unary(
+            RequiredAccess.READ, PointsGrpc.getDiscoverBatchMethod(), service::discoverBatch),
+        GrpcMethod.unary(RequiredAccess.READ, PointsGrpc.getFacetMethod(), service::facet),
+        GrpcMethod.unary(
+            RequiredAccess.READ, PointsGrpc.getSearchMatrixPairsMethod(), service::pairs),
+        GrpcMethod.unary(
+            RequiredAccess.READ, PointsGrpc.getSearchMatrixOffsetsMethod(), service::offsets));
   }
 
   // Single queries.
 
   private CompletionStage<Points.QueryResponse> query(Call<Points.QueryPoints> call) {
     var m = call.message();
-    Rules.query(m);
+    PointRequestValidator.query(m);
     return hits(
         call,
         m.getCollectionName(),
-        Queries.query(m),
+        QueryMapper.query(m),
         hits ->
             Points.QueryResponse.newBuilder().addAllResult(hits).setTime(call.seconds()).build());
   }
 
   private CompletionStage<Points.SearchResponse> search(Call<Points.SearchPoints> call) {
     var m = call.message();
-    Rules.search(m);
+    PointRequestValidator.search(m);
     return hits(
         call,
         m.getCollectionName(),
-        Queries.search(m),
+        QueryMapper.search(m),
         hits ->
             Points.SearchResponse.newBuilder().addAllResult(hits).setTime(call.seconds()).build());
   }
 
   private CompletionStage<Points.RecommendResponse> recommend(Call<Points.RecommendPoints> call) {
     var m = call.message();
-    GatherRules.recommend(m);
+    SearchRequestValidator.recommend(m);
     return hits(
         call,
         m.getCollectionName(),
-        OlderQueries.recommend(m),
+        LegacyQueryMapper.recommend(m),
         hits ->
             Points.RecommendResponse.newBuilder()
                 .addAllResult(hits)
@@ -92,11 +101,11 @@ public final class QueryService {
 
   private CompletionStage<Points.DiscoverResponse> discover(Call<Points.DiscoverPoints> call) {
     var m = call.message();
-    GatherRules.discover(m);
+    SearchRequestValidator.discover(m);
     return hits(
         call,
         m.getCollectionName(),
-        OlderQueries.discover(m),
+        LegacyQueryMapper.discover(m),
         hits ->
             Points.DiscoverResponse.newBuilder()
                 .addAllResult(hits)
@@ -108,11 +117,13 @@ public final class QueryService {
       Call<? extends Message> call,
       String collection,
       QueryRequest query,
-      Function<List<Points.ScoredPoint>, A> answer) {
+      Function<List<Points.ScoredPoint>, A> buildResponse) {
     return points
-        .query(collection, query, Options.read(call))
+        .query(collection, query, RequestOptionsMapper.read(call))
         .thenApply(
-            hits -> VectorForm.ofHits(call, hits, form -> answer.apply(Answers.hits(hits, form))));
+            hits ->
+                VectorOutputFormat.ofHits(
+                    call, hits, form -> buildResponse.apply(ResultMapper.hits(hits, form))));
   }
 
   // Batch queries.
@@ -120,11 +131,11 @@ public final class QueryService {
   private CompletionStage<Points.QueryBatchResponse> queryBatch(
       Call<Points.QueryBatchPoints> call) {
     var m = call.message();
-    Rules.queryBatch(m);
+    PointRequestValidator.queryBatch(m);
     return batch(
         call,
         m.getCollectionName(),
-        m.getQueryPointsList().stream().map(Queries::query).toList(),
+        m.getQueryPointsList().stream().map(QueryMapper::query).toList(),
         results ->
             Points.QueryBatchResponse.newBuilder()
                 .addAllResult(results)
@@ -135,11 +146,11 @@ public final class QueryService {
   private CompletionStage<Points.SearchBatchResponse> searchBatch(
       Call<Points.SearchBatchPoints> call) {
     var m = call.message();
-    Rules.searchBatch(m);
+    PointRequestValidator.searchBatch(m);
     return batch(
         call,
         m.getCollectionName(),
-        m.getSearchPointsList().stream().map(Queries::search).toList(),
+        m.getSearchPointsList().stream().map(QueryMapper::search).toList(),
         results ->
             Points.SearchBatchResponse.newBuilder()
                 .addAllResult(results)
@@ -150,11 +161,11 @@ public final class QueryService {
   private CompletionStage<Points.RecommendBatchResponse> recommendBatch(
       Call<Points.RecommendBatchPoints> call) {
     var m = call.message();
-    GatherRules.recommendBatch(m);
+    SearchRequestValidator.recommendBatch(m);
     return batch(
         call,
         m.getCollectionName(),
-        m.getRecommendPointsList().stream().map(OlderQueries::recommend).toList(),
+        m.getRecommendPointsList().stream().map(LegacyQueryMapper::recommend).toList(),
         results ->
             Points.RecommendBatchResponse.newBuilder()
                 .addAllResult(results)
@@ -165,11 +176,11 @@ public final class QueryService {
   private CompletionStage<Points.DiscoverBatchResponse> discoverBatch(
       Call<Points.DiscoverBatchPoints> call) {
     var m = call.message();
-    GatherRules.discoverBatch(m);
+    SearchRequestValidator.discoverBatch(m);
     return batch(
         call,
         m.getCollectionName(),
-        m.getDiscoverPointsList().stream().map(OlderQueries::discover).toList(),
+        m.getDiscoverPointsList().stream().map(LegacyQueryMapper::discover).toList(),
         results ->
             Points.DiscoverBatchResponse.newBuilder()
                 .addAllResult(results)
@@ -181,12 +192,13 @@ public final class QueryService {
       Call<? extends Message> call,
       String collection,
       List<QueryRequest> queries,
-      Function<List<Points.BatchResult>, A> answer) {
+      Function<List<Points.BatchResult>, A> buildResponse) {
     return points
-        .queryBatch(collection, queries, Options.read(call))
+        .queryBatch(collection, queries, RequestOptionsMapper.read(call))
         .thenApply(
             batch ->
-                VectorForm.ofBatch(call, batch, form -> answer.apply(Answers.batch(batch, form))));
+                VectorOutputFormat.ofBatch(
+                    call, batch, form -> buildResponse.apply(ResultMapper.batch(batch, form))));
   }
 
   // Grouped queries.
@@ -194,11 +206,11 @@ public final class QueryService {
   private CompletionStage<Points.QueryGroupsResponse> queryGroups(
       Call<Points.QueryPointGroups> call) {
     var m = call.message();
-    GatherRules.queryGroups(m);
+    SearchRequestValidator.queryGroups(m);
     return groups(
         call,
         m.getCollectionName(),
-        Gathered.groups(m),
+        AggregationMapper.groups(m),
         result ->
             Points.QueryGroupsResponse.newBuilder()
                 .setResult(result)
@@ -209,11 +221,11 @@ public final class QueryService {
   private CompletionStage<Points.SearchGroupsResponse> searchGroups(
       Call<Points.SearchPointGroups> call) {
     var m = call.message();
-    GatherRules.searchGroups(m);
+    SearchRequestValidator.searchGroups(m);
     return groups(
         call,
         m.getCollectionName(),
-        Gathered.groups(m),
+        AggregationMapper.groups(m),
         result ->
             Points.SearchGroupsResponse.newBuilder()
                 .setResult(result)
@@ -224,11 +236,11 @@ public final class QueryService {
   private CompletionStage<Points.RecommendGroupsResponse> recommendGroups(
       Call<Points.RecommendPointGroups> call) {
     var m = call.message();
-    GatherRules.recommendGroups(m);
+    SearchRequestValidator.recommendGroups(m);
     return groups(
         call,
         m.getCollectionName(),
-        Gathered.groups(m),
+        AggregationMapper.groups(m),
         result ->
             Points.RecommendGroupsResponse.newBuilder()
                 .setResult(result)
@@ -240,16 +252,16 @@ public final class QueryService {
       Call<? extends Message> call,
       String collection,
       GroupRequest request,
-      Function<Points.GroupsResult, A> answer) {
+      Function<Points.GroupsResult, A> buildResponse) {
     return points
-        .queryGroups(collection, request, Options.read(call))
+        .queryGroups(collection, request, RequestOptionsMapper.read(call))
         .thenApply(
             groups -> {
-              ResponseCost.reserveGroups(call.memory(), groups);
-              return VectorForm.ofBatch(
+              ResponseHeapEstimator.reserveGroups(call.memory(), groups);
+              return VectorOutputFormat.ofBatch(
                   call,
                   groups.stream().map(PointGroup::hits).toList(),
-                  form -> answer.apply(Gathered.groups(groups, form)));
+                  form -> buildResponse.apply(AggregationMapper.groups(groups, form)));
             });
   }
 
@@ -257,14 +269,14 @@ public final class QueryService {
 
   private CompletionStage<Points.FacetResponse> facet(Call<Points.FacetCounts> call) {
     var m = call.message();
-    GatherRules.facet(m);
+    SearchRequestValidator.facet(m);
     return points
-        .facet(m.getCollectionName(), Gathered.facet(m), Options.read(call))
-        .thenApply(hits -> ResponseCost.reserveFacet(call.memory(), hits))
+        .facet(m.getCollectionName(), AggregationMapper.facet(m), RequestOptionsMapper.read(call))
+        .thenApply(hits -> ResponseHeapEstimator.reserveFacet(call.memory(), hits))
         .thenApply(
             hits ->
                 Points.FacetResponse.newBuilder()
-                    .addAllHits(hits.stream().map(Gathered::facet).toList())
+                    .addAllHits(hits.stream().map(AggregationMapper::facet).toList())
                     .setTime(call.seconds())
                     .build());
   }
@@ -272,11 +284,11 @@ public final class QueryService {
   private CompletionStage<Points.SearchMatrixPairsResponse> pairs(
       Call<Points.SearchMatrixPoints> call) {
     return matrix(call)
-        .thenApply(matrix -> ResponseCost.reservePairs(call.memory(), matrix))
+        .thenApply(matrix -> ResponseHeapEstimator.reservePairs(call.memory(), matrix))
         .thenApply(
             matrix ->
                 Points.SearchMatrixPairsResponse.newBuilder()
-                    .setResult(Gathered.pairs(matrix))
+                    .setResult(AggregationMapper.pairs(matrix))
                     .setTime(call.seconds())
                     .build());
   }
@@ -284,18 +296,19 @@ public final class QueryService {
   private CompletionStage<Points.SearchMatrixOffsetsResponse> offsets(
       Call<Points.SearchMatrixPoints> call) {
     return matrix(call)
-        .thenApply(matrix -> ResponseCost.reserveOffsets(call.memory(), matrix))
+        .thenApply(matrix -> ResponseHeapEstimator.reserveOffsets(call.memory(), matrix))
         .thenApply(
             matrix ->
                 Points.SearchMatrixOffsetsResponse.newBuilder()
-                    .setResult(Gathered.offsets(matrix))
+                    .setResult(AggregationMapper.offsets(matrix))
                     .setTime(call.seconds())
                     .build());
   }
 
   private CompletionStage<DistanceMatrix> matrix(Call<Points.SearchMatrixPoints> call) {
     var m = call.message();
-    GatherRules.matrix(m);
-    return points.matrix(m.getCollectionName(), Gathered.matrix(m), Options.read(call));
+    SearchRequestValidator.matrix(m);
+    return points.matrix(
+        m.getCollectionName(), AggregationMapper.matrix(m), RequestOptionsMapper.read(call));
   }
 }

@@ -1,13 +1,13 @@
 package io.sampo.grpc.services;
 
 import com.google.protobuf.Timestamp;
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.snapshot.SnapshotEntry;
-import io.sampo.cluster.snapshot.SnapshotScope;
-import io.sampo.cluster.snapshot.SnapshotsApi;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.operations.snapshot.SnapshotEntry;
+import io.sampo.cluster.operations.snapshot.SnapshotScope;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
 import io.sampo.grpc.call.Call;
-import io.sampo.grpc.call.Method;
-import io.sampo.grpc.mapping.Rules;
+import io.sampo.grpc.call.GrpcMethod;
+import io.sampo.grpc.mapping.PointRequestValidator;
 import io.sampo.proto.SnapshotsGrpc;
 import io.sampo.proto.SnapshotsService.CreateFullSnapshotRequest;
 import io.sampo.proto.SnapshotsService.CreateSnapshotRequest;
@@ -31,15 +31,20 @@ public final class SnapshotsService {
     this.snapshots = snapshots;
   }
 
-  public static List<Method> methods(SnapshotsApi snapshots) {
+  public static List<GrpcMethod> methods(SnapshotsApi snapshots) {
     var service = new SnapshotsService(snapshots);
     return List.of(
-        Method.unary(Access.CHANGE_COLLECTION, SnapshotsGrpc.getCreateMethod(), service::create),
-        Method.unary(Access.INSPECT, SnapshotsGrpc.getListMethod(), service::list),
-        Method.unary(Access.CHANGE_COLLECTION, SnapshotsGrpc.getDeleteMethod(), service::delete),
-        Method.unary(Access.MANAGE, SnapshotsGrpc.getCreateFullMethod(), service::createFull),
-        Method.unary(Access.READ_ALL, SnapshotsGrpc.getListFullMethod(), service::listFull),
-        Method.unary(Access.MANAGE, SnapshotsGrpc.getDeleteFullMethod(), service::deleteFull));
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_COLLECTION, SnapshotsGrpc.getCreateMethod(), service::create),
+        GrpcMethod.unary(RequiredAccess.INSPECT, SnapshotsGrpc.getListMethod(), service::list),
+        GrpcMethod.unary(
+            RequiredAccess.CHANGE_COLLECTION, SnapshotsGrpc.getDeleteMethod(), service::delete),
+        GrpcMethod.unary(
+            RequiredAccess.MANAGE, SnapshotsGrpc.getCreateFullMethod(), service::createFull),
+        GrpcMethod.unary(
+            RequiredAccess.READ_ALL, SnapshotsGrpc.getListFullMethod(), service::listFull),
+        GrpcMethod.unary(
+            RequiredAccess.MANAGE, SnapshotsGrpc.getDeleteFullMethod(), service::deleteFull));
   }
 
   private CompletionStage<CreateSnapshotResponse> create(Call<CreateSnapshotRequest> call) {
@@ -68,7 +73,7 @@ public final class SnapshotsService {
   }
 
   private static SnapshotScope collection(String name) {
-    Rules.named(name);
+    PointRequestValidator.collectionName(name);
     return new SnapshotScope.OfCollection(name);
   }
 

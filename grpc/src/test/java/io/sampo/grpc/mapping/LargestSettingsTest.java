@@ -13,7 +13,7 @@ class LargestSettingsTest {
     var hnsw = Collections.HnswConfigDiff.newBuilder().setEfConstruct(MAX_UINT64).build();
     var strict = Collections.StrictModeConfig.newBuilder().setMaxPointsCount(MAX_UINT64).build();
 
-    assertThat(IndexConfigs.hnsw(hnsw).efConstruct()).isEqualTo(Long.MAX_VALUE);
-    assertThat(StrictModes.config(strict).maxPointsCount()).isEqualTo(Long.MAX_VALUE);
+    assertThat(IndexConfigMapper.hnsw(hnsw).efConstruct()).isEqualTo(Long.MAX_VALUE);
+    assertThat(StrictModeMapper.config(strict).maxPointsCount()).isEqualTo(Long.MAX_VALUE);
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.TextFormat;
-import io.sampo.grpc.error.BadCall;
+import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.Condition;
@@ -34,8 +34,8 @@ class RequestMappingTest {
             }
             """,
             Points.ScrollPoints.class);
-    Rules.scroll(scroll);
-    assertThat(Reads.scroll(scroll).filter())
+    PointRequestValidator.scroll(scroll);
+    assertThat(ReadRequestMapper.scroll(scroll).filter())
         .isEqualTo(
             Filter.must(
                 new Condition.Slice(4, 3),
@@ -46,14 +46,14 @@ class RequestMappingTest {
   void readsTextQueriesAndExtremes() throws Exception {
     var text =
         TextFormat.parse("query { text { query: 'a' bm25 { b: 0.5 } } }", Points.QueryPoints.class);
-    assertThat(Queries.query(text).query()).isEqualTo(new Query.Text("a", null, 0.5f));
+    assertThat(QueryMapper.query(text).query()).isEqualTo(new Query.Text("a", null, 0.5f));
 
     var formula =
         TextFormat.parse(
             "max { max { acosh { constant: 2 } } max { min { min { constant: 2 } } } }",
             Points.Expression.class);
     var two = new Expression.Constant(2);
-    assertThat(Expressions.expression(formula))
+    assertThat(ExpressionMapper.expression(formula))
         .isEqualTo(
             new Expression.Max(
                 List.of(
@@ -76,8 +76,9 @@ class RequestMappingTest {
           """)
   void checksTheSharedLimits(String setting, String valid, String invalid, String range)
       throws Exception {
-    CollectionRules.create(create(setting.replace("%s", valid)));
-    assertThatThrownBy(() -> CollectionRules.create(create(setting.replace("%s", invalid))))
+    CollectionRequestValidator.create(create(setting.replace("%s", valid)));
+    assertThatThrownBy(
+            () -> CollectionRequestValidator.create(create(setting.replace("%s", invalid))))
         .hasMessageEndingWith("value %s invalid, must be %s]", invalid, range);
   }
 
@@ -86,13 +87,13 @@ class RequestMappingTest {
   }
 
   @Test
-  void refusesASliceBeyondTheTotal() throws Exception {
+  void rejectsASliceBeyondTheTotal() throws Exception {
     var scroll =
         TextFormat.parse(
             "collection_name: 'c' filter { must { slice { total: 4 index: 4 } } }",
             Points.ScrollPoints.class);
-    assertThatThrownBy(() -> Rules.scroll(scroll))
-        .isInstanceOf(BadCall.class)
+    assertThatThrownBy(() -> PointRequestValidator.scroll(scroll))
+        .isInstanceOf(InvalidArgumentException.class)
         .hasMessageContaining("Slice index must be less than the total number of slices");
   }
 
@@ -102,12 +103,12 @@ class RequestMappingTest {
         TextFormat.parse(
             "params { idf { corpus { must { field { key: 'k' match { integer: 1 } } } } } }",
             Points.QueryPoints.class);
-    assertThat(Queries.query(query).params().idfCorpus())
+    assertThat(QueryMapper.query(query).params().idfCorpus())
         .isEqualTo(Filter.must(Condition.Field.match("k", new Condition.Match.Int(1))));
   }
 
   @Test
-  void readsPlacementsAndTheNewestDatatype() throws Exception {
+  void readsMemorySettingsAndTurboDatatype() throws Exception {
     var create =
         TextFormat.parse(
             """
@@ -120,8 +121,8 @@ class RequestMappingTest {
             payload { memory: Cached }
             """,
             Collections.CreateCollection.class);
-    CollectionRules.create(create);
-    var settings = CollectionSettings.create(create);
+    CollectionRequestValidator.create(create);
+    var settings = CollectionRequestMapper.create(create);
     var params = settings.vectors().byName().values().iterator().next();
     assertThat(params.memory()).isEqualTo(Memory.COLD);
     assertThat(params.datatype()).isEqualTo(Datatype.TURBO4);
@@ -132,7 +133,7 @@ class RequestMappingTest {
   }
 
   @Test
-  void refusesPinnedVectorsAndPayload() throws Exception {
+  void rejectsPinnedVectorsAndPayload() throws Exception {
     var create =
         TextFormat.parse(
             """
@@ -141,7 +142,7 @@ class RequestMappingTest {
             payload { memory: Pinned }
             """,
             Collections.CreateCollection.class);
-    assertThatThrownBy(() -> CollectionRules.create(create))
+    assertThatThrownBy(() -> CollectionRequestValidator.create(create))
         .hasMessageContaining(
             "vectors_config.config.memory: `pinned` memory placement is not supported for dense"
                 + " vector storage")
@@ -150,7 +151,7 @@ class RequestMappingTest {
   }
 
   @Test
-  void echoesIndexParametersAsTheyCame() throws Exception {
+  void indexParametersRoundTrip() throws Exception {
     for (var text :
         List.of(
             "keyword_index_params { is_tenant: true prefix { } memory: Cached }",
@@ -171,8 +172,8 @@ class RequestMappingTest {
               "field_type: FieldType%s field_index_params { %s }"
                   .formatted(Character.toUpperCase(type.charAt(0)) + type.substring(1), text),
               Points.CreateFieldIndexCollection.class);
-      FieldSchema schema = FieldSchemas.schema(create);
-      assertThat(FieldSchemas.params(schema))
+      FieldSchema schema = PayloadIndexMapper.schema(create);
+      assertThat(PayloadIndexMapper.params(schema))
           .as(text)
           .isEqualTo(TextFormat.parse(text, Collections.PayloadIndexParams.class));
     }

@@ -115,11 +115,11 @@ class UpsertDecoderTest {
         .zipSatisfy(
             parsed.getPointsList(),
             (point, expected) -> {
-              assertThat(point.id()).isEqualTo(Ids.id(expected.getId()));
+              assertThat(point.id()).isEqualTo(PointIdMapper.id(expected.getId()));
               assertThat(point.payload().cbor())
-                  .isEqualTo(Values.payload(expected.getPayloadMap()).cbor());
+                  .isEqualTo(JsonValueMapper.payload(expected.getPayloadMap()).cbor());
               assertThat(values(point.vectors()))
-                  .isEqualTo(values(Vectors.byName(expected.getVectors())));
+                  .isEqualTo(values(VectorMapper.byName(expected.getVectors())));
             });
     return true;
   }

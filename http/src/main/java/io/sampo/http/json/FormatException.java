@@ -23,12 +23,12 @@ public final class FormatException extends RuntimeException {
   }
 
   /** Returns a copy with the field name prepended to the path. */
-  FormatException inMember(String name) {
+  public FormatException inMember(String name) {
     return in(name);
   }
 
   /** Returns a copy with the array index prepended to the path. */
-  FormatException inElement(int index) {
+  public FormatException inElement(int index) {
     return in("[" + index + "]");
   }
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** A parsed JSON tree. Used for all request bodies except upserts, which are streamed. */
 public sealed interface Json {
   /** {@code null}. */
-  record Nothing() implements Json {
-    static final Nothing NULL = new Nothing();
+  record Null() implements Json {
+    static final Null NULL = new Null();
   }
 
   /** A boolean. */
@@ -23,7 +23,7 @@ public sealed interface Json {
   record Int(long value) implements Json {}
 
   /** An integer above {@code Long.MAX_VALUE}; {@code bits} holds it as an unsigned long. */
-  record Huge(long bits) implements Json {}
+  record UnsignedInt(long bits) implements Json {}
 
   /** Any other finite number. */
   record Real(double value) implements Json {}
@@ -60,10 +60,10 @@ public sealed interface Json {
     var members = new LinkedHashMap<String, Json>();
     reader.beginObject();
     for (var name = reader.nextName(); name != null; name = reader.nextName()) {
-      reader.charge(JsonCost.MEMBER);
+      reader.charge(JsonHeapCost.MEMBER);
       members.put(name, reader.value());
     }
-    reader.charge(JsonCost.tokens(members));
+    reader.charge(JsonHeapCost.tokens(members));
     return new Obj(members);
   }
 
@@ -83,16 +83,16 @@ public sealed interface Json {
   }
 
   default boolean isNull() {
-    return this instanceof Nothing;
+    return this instanceof Null;
   }
 
   /** Describes the value for an error message. */
-  default String shown() {
+  default String describe() {
     return switch (this) {
-      case Nothing _ -> "null";
+      case Null _ -> "null";
       case Bool(var value) -> "boolean `" + value + "`";
       case Int(var value) -> "integer `" + value + "`";
-      case Huge(var bits) -> "integer `" + Long.toUnsignedString(bits) + "`";
+      case UnsignedInt(var bits) -> "integer `" + Long.toUnsignedString(bits) + "`";
       case Real(var value) -> "floating point `" + value + "`";
       case Text(var value) -> "string \"" + value + "\"";
       case Arr _ -> "sequence";
@@ -101,17 +101,17 @@ public sealed interface Json {
   }
 
   /** Returns a type mismatch error for this value. */
-  default FormatException not(String expected) {
-    return new FormatException("invalid type: " + shown() + ", expected " + expected);
+  default FormatException typeMismatch(String expected) {
+    return new FormatException("invalid type: " + describe() + ", expected " + expected);
   }
 
   /** Converts the value to the plain Java types that payloads use. */
   default @Nullable Object toJava() {
     return switch (this) {
-      case Nothing _ -> null;
+      case Null _ -> null;
       case Bool(var value) -> value;
       case Int(var value) -> value;
-      case Huge(var bits) -> new BigInteger(Long.toUnsignedString(bits));
+      case UnsignedInt(var bits) -> new BigInteger(Long.toUnsignedString(bits));
       case Real(var value) -> value;
       case Text(var value) -> value;
       case Arr(var elements) -> {

@@ -32,10 +32,10 @@ public final class JsonReader {
   /** Below this vector length, the arrays discarded while growing are too small to charge. */
   private static final int LONG_VECTOR = 1 << 14;
 
-  private final Cursor text;
+  private final JsonCursor text;
   private final MemoryMeter memory;
   private final NumberReader numbers;
-  private final TextReader strings;
+  private final JsonStringReader strings;
   private int depth;
 
   /** True if the innermost array or object was entered and none of its values has been read. */
@@ -59,17 +59,17 @@ public final class JsonReader {
   }
 
   private JsonReader(byte[] bytes, MemoryMeter memory) {
-    this.text = new Cursor(bytes, 0, bytes.length);
+    this.text = new JsonCursor(bytes, 0, bytes.length);
     this.memory = memory;
     this.numbers = new NumberReader(text);
-    this.strings = new TextReader(text, memory);
+    this.strings = new JsonStringReader(text, memory);
   }
 
   /** Returns the type of the next value without consuming it. */
   public Kind peek() {
     text.skipSpace();
     if (text.isAtEnd()) {
-      throw text.wrong("EOF while parsing a value");
+      throw text.syntaxError("EOF while parsing a value");
     }
     byte c = text.bytes[text.at];
     return switch (c) {
@@ -79,10 +79,10 @@ public final class JsonReader {
       case 't', 'f' -> Kind.BOOLEAN;
       case 'n' -> Kind.NULL;
       default -> {
-        if (NumberReader.isBegunBy(c)) {
+        if (NumberReader.startsNumber(c)) {
           yield Kind.NUMBER;
         }
-        throw text.wrong("expected value");
+        throw text.syntaxError("expected value");
       }
     };
   }
@@ -98,15 +98,16 @@ public final class JsonReader {
       return null;
     }
     if (text.isAtEnd()) {
-      throw text.wrong("EOF while parsing an object");
+      throw text.syntaxError("EOF while parsing an object");
     }
     if (text.bytes[text.at] != '"') {
-      throw text.wrong(text.bytes[text.at] == '}' ? "trailing comma" : "key must be a string");
+      throw text.syntaxError(
+          text.bytes[text.at] == '}' ? "trailing comma" : "key must be a string");
     }
     var name = string();
     text.skipSpace();
     if (!text.isAt(':')) {
-      throw text.wrong(text.isAtEnd() ? "EOF while parsing an object" : "expected `:`");
+      throw text.syntaxError(text.isAtEnd() ? "EOF while parsing an object" : "expected `:`");
     }
     text.at++;
     return name;
@@ -123,7 +124,7 @@ public final class JsonReader {
       return false;
     }
     if (text.isAt(']')) {
-      throw text.wrong("trailing comma");
+      throw text.syntaxError("trailing comma");
     }
     return true;
   }
@@ -131,10 +132,11 @@ public final class JsonReader {
   private void enter(char opening) {
     text.skipSpace();
     if (!text.isAt(opening)) {
-      throw text.wrong(text.isAtEnd() ? "EOF while parsing a value" : "expected `" + opening + "`");
+      throw text.syntaxError(
+          text.isAtEnd() ? "EOF while parsing a value" : "expected `" + opening + "`");
     }
     if (++depth > MAX_DEPTH) {
-      throw text.wrong("recursion limit exceeded");
+      throw text.syntaxError("recursion limit exceeded");
     }
     text.at++;
     fresh = true;
@@ -146,7 +148,8 @@ public final class JsonReader {
   private boolean more(char closing) {
     text.skipSpace();
     if (text.isAtEnd()) {
-      throw text.wrong(closing == '}' ? "EOF while parsing an object" : "EOF while parsing a list");
+      throw text.syntaxError(
+          closing == '}' ? "EOF while parsing an object" : "EOF while parsing a list");
     }
     byte c = text.bytes[text.at];
     boolean first = fresh;
@@ -158,7 +161,7 @@ public final class JsonReader {
     }
     if (!first) {
       if (c != ',') {
-        throw text.wrong("expected `,` or `" + closing + "`");
+        throw text.syntaxError("expected `,` or `" + closing + "`");
       }
       text.at++;
       text.skipSpace();
@@ -169,7 +172,7 @@ public final class JsonReader {
   /** Reads {@code true} or {@code false}. */
   public boolean bool() {
     if (peek() != Kind.BOOLEAN) {
-      throw text.wrong("expected a boolean");
+      throw text.syntaxError("expected a boolean");
     }
     boolean value = text.bytes[text.at] == 't';
     word(value ? "true" : "false");
@@ -177,9 +180,9 @@ public final class JsonReader {
   }
 
   /** Reads {@code null}. */
-  public void nothing() {
+  public void readNull() {
     if (peek() != Kind.NULL) {
-      throw text.wrong("expected null");
+      throw text.syntaxError("expected null");
     }
     word("null");
   }
@@ -187,10 +190,10 @@ public final class JsonReader {
   private void word(String word) {
     for (int i = 0; i < word.length(); i++) {
       if (text.isAtEnd()) {
-        throw text.wrong("EOF while parsing a value");
+        throw text.syntaxError("EOF while parsing a value");
       }
       if (text.bytes[text.at] != word.charAt(i)) {
-        throw text.wrong("expected ident");
+        throw text.syntaxError("expected ident");
       }
       text.at++;
     }
@@ -200,7 +203,7 @@ public final class JsonReader {
   public String string() {
     text.skipSpace();
     if (!text.isAt('"')) {
-      throw text.wrong("expected a string");
+      throw text.syntaxError("expected a string");
     }
     return strings.read();
   }
@@ -223,7 +226,7 @@ public final class JsonReader {
 
   private void expectNumber() {
     if (peek() != Kind.NUMBER) {
-      throw text.wrong("expected a number");
+      throw text.syntaxError("expected a number");
     }
   }
 
@@ -232,7 +235,7 @@ public final class JsonReader {
    *
    * @param expected the expected length, used as the initial capacity
    */
-  float[] floats(int expected) {
+  public float[] floats(int expected) {
     var values = new float[Math.max(expected, 1)];
     int count = 0;
     do {
@@ -244,7 +247,7 @@ public final class JsonReader {
       float value = numbers.plainFloat();
       values[count++] = Float.isNaN(value) ? float32() : value;
     } while (text.skipToNumber() || nextElement());
-    memory.charge(JsonCost.NUMBER + (long) JsonCost.FLOAT * count);
+    memory.charge(JsonHeapCost.NUMBER + (long) JsonHeapCost.FLOAT * count);
     return count == values.length ? values : Arrays.copyOf(values, count);
   }
 
@@ -253,10 +256,10 @@ public final class JsonReader {
     var kind = peek();
     memory.charge(
         switch (kind) {
-          case OBJECT -> JsonCost.OBJECT;
-          case ARRAY -> JsonCost.ARRAY;
-          case NUMBER -> JsonCost.NUMBER;
-          case STRING, BOOLEAN, NULL -> JsonCost.LITERAL;
+          case OBJECT -> JsonHeapCost.OBJECT;
+          case ARRAY -> JsonHeapCost.ARRAY;
+          case NUMBER -> JsonHeapCost.NUMBER;
+          case STRING, BOOLEAN, NULL -> JsonHeapCost.LITERAL;
         });
     return switch (kind) {
       case OBJECT -> Json.readObject(this);
@@ -265,8 +268,8 @@ public final class JsonReader {
       case NUMBER -> number();
       case BOOLEAN -> new Json.Bool(bool());
       case NULL -> {
-        nothing();
-        yield Json.Nothing.NULL;
+        readNull();
+        yield Json.Null.NULL;
       }
     };
   }
@@ -275,15 +278,15 @@ public final class JsonReader {
    * Reads the next value and converts it to a compact form. Three quarters of the memory charged
    * for the tree are refunded.
    */
-  <T> T convert(Function<Json, T> conversion) {
+  public <T> T convert(Function<Json, T> conversion) {
     long before = memory.chargedBytes();
     var result = conversion.apply(value());
     memory.refund((memory.chargedBytes() - before) / 4 * 3);
     return result;
   }
 
-  /** Charges memory that the caller allocates for parsed values; see {@link JsonCost}. */
-  void charge(long bytes) {
+  /** Charges memory that the caller allocates for parsed values; see {@link JsonHeapCost}. */
+  public void charge(long bytes) {
     memory.charge(bytes);
   }
 
@@ -305,38 +308,38 @@ public final class JsonReader {
       case STRING -> string();
       case NUMBER -> numbers.skip();
       case BOOLEAN -> bool();
-      case NULL -> nothing();
+      case NULL -> readNull();
     }
   }
 
   /** A position to rewind to, at the start of a value found by {@link #peek}. */
-  record Mark(int at, int depth) {}
+  public record Mark(int at, int depth) {}
 
-  Mark mark() {
+  public Mark mark() {
     return new Mark(text.at, depth);
   }
 
   /** Rewinds to the mark. */
-  void reset(Mark mark) {
+  public void reset(Mark mark) {
     text.at = mark.at;
     depth = mark.depth;
     fresh = false;
   }
 
   /** Returns the input bytes. */
-  byte[] source() {
+  public byte[] source() {
     return text.bytes;
   }
 
   /** Returns the end offset of the input, exclusive. */
-  int limit() {
+  public int limit() {
     return text.end;
   }
 
   /**
    * Continues at {@code position}, after another parser has read the value found by {@link #peek}.
    */
-  void jumpTo(int position) {
+  public void jumpTo(int position) {
     text.at = position;
   }
 
@@ -344,7 +347,7 @@ public final class JsonReader {
   public void end() {
     text.skipSpace();
     if (!text.isAtEnd()) {
-      throw text.wrong("trailing characters");
+      throw text.syntaxError("trailing characters");
     }
   }
 }

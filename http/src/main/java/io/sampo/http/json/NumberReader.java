@@ -2,16 +2,19 @@ package io.sampo.http.json;
 
 /** Parses JSON numbers directly from bytes to primitives. Not thread-safe. */
 final class NumberReader {
-  /** Below this value, one more digit can be appended within {@link Decimals#MAX_DIGITS} digits. */
+  /**
+   * Below this value, one more digit can be appended within {@link DecimalParser#MAX_DIGITS}
+   * digits.
+   */
   private static final long ROOM_FOR_ONE = 100_000_000_000_000_000L;
 
-  private final Cursor text;
+  private final JsonCursor text;
 
-  NumberReader(Cursor text) {
+  NumberReader(JsonCursor text) {
     this.text = text;
   }
 
-  static boolean isBegunBy(byte c) {
+  static boolean startsNumber(byte c) {
     return c == '-' || isDigit(c);
   }
 
@@ -19,10 +22,10 @@ final class NumberReader {
   float float32() {
     int start = text.at;
     skip();
-    float value = Decimals.toFloat(text.bytes, start, text.at);
+    float value = DecimalParser.toFloat(text.bytes, start, text.at);
     if (Float.isInfinite(value)
-        && Double.isInfinite(Decimals.toDouble(text.bytes, start, text.at))) {
-      throw text.wrong("number out of range");
+        && Double.isInfinite(DecimalParser.toDouble(text.bytes, start, text.at))) {
+      throw text.syntaxError("number out of range");
     }
     return value;
   }
@@ -60,7 +63,7 @@ final class NumberReader {
     if (!wellFormed || pos == end || (bytes[pos] != ',' && bytes[pos] != ']')) {
       return Float.NaN;
     }
-    float value = Decimals.estimate(digits, power);
+    float value = DecimalParser.estimate(digits, power);
     if (!Float.isNaN(value)) {
       text.at = pos;
     }
@@ -72,14 +75,14 @@ final class NumberReader {
     int start = text.at;
     boolean integer = skip();
     if (integer && !isMinusZero(start)) {
-      var exact = Decimals.toInteger(text.bytes, start, text.at);
+      var exact = DecimalParser.toInteger(text.bytes, start, text.at);
       if (exact != null) {
         return exact;
       }
     }
-    double value = Decimals.toDouble(text.bytes, start, text.at);
+    double value = DecimalParser.toDouble(text.bytes, start, text.at);
     if (Double.isInfinite(value)) {
-      throw text.wrong("number out of range");
+      throw text.syntaxError("number out of range");
     }
     return new Json.Real(value);
   }
@@ -97,7 +100,7 @@ final class NumberReader {
     if (text.isAt('0')) {
       text.at++;
       if (!text.isAtEnd() && isDigit(text.bytes[text.at])) {
-        throw text.wrong("invalid number");
+        throw text.syntaxError("invalid number");
       }
     } else {
       skipDigits();
@@ -125,7 +128,7 @@ final class NumberReader {
       text.at++;
     }
     if (text.at == start) {
-      throw text.wrong(text.isAtEnd() ? "EOF while parsing a value" : "invalid number");
+      throw text.syntaxError(text.isAtEnd() ? "EOF while parsing a value" : "invalid number");
     }
   }
 

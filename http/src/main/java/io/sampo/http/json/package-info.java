@@ -1,6 +1,6 @@
 /**
- * JSON from and to the request model: a strict reader of UTF-8 bytes, small readers per shape, and
- * the writers of answers. Knows the model, but neither routes nor HTTP.
+ * The JSON parser, and helpers that requests and responses share. Must not know routes or the HTTP
+ * server.
  */
 @NullMarked
 package io.sampo.http.json;

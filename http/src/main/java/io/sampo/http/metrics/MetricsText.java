@@ -1,15 +1,15 @@
 package io.sampo.http.metrics;
 
-import io.sampo.cluster.membership.ClusterStatus;
-import io.sampo.cluster.membership.ClusterStatus.ConsensusThread;
-import io.sampo.cluster.telemetry.Anonymity;
-import io.sampo.cluster.telemetry.CollectionTelemetry;
-import io.sampo.cluster.telemetry.CollectionTelemetry.Local;
-import io.sampo.cluster.telemetry.CollectionTelemetry.Shard;
-import io.sampo.cluster.telemetry.NodeTelemetry.View;
-import io.sampo.cluster.telemetry.ProcessTelemetry;
-import io.sampo.cluster.telemetry.SnapshotCounts.Counts;
-import io.sampo.storage.shard.ShardFigures;
+import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
+import io.sampo.cluster.operations.telemetry.Anonymization;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Local;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;
+import io.sampo.cluster.operations.telemetry.NodeTelemetry.View;
+import io.sampo.cluster.operations.telemetry.ProcessTelemetry;
+import io.sampo.cluster.operations.telemetry.SnapshotCounts.Counts;
+import io.sampo.storage.shard.ShardStats;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -23,13 +23,13 @@ public final class MetricsText {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final View view;
-  private final Anonymity anonymity;
-  private final Exposition out;
+  private final Anonymization anonymity;
+  private final PrometheusText out;
 
-  private MetricsText(View view, Anonymity anonymity, String prefix) {
+  private MetricsText(View view, Anonymization anonymity, String prefix) {
     this.view = view;
     this.anonymity = anonymity;
-    this.out = new Exposition(prefix);
+    this.out = new PrometheusText(prefix);
   }
 
   /**
@@ -38,7 +38,8 @@ public final class MetricsText {
    * @param perCollection whether response metrics are labelled by collection
    * @param prefix prefix of all metric names
    */
-  public static String of(View view, Anonymity anonymity, boolean perCollection, String prefix) {
+  public static String of(
+      View view, Anonymization anonymity, boolean perCollection, String prefix) {
     var metrics = new MetricsText(view, anonymity, prefix);
     metrics.node();
     metrics.points();
@@ -66,7 +67,8 @@ public final class MetricsText {
             bytes -> out.gauge("audit_log_dir_size_bytes", "size of the audit log").sample(bytes));
   }
 
-  private static void quota(Exposition.Family quotas, String resource, @Nullable Boolean exceeded) {
+  private static void quota(
+      PrometheusText.Family quotas, String resource, @Nullable Boolean exceeded) {
     if (exceeded != null) {
       quotas.sample(exceeded ? 1 : 0, "resource", resource);
     }
@@ -75,8 +77,7 @@ public final class MetricsText {
   private void points() {
     long vectors =
         view.collections().stream()
-            .flatMap(
-                collection -> byName(collection, ShardFigures::vectorsByName).values().stream())
+            .flatMap(collection -> byName(collection, ShardStats::vectorsByName).values().stream())
             .mapToLong(Long::longValue)
             .sum();
     out.gauge("collections_vector_total", "vectors of all collections on this peer")
@@ -88,7 +89,7 @@ public final class MetricsText {
             "points that searches with indexed_only do not find");
     for (var collection : view.collections()) {
       var id = anonymity.name(collection.name());
-      byName(collection, ShardFigures::vectorsByName)
+      byName(collection, ShardStats::vectorsByName)
           .forEach(
               (name, count) ->
                   byName.sample(
@@ -96,7 +97,7 @@ public final class MetricsText {
     }
     for (var collection : view.collections()) {
       var id = anonymity.name(collection.name());
-      byName(collection, ShardFigures::leftOutByName)
+      byName(collection, ShardStats::leftOutByName)
           .forEach(
               (name, count) ->
                   excluded.sample(
@@ -107,11 +108,11 @@ public final class MetricsText {
 
   /** Sums the counts of the local replicas for each named vector. */
   private static Map<String, Long> byName(
-      CollectionTelemetry collection, Function<ShardFigures, SortedMap<String, Long>> counts) {
+      CollectionTelemetry collection, Function<ShardStats, SortedMap<String, Long>> counts) {
     var all = new TreeMap<String, Long>();
     collection.config().params().vectors().byName().keySet().forEach(name -> all.put(name, 0L));
     for (var local : collection.local()) {
-      counts.apply(local.figures()).forEach((name, count) -> all.merge(name, count, Long::sum));
+      counts.apply(local.stats()).forEach((name, count) -> all.merge(name, count, Long::sum));
     }
     return all;
   }
@@ -150,7 +151,7 @@ public final class MetricsText {
     ofEach(
         "collection_running_optimizations",
         "segments that are being rewritten",
-        local -> local.figures().runningOptimizations());
+        local -> local.stats().runningOptimizations());
     ofEach(
         "collection_update_queue_length",
         "updates that are not visible yet",
@@ -170,7 +171,7 @@ public final class MetricsText {
     ofSnapshots(out.counter("snapshot_created_total", "snapshots that were made"), Counts::created);
   }
 
-  private void ofSnapshots(Exposition.Family family, ToLongFunction<Counts> count) {
+  private void ofSnapshots(PrometheusText.Family family, ToLongFunction<Counts> count) {
     for (var collection : view.collections()) {
       family.sample(
           count.applyAsLong(collection.snapshots()), "id", anonymity.name(collection.name()));
@@ -182,7 +183,7 @@ public final class MetricsText {
     sums(out.gauge(name, help), figure);
   }
 
-  private void sums(Exposition.Family family, ToLongFunction<Local> figure) {
+  private void sums(PrometheusText.Family family, ToLongFunction<Local> figure) {
     for (var collection : view.collections()) {
       family.sample(
           anonymity.count(collection.local().stream().mapToLong(figure).sum()),
@@ -235,32 +236,31 @@ public final class MetricsText {
   }
 
   private void usage() {
-    usage(
-        "cpu", "bytes of vectors compared", local -> local.figures().usage().vectorBytesCompared());
+    usage("cpu", "bytes of vectors compared", local -> local.stats().usage().vectorBytesCompared());
     usage(
         "payload_io_read",
         "bytes of payloads read",
-        local -> local.figures().usage().payloadBytesRead());
+        local -> local.stats().usage().payloadBytesRead());
     usage(
         "payload_io_write",
         "bytes of payloads written",
-        local -> local.figures().usage().payloadBytesWritten());
+        local -> local.stats().usage().payloadBytesWritten());
     usage(
         "payload_index_io_read",
         "bytes of payload indexes read",
-        local -> local.figures().usage().indexBytesRead());
+        local -> local.stats().usage().indexBytesRead());
     usage(
         "payload_index_io_write",
         "bytes of payload indexes written",
-        local -> local.figures().usage().indexBytesWritten());
+        local -> local.stats().usage().indexBytesWritten());
     usage(
         "vector_io_read",
         "bytes of vectors read",
-        local -> local.figures().usage().vectorBytesRead());
+        local -> local.stats().usage().vectorBytesRead());
     usage(
         "vector_io_write",
         "bytes of vectors written",
-        local -> local.figures().usage().vectorBytesWritten());
+        local -> local.stats().usage().vectorBytesWritten());
   }
 
   private void usage(String what, String help, ToLongFunction<Local> figure) {
@@ -280,10 +280,9 @@ public final class MetricsText {
         .sample(memory.retained());
     out.gauge("process_threads", "threads").sample(process.threads());
     out.gauge("process_open_mmaps", "mapped parts of the address space").sample(process.openMaps());
-    out.gauge("system_max_mmaps", "mapped parts that a process may have")
-        .sample(process.mostMaps());
+    out.gauge("system_max_mmaps", "mapped parts that a process may have").sample(process.maxMaps());
     out.gauge("process_open_fds", "open files and sockets").sample(process.openFiles());
-    out.gauge("process_max_fds", "files and sockets that may be open").sample(process.mostFiles());
+    out.gauge("process_max_fds", "files and sockets that may be open").sample(process.maxFiles());
     out.counter("process_minor_page_faults_total", "pages mapped without reading them")
         .sample(process.minorFaults());
     out.counter("process_major_page_faults_total", "pages that had to be read")

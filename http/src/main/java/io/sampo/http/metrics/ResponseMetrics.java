@@ -1,6 +1,6 @@
 package io.sampo.http.metrics;
 
-import io.sampo.cluster.telemetry.Durations;
+import io.sampo.cluster.operations.telemetry.LatencyStats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +11,7 @@ final class ResponseMetrics {
   private static final double MICROS_PER_SECOND = 1e6;
 
   /** The statistics of one endpoint and status code, with their labels. */
-  private record Row(List<String> labels, boolean wentWell, Durations durations) {}
+  private record Row(List<String> labels, boolean wentWell, LatencyStats durations) {}
 
   private final List<Row> rows = new ArrayList<>();
 
@@ -20,7 +20,7 @@ final class ResponseMetrics {
    *
    * @param more additional labels
    */
-  void addRest(SortedMap<String, SortedMap<Integer, Durations>> byEndpoint, List<String> more) {
+  void addRest(SortedMap<String, SortedMap<Integer, LatencyStats>> byEndpoint, List<String> more) {
     byEndpoint.forEach(
         (endpoint, byStatus) -> {
           int space = endpoint.indexOf(' ');
@@ -36,7 +36,7 @@ final class ResponseMetrics {
   }
 
   /** Adds the statistics of gRPC methods. */
-  void addGrpc(SortedMap<String, SortedMap<Integer, Durations>> byEndpoint, List<String> more) {
+  void addGrpc(SortedMap<String, SortedMap<Integer, LatencyStats>> byEndpoint, List<String> more) {
     byEndpoint.forEach(
         (endpoint, byStatus) -> {
           if (endpoint.startsWith("/qdrant.Points/")) {
@@ -57,7 +57,7 @@ final class ResponseMetrics {
   }
 
   private void add(
-      List<String> endpoint, Map<Integer, Durations> byStatus, int well, List<String> more) {
+      List<String> endpoint, Map<Integer, LatencyStats> byStatus, int well, List<String> more) {
     byStatus.forEach(
         (status, durations) -> {
           var labels = new ArrayList<>(endpoint);
@@ -72,7 +72,7 @@ final class ResponseMetrics {
    *
    * @param interfaceName {@code rest} or {@code grpc}, used in the metric names
    */
-  void write(Exposition out, String interfaceName) {
+  void write(PrometheusText out, String interfaceName) {
     var name = interfaceName + "_responses_";
     var total = out.counter(name + "total", "answers given, by endpoint and status");
     rows.forEach(row -> total.sample("", count(row.durations().count()), row.labels()));
@@ -89,10 +89,10 @@ final class ResponseMetrics {
     good.forEach(row -> spread(spread, row));
   }
 
-  private static void spread(Exposition.Family family, Row row) {
+  private static void spread(PrometheusText.Family family, Row row) {
     var durations = row.durations();
-    for (int i = 0; i < Durations.LIMITS_SECONDS.size(); i++) {
-      var limit = Exposition.text(Durations.LIMITS_SECONDS.get(i));
+    for (int i = 0; i < LatencyStats.LIMITS_SECONDS.size(); i++) {
+      var limit = PrometheusText.text(LatencyStats.LIMITS_SECONDS.get(i));
       family.sample("_bucket", count(durations.upTo().get(i)), upTo(row.labels(), limit));
     }
     family.sample("_bucket", count(durations.count()), upTo(row.labels(), "+Inf"));
@@ -107,7 +107,7 @@ final class ResponseMetrics {
   }
 
   private static String seconds(double micros) {
-    return Exposition.text(micros / MICROS_PER_SECOND);
+    return PrometheusText.text(micros / MICROS_PER_SECOND);
   }
 
   private static String count(long count) {

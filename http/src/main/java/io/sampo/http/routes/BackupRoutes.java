@@ -1,9 +1,9 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.snapshot.SnapshotsApi;
-import io.sampo.http.json.PartialReader;
-import io.sampo.http.json.SnapshotWriter;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.http.json.request.PartialSnapshotReader;
+import io.sampo.http.json.response.SnapshotInfoWriter;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -21,40 +21,42 @@ public final class BackupRoutes {
   public static List<Route> of(SnapshotsApi snapshots) {
     var routes = new BackupRoutes(snapshots);
     return List.of(
-        Route.bare(Access.READ_ALL, "GET", MANY, _ -> routes.list()),
-        Route.withBody(Access.MANAGE, "POST", MANY, routes::create),
-        Route.withBody(Access.MANAGE, "POST", ONE + "/restore", routes::restore),
-        Route.bare(Access.MANAGE, "DELETE", ONE, routes::delete));
+        Route.withoutBody(RequiredAccess.READ_ALL, "GET", MANY, _ -> routes.list()),
+        Route.withBody(RequiredAccess.MANAGE, "POST", MANY, routes::create),
+        Route.withBody(RequiredAccess.MANAGE, "POST", ONE + "/restore", routes::restore),
+        Route.withoutBody(RequiredAccess.MANAGE, "DELETE", ONE, routes::delete));
   }
 
-  private CompletionStage<Answer> list() {
-    return Answers.later(snapshots.backups().list(), SnapshotWriter::backups);
+  private CompletionStage<RestResponse> list() {
+    return RestResponses.later(snapshots.backups().list(), SnapshotInfoWriter::backups);
   }
 
-  private CompletionStage<Answer> create(Call call) {
+  private CompletionStage<RestResponse> create(RestCall call) {
     var wanted = collections(call);
     return SnapshotRoutes.awaited(
-        call, () -> Answers.later(snapshots.backups().create(wanted), SnapshotWriter::backup));
+        call,
+        () -> RestResponses.later(snapshots.backups().create(wanted), SnapshotInfoWriter::backup));
   }
 
-  private CompletionStage<Answer> restore(Call call) {
+  private CompletionStage<RestResponse> restore(RestCall call) {
     var wanted = collections(call);
     return SnapshotRoutes.awaited(
-        call, () -> Answers.bool(snapshots.backups().restore(name(call), wanted)));
+        call, () -> RestResponses.bool(snapshots.backups().restore(name(call), wanted)));
   }
 
-  private CompletionStage<Answer> delete(Call call) {
-    return SnapshotRoutes.awaited(call, () -> Answers.bool(snapshots.backups().delete(name(call))));
+  private CompletionStage<RestResponse> delete(RestCall call) {
+    return SnapshotRoutes.awaited(
+        call, () -> RestResponses.bool(snapshots.backups().delete(name(call))));
   }
 
   /** Reads the requested collections. An empty body means all collections. */
-  private static List<String> collections(Call call) {
+  private static List<String> collections(RestCall call) {
     return call.body().length == 0
         ? List.of()
-        : Bodies.read(call, (json, _) -> PartialReader.collections(json));
+        : RequestBodies.read(call, (json, _) -> PartialSnapshotReader.collections(json));
   }
 
-  private static String name(Call call) {
+  private static String name(RestCall call) {
     return call.variable("backup_name");
   }
 }

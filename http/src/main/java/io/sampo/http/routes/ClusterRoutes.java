@@ -2,15 +2,15 @@ package io.sampo.http.routes;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.http.json.BalanceJson;
-import io.sampo.http.json.ClusterWriter;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.access.RequiredAccess;
 import io.sampo.http.json.FormatException;
 import io.sampo.http.json.Json;
+import io.sampo.http.json.response.BalanceJson;
+import io.sampo.http.json.response.ClusterWriter;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -29,35 +29,49 @@ public final class ClusterRoutes {
   public static List<Route> of(ClusterApi cluster) {
     var routes = new ClusterRoutes(cluster);
     return List.of(
-        Route.bare(Access.READ_ALL, "GET", "/cluster", routes::status),
-        Route.bare(Access.MANAGE, "POST", "/cluster/recover", _ -> Answers.bool(cluster.recover())),
-        Route.bare(Access.MANAGE, "DELETE", "/cluster/peer/{peer_id}", routes::removePeer),
-        Route.bare(Access.MANAGE, "DELETE", "/cluster/peer/{peer_id}/drain", routes::keepPeer),
-        Route.bare(Access.READ_ALL, "GET", "/cluster/plan", routes::plan),
-        Route.withBody(Access.MANAGE, "PUT", "/cluster/plan", routes::balance),
-        Route.bare(Access.READ_ALL, "GET", "/cluster/metadata/keys", routes::metadataKeys),
-        Route.bare(Access.READ_ALL, "GET", KEY, routes::metadata),
-        Route.withBody(Access.MANAGE, "PUT", KEY, routes::putMetadata),
-        Route.bare(Access.MANAGE, "DELETE", KEY, call -> routes.change(call, Optional.empty())),
-        Route.bare(Access.ANY, "GET", "/cluster/telemetry", routes::telemetry),
-        Route.bare(
-            Access.INSPECT, "GET", "/collections/{collection_name}/cluster", routes::collection),
-        Route.bare(
-            Access.INSPECT, "GET", "/collections/{collection_name}/digest", routes::digests));
+        Route.withoutBody(RequiredAccess.READ_ALL, "GET", "/cluster", routes::status),
+        Route.withoutBody(
+            RequiredAccess.MANAGE,
+            "POST",
+            "/cluster/recover",
+            _ -> RestResponses.bool(cluster.recover())),
+        Route.withoutBody(
+            RequiredAccess.MANAGE, "DELETE", "/cluster/peer/{peer_id}", routes::removePeer),
+        Route.withoutBody(
+            RequiredAccess.MANAGE, "DELETE", "/cluster/peer/{peer_id}/drain", routes::keepPeer),
+        Route.withoutBody(RequiredAccess.READ_ALL, "GET", "/cluster/plan", routes::plan),
+        Route.withBody(RequiredAccess.MANAGE, "PUT", "/cluster/plan", routes::balance),
+        Route.withoutBody(
+            RequiredAccess.READ_ALL, "GET", "/cluster/metadata/keys", routes::metadataKeys),
+        Route.withoutBody(RequiredAccess.READ_ALL, "GET", KEY, routes::metadata),
+        Route.withBody(RequiredAccess.MANAGE, "PUT", KEY, routes::putMetadata),
+        Route.withoutBody(
+            RequiredAccess.MANAGE, "DELETE", KEY, call -> routes.change(call, Optional.empty())),
+        Route.withoutBody(RequiredAccess.ANY, "GET", "/cluster/telemetry", routes::telemetry),
+        Route.withoutBody(
+            RequiredAccess.INSPECT,
+            "GET",
+            "/collections/{collection_name}/cluster",
+            routes::collection),
+        Route.withoutBody(
+            RequiredAccess.INSPECT,
+            "GET",
+            "/collections/{collection_name}/digest",
+            routes::digests));
   }
 
-  private CompletionStage<Answer> status(Call call) {
+  private CompletionStage<RestResponse> status(RestCall call) {
     var status = cluster.status();
-    return Answers.now(out -> ClusterWriter.status(status, out));
+    return RestResponses.now(out -> ClusterWriter.status(status, out));
   }
 
-  private CompletionStage<Answer> removePeer(Call call) {
-    boolean force = Params.bool(call, "force");
-    boolean drain = Params.bool(call, "drain");
-    var timeout = Params.timeout(call);
+  private CompletionStage<RestResponse> removePeer(RestCall call) {
+    boolean force = RequestParams.bool(call, "force");
+    boolean drain = RequestParams.bool(call, "drain");
+    var timeout = RequestParams.timeout(call);
     if (force && drain) {
-      throw new RefusedException(
-          new Refusal.BadRequest(
+      throw new RejectedException(
+          new Rejection.BadRequest(
               "`force` removes a peer with its replicas, `drain` moves them away first: choose"
                   + " one"));
     }
@@ -67,51 +81,53 @@ public final class ClusterRoutes {
             drain ? cluster.drainPeer(peer, timeout) : cluster.removePeer(peer, force, timeout));
   }
 
-  private CompletionStage<Answer> keepPeer(Call call) {
-    return peer(call, cluster::keepPeer);
+  private CompletionStage<RestResponse> keepPeer(RestCall call) {
+    return peer(call, cluster::cancelDrain);
   }
 
-  private static CompletionStage<Answer> peer(
-      Call call, Function<PeerId, CompletionStage<Boolean>> change) {
-    var peer = Params.peer(call);
+  private static CompletionStage<RestResponse> peer(
+      RestCall call, Function<PeerId, CompletionStage<Boolean>> change) {
+    var peer = RequestParams.peer(call);
     return peer.isEmpty()
         ? completedFuture(
-            new Answer.Text(404, "can not parse " + quoted(call.variable("peer_id")) + " to a u64"))
-        : Answers.bool(change.apply(peer.get()));
+            new RestResponse.Text(
+                404, "can not parse " + quoted(call.variable("peer_id")) + " to a u64"))
+        : RestResponses.bool(change.apply(peer.get()));
   }
 
-  private CompletionStage<Answer> plan(Call call) {
-    return Answers.later(cluster.plan(), BalanceJson::plan);
+  private CompletionStage<RestResponse> plan(RestCall call) {
+    return RestResponses.later(cluster.plan(), BalanceJson::plan);
   }
 
-  private CompletionStage<Answer> balance(Call call) {
-    return Answers.bool(cluster.balance(Bodies.read(call, BalanceJson::auto).orElse(null)));
+  private CompletionStage<RestResponse> balance(RestCall call) {
+    return RestResponses.bool(
+        cluster.balance(RequestBodies.read(call, BalanceJson::auto).orElse(null)));
   }
 
   private static String quoted(String text) {
     return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
-  private CompletionStage<Answer> metadataKeys(Call call) {
+  private CompletionStage<RestResponse> metadataKeys(RestCall call) {
     var keys = cluster.metadataKeys();
-    return Answers.now(out -> ClusterWriter.keys(keys, out));
+    return RestResponses.now(out -> ClusterWriter.keys(keys, out));
   }
 
-  private CompletionStage<Answer> metadata(Call call) {
+  private CompletionStage<RestResponse> metadata(RestCall call) {
     var value = cluster.metadata(call.variable("key"));
-    return Answers.now(out -> out.writeRawValue(value.orElse("null")));
+    return RestResponses.now(out -> out.writeRawValue(value.orElse("null")));
   }
 
   /** Sets a metadata key. Unlike other endpoints, it reports a bad body in plain text. */
-  private CompletionStage<Answer> putMetadata(Call call) {
+  private CompletionStage<RestResponse> putMetadata(RestCall call) {
     if (!isJson(call.contentType())) {
-      return completedFuture(new Answer.Text(400, "Content type error"));
+      return completedFuture(new RestResponse.Text(400, "Content type error"));
     }
     Json value;
     try {
       value = Json.parse(call.reader());
     } catch (FormatException e) {
-      return completedFuture(new Answer.Text(400, "Json deserialize error: " + e.text()));
+      return completedFuture(new RestResponse.Text(400, "Json deserialize error: " + e.text()));
     }
     return change(call, value.isNull() ? Optional.empty() : Optional.of(value.text()));
   }
@@ -120,25 +136,28 @@ public final class ClusterRoutes {
     return contentType.equals("application/json") || contentType.endsWith("+json");
   }
 
-  private CompletionStage<Answer> change(Call call, Optional<String> json) {
-    boolean await = Params.bool(call, "wait");
-    return Answers.bool(
-        cluster.putMetadata(call.variable("key"), json.orElse(null), await, Params.timeout(call)));
+  private CompletionStage<RestResponse> change(RestCall call, Optional<String> json) {
+    boolean await = RequestParams.bool(call, "wait");
+    return RestResponses.bool(
+        cluster.putMetadata(
+            call.variable("key"), json.orElse(null), await, RequestParams.timeout(call)));
   }
 
-  private CompletionStage<Answer> telemetry(Call call) {
-    int level = Params.detailsLevel(call);
-    return Answers.later(
-        cluster.telemetry(level, Params.timeout(call)),
-        (answer, out) -> ClusterWriter.telemetry(answer, level, call.rights(), out));
+  private CompletionStage<RestResponse> telemetry(RestCall call) {
+    int level = RequestParams.detailsLevel(call);
+    return RestResponses.later(
+        cluster.telemetry(level, RequestParams.timeout(call)),
+        (response, out) -> ClusterWriter.telemetry(response, level, call.rights(), out));
   }
 
   /** Returns the content digests of this peer's replicas. Qdrant does not have this endpoint. */
-  private CompletionStage<Answer> digests(Call call) {
-    return Answers.later(cluster.digests(Params.collection(call)), ClusterWriter::digests);
+  private CompletionStage<RestResponse> digests(RestCall call) {
+    return RestResponses.later(
+        cluster.digests(RequestParams.collection(call)), ClusterWriter::digests);
   }
 
-  private CompletionStage<Answer> collection(Call call) {
-    return Answers.later(cluster.collection(Params.collection(call)), ClusterWriter::collection);
+  private CompletionStage<RestResponse> collection(RestCall call) {
+    return RestResponses.later(
+        cluster.collection(RequestParams.collection(call)), ClusterWriter::collection);
   }
 }

@@ -1,14 +1,14 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.http.json.CollectionReader;
-import io.sampo.http.json.CollectionWriter;
-import io.sampo.http.json.FieldSchemaReader;
-import io.sampo.http.json.OptimizationsWriter;
-import io.sampo.http.json.PointWriter;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.http.json.request.CollectionReader;
+import io.sampo.http.json.request.FieldSchemaReader;
+import io.sampo.http.json.response.CollectionWriter;
+import io.sampo.http.json.response.OptimizationsWriter;
+import io.sampo.http.json.response.PointWriter;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -28,121 +28,135 @@ public final class CollectionRoutes {
   public static List<Route> of(CollectionsApi collections) {
     var routes = new CollectionRoutes(collections);
     return List.of(
-        Route.bare(Access.ANY, "GET", "/collections", routes::list),
-        Route.bare(Access.READ, "GET", ONE, routes::info),
-        Route.bare(Access.READ, "GET", ONE + "/exists", routes::exists),
-        Route.bare(Access.READ, "GET", ONE + "/optimizations", routes::optimizations),
-        Route.withBody(Access.MANAGE, "PUT", ONE, routes::create),
-        Route.withBody(Access.MANAGE, "PATCH", ONE, routes::update),
-        Route.bare(Access.MANAGE, "DELETE", ONE, routes::delete),
-        Route.withBody(Access.MANAGE, "POST", "/collections/aliases", routes::changeAliases),
-        Route.bare(Access.ANY, "GET", "/aliases", routes::aliases),
-        Route.bare(Access.READ, "GET", ONE + "/aliases", routes::aliasesOf),
-        Route.withBody(Access.CHANGE_COLLECTION, "PUT", ONE + "/index", routes::createIndex),
-        Route.bare(
-            Access.CHANGE_COLLECTION, "DELETE", ONE + "/index/{field_name}", routes::deleteIndex),
+        Route.withoutBody(RequiredAccess.ANY, "GET", "/collections", routes::list),
+        Route.withoutBody(RequiredAccess.READ, "GET", ONE, routes::info),
+        Route.withoutBody(RequiredAccess.READ, "GET", ONE + "/exists", routes::exists),
+        Route.withoutBody(
+            RequiredAccess.READ, "GET", ONE + "/optimizations", routes::optimizations),
+        Route.withBody(RequiredAccess.MANAGE, "PUT", ONE, routes::create),
+        Route.withBody(RequiredAccess.MANAGE, "PATCH", ONE, routes::update),
+        Route.withoutBody(RequiredAccess.MANAGE, "DELETE", ONE, routes::delete),
         Route.withBody(
-            Access.CHANGE_COLLECTION, "PUT", ONE + "/vectors/{vector_name}", routes::createVector),
-        Route.bare(
-            Access.CHANGE_COLLECTION,
+            RequiredAccess.MANAGE, "POST", "/collections/aliases", routes::changeAliases),
+        Route.withoutBody(RequiredAccess.ANY, "GET", "/aliases", routes::aliases),
+        Route.withoutBody(RequiredAccess.READ, "GET", ONE + "/aliases", routes::aliasesOf),
+        Route.withBody(
+            RequiredAccess.CHANGE_COLLECTION, "PUT", ONE + "/index", routes::createIndex),
+        Route.withoutBody(
+            RequiredAccess.CHANGE_COLLECTION,
+            "DELETE",
+            ONE + "/index/{field_name}",
+            routes::deleteIndex),
+        Route.withBody(
+            RequiredAccess.CHANGE_COLLECTION,
+            "PUT",
+            ONE + "/vectors/{vector_name}",
+            routes::createVector),
+        Route.withoutBody(
+            RequiredAccess.CHANGE_COLLECTION,
             "DELETE",
             ONE + "/vectors/{vector_name}",
             routes::deleteVector));
   }
 
-  private CompletionStage<Answer> list(Call call) {
+  private CompletionStage<RestResponse> list(RestCall call) {
     var names = collections.list().stream().filter(call.rights()::sees).toList();
-    return Answers.now(out -> CollectionWriter.names(names, out));
+    return RestResponses.now(out -> CollectionWriter.names(names, out));
   }
 
-  private CompletionStage<Answer> info(Call call) {
-    return Answers.later(collections.info(Params.collection(call)), CollectionWriter::info);
+  private CompletionStage<RestResponse> info(RestCall call) {
+    return RestResponses.later(
+        collections.info(RequestParams.collection(call)), CollectionWriter::info);
   }
 
-  private CompletionStage<Answer> exists(Call call) {
-    boolean exists = collections.exists(Params.collection(call));
-    return Answers.now(out -> CollectionWriter.exists(exists, out));
+  private CompletionStage<RestResponse> exists(RestCall call) {
+    boolean exists = collections.exists(RequestParams.collection(call));
+    return RestResponses.now(out -> CollectionWriter.exists(exists, out));
   }
 
-  private CompletionStage<Answer> optimizations(Call call) {
-    var name = Params.collection(call);
-    var most = Params.number(call, "completed_limit", COMPLETED);
+  private CompletionStage<RestResponse> optimizations(RestCall call) {
+    var name = RequestParams.collection(call);
+    var most = RequestParams.number(call, "completed_limit", COMPLETED);
     var parts = OptimizationsWriter.Part.parse(call.query().get("with"));
-    return Answers.later(
+    return RestResponses.later(
         collections.optimizations(name),
         (all, out) -> new OptimizationsWriter(all, parts, most).write(out));
   }
 
-  private CompletionStage<Answer> create(Call call) {
-    var name = Params.newCollection(call);
-    var timeout = Params.timeout(call);
-    var settings = Bodies.read(call, CollectionReader::create);
-    return Answers.bool(collections.create(name, settings, timeout));
+  private CompletionStage<RestResponse> create(RestCall call) {
+    var name = RequestParams.newCollection(call);
+    var timeout = RequestParams.timeout(call);
+    var settings = RequestBodies.read(call, CollectionReader::create);
+    return RestResponses.bool(collections.create(name, settings, timeout));
   }
 
-  private CompletionStage<Answer> update(Call call) {
-    var name = Params.collection(call);
-    var timeout = Params.timeout(call);
-    var diff = Bodies.read(call, CollectionReader::diff);
-    return Answers.bool(collections.update(name, diff, timeout));
+  private CompletionStage<RestResponse> update(RestCall call) {
+    var name = RequestParams.collection(call);
+    var timeout = RequestParams.timeout(call);
+    var diff = RequestBodies.read(call, CollectionReader::diff);
+    return RestResponses.bool(collections.update(name, diff, timeout));
   }
 
-  private CompletionStage<Answer> delete(Call call) {
-    var name = Params.collection(call);
-    return Answers.bool(collections.delete(name, Params.timeout(call)));
+  private CompletionStage<RestResponse> delete(RestCall call) {
+    var name = RequestParams.collection(call);
+    return RestResponses.bool(collections.delete(name, RequestParams.timeout(call)));
   }
 
-  private CompletionStage<Answer> changeAliases(Call call) {
-    var timeout = Params.timeout(call);
-    var actions = Bodies.read(call, CollectionReader::aliasActions);
-    return Answers.bool(collections.changeAliases(actions, timeout));
+  private CompletionStage<RestResponse> changeAliases(RestCall call) {
+    var timeout = RequestParams.timeout(call);
+    var actions = RequestBodies.read(call, CollectionReader::aliasActions);
+    return RestResponses.bool(collections.changeAliases(actions, timeout));
   }
 
-  private CompletionStage<Answer> aliases(Call call) {
+  private CompletionStage<RestResponse> aliases(RestCall call) {
     var aliases = collections.aliases().stream().filter(call.rights()::sees).toList();
-    return Answers.now(out -> CollectionWriter.aliases(aliases, out));
+    return RestResponses.now(out -> CollectionWriter.aliases(aliases, out));
   }
 
-  private CompletionStage<Answer> aliasesOf(Call call) {
+  private CompletionStage<RestResponse> aliasesOf(RestCall call) {
     var aliases =
-        collections.aliases(Params.collection(call)).stream().filter(call.rights()::sees).toList();
-    return Answers.now(out -> CollectionWriter.aliases(aliases, out));
+        collections.aliases(RequestParams.collection(call)).stream()
+            .filter(call.rights()::sees)
+            .toList();
+    return RestResponses.now(out -> CollectionWriter.aliases(aliases, out));
   }
 
-  private CompletionStage<Answer> createIndex(Call call) {
-    var name = Params.collection(call);
-    var options = Params.writeOptions(call);
-    var index = Bodies.read(call, FieldSchemaReader::read);
+  private CompletionStage<RestResponse> createIndex(RestCall call) {
+    var name = RequestParams.collection(call);
+    var options = RequestParams.writeOptions(call);
+    var index = RequestBodies.read(call, FieldSchemaReader::read);
     var schema = index.schema();
     if (schema == null) {
-      throw new RefusedException(
-          new Refusal.BadRequest(
+      throw new RejectedException(
+          new Rejection.BadRequest(
               "Can't auto-detect field type, please specify `field_schema` in the request"));
     }
-    return Answers.later(
+    return RestResponses.later(
         collections.createFieldIndex(name, index.field(), schema, options), PointWriter::result);
   }
 
-  private CompletionStage<Answer> deleteIndex(Call call) {
-    var name = Params.collection(call);
-    var field = Params.field(call);
-    var options = Params.writeOptions(call);
-    return Answers.later(collections.deleteFieldIndex(name, field, options), PointWriter::result);
+  private CompletionStage<RestResponse> deleteIndex(RestCall call) {
+    var name = RequestParams.collection(call);
+    var field = RequestParams.field(call);
+    var options = RequestParams.writeOptions(call);
+    return RestResponses.later(
+        collections.deleteFieldIndex(name, field, options), PointWriter::result);
   }
 
-  private CompletionStage<Answer> createVector(Call call) {
-    var name = Params.collection(call);
-    var vector = Params.vectorName(call);
-    var options = Params.writeOptions(call);
-    var settings = Bodies.read(call, CollectionReader::newVector);
-    return Answers.later(
+  private CompletionStage<RestResponse> createVector(RestCall call) {
+    var name = RequestParams.collection(call);
+    var vector = RequestParams.vectorName(call);
+    var options = RequestParams.writeOptions(call);
+    var settings = RequestBodies.read(call, CollectionReader::newVector);
+    return RestResponses.later(
         collections.createVectorName(name, vector, settings, options), PointWriter::result);
   }
 
-  private CompletionStage<Answer> deleteVector(Call call) {
-    var name = Params.collection(call);
-    var vector = Params.vectorName(call);
-    var options = Params.writeOptions(call);
-    return Answers.later(collections.deleteVectorName(name, vector, options), PointWriter::result);
+  private CompletionStage<RestResponse> deleteVector(RestCall call) {
+    var name = RequestParams.collection(call);
+    var vector = RequestParams.vectorName(call);
+    var options = RequestParams.writeOptions(call);
+    return RestResponses.later(
+        collections.deleteVectorName(name, vector, options), PointWriter::result);
   }
 }

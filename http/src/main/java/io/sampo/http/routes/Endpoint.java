@@ -8,5 +8,5 @@ import java.util.concurrent.CompletionStage;
  */
 @FunctionalInterface
 public interface Endpoint {
-  CompletionStage<Answer> answer(Call call);
+  CompletionStage<RestResponse> handle(RestCall call);
 }

@@ -1,16 +1,16 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.collection.api.PointsApi;
-import io.sampo.http.json.CollectionWriter;
-import io.sampo.http.json.GatherReader;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.http.json.JsonPage;
-import io.sampo.http.json.LegacyReader;
-import io.sampo.http.json.PointWriter;
-import io.sampo.http.json.QueryReader;
-import io.sampo.http.json.ReadReader;
-import io.sampo.http.json.ResultWriter;
-import io.sampo.http.json.UpdateReader;
+import io.sampo.http.json.request.AggregationReader;
+import io.sampo.http.json.request.LegacySearchReader;
+import io.sampo.http.json.request.QueryReader;
+import io.sampo.http.json.request.RetrievalReader;
+import io.sampo.http.json.request.UpdateReader;
+import io.sampo.http.json.response.CollectionWriter;
+import io.sampo.http.json.response.PointWriter;
+import io.sampo.http.json.response.ResultWriter;
 import io.sampo.storage.model.GroupRequest;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;
@@ -18,8 +18,8 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.QueryRequest;
 import io.sampo.storage.model.ReadOptions;
 import io.sampo.storage.model.ReadRequest;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorSelector;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -47,54 +47,60 @@ public final class PointRoutes {
         routes.update("PUT", "/payload", UpdateReader::overwritePayload),
         routes.update("POST", "/payload/delete", UpdateReader::deletePayload),
         routes.update("POST", "/payload/clear", UpdateReader::clearPayload),
-        Route.withBody(Access.CHANGE_POINTS, "POST", POINTS + "/batch", routes::updateBatch),
-        Route.bare(Access.READ, "GET", POINTS + "/{id}", routes::get),
-        read("", ReadReader::retrieve, points::retrievePages, ResultWriter::records),
-        read("/scroll", ReadReader::scroll, points::scrollPages, ResultWriter::scroll),
+        Route.withBody(
+            RequiredAccess.CHANGE_POINTS, "POST", POINTS + "/batch", routes::updateBatch),
+        Route.withoutBody(RequiredAccess.READ, "GET", POINTS + "/{id}", routes::get),
+        read("", RetrievalReader::retrieve, points::retrievePages, ResultWriter::records),
+        read("/scroll", RetrievalReader::scroll, points::scrollPages, ResultWriter::scroll),
         read(
             "/count",
-            ReadReader::count,
+            RetrievalReader::count,
             points::count,
             count -> JsonPage.of(out -> CollectionWriter.count(count, out))),
         read("/query", QueryReader::query, points::queryPages, ResultWriter::query),
         read("/query/batch", QueryReader::batch, points::queryBatchPages, ResultWriter::queries),
-        routes.groups("/query/groups", GatherReader::queryGroups),
-        routes.groups("/search/groups", GatherReader::searchGroups),
-        routes.groups("/recommend/groups", GatherReader::recommendGroups),
+        routes.groups("/query/groups", AggregationReader::queryGroups),
+        routes.groups("/search/groups", AggregationReader::searchGroups),
+        routes.groups("/recommend/groups", AggregationReader::recommendGroups),
         read(
-            "/search/matrix/pairs", GatherReader::matrix, points::matrixPages, ResultWriter::pairs),
+            "/search/matrix/pairs",
+            AggregationReader::matrix,
+            points::matrixPages,
+            ResultWriter::pairs),
         read(
             "/search/matrix/offsets",
-            GatherReader::matrix,
+            AggregationReader::matrix,
             points::matrixPages,
             ResultWriter::offsets),
-        found(ONE + "/facet", GatherReader::facet, points::facet, ResultWriter::facet),
-        routes.search("/search", LegacyReader::search),
-        routes.searchBatch("/search/batch", LegacyReader::searchBatch),
-        routes.search("/recommend", LegacyReader::recommend),
-        routes.searchBatch("/recommend/batch", LegacyReader::recommendBatch),
-        routes.search("/discover", LegacyReader::discover),
-        routes.searchBatch("/discover/batch", LegacyReader::discoverBatch));
+        found(ONE + "/facet", AggregationReader::facet, points::facet, ResultWriter::facet),
+        routes.search("/search", LegacySearchReader::search),
+        routes.searchBatch("/search/batch", LegacySearchReader::searchBatch),
+        routes.search("/recommend", LegacySearchReader::recommend),
+        routes.searchBatch("/recommend/batch", LegacySearchReader::recommendBatch),
+        routes.search("/discover", LegacySearchReader::discover),
+        routes.searchBatch("/discover/batch", LegacySearchReader::discoverBatch));
   }
 
-  private Route update(String method, String path, UpdateReader.Form form) {
+  private Route update(String method, String path, UpdateReader.Parser form) {
     return Route.withBody(
-        Access.CHANGE_POINTS,
+        RequiredAccess.CHANGE_POINTS,
         method,
         POINTS + path,
         call -> {
-          var collection = Params.collection(call);
-          var options = Params.writeOptions(call);
-          var request = Bodies.stream(call, form::read);
-          return Answers.later(points.update(collection, request, options), PointWriter::result);
+          var collection = RequestParams.collection(call);
+          var options = RequestParams.writeOptions(call);
+          var request = RequestBodies.stream(call, form::read);
+          return RestResponses.later(
+              points.update(collection, request, options), PointWriter::result);
         });
   }
 
-  private CompletionStage<Answer> updateBatch(Call call) {
-    var collection = Params.collection(call);
-    var options = Params.writeOptions(call);
-    var requests = Bodies.stream(call, UpdateReader::batch);
-    return Answers.later(points.updateBatch(collection, requests, options), PointWriter::results);
+  private CompletionStage<RestResponse> updateBatch(RestCall call) {
+    var collection = RequestParams.collection(call);
+    var options = RequestParams.writeOptions(call);
+    var requests = RequestBodies.stream(call, UpdateReader::batch);
+    return RestResponses.later(
+        points.updateBatch(collection, requests, options), PointWriter::results);
   }
 
   /** Runs a read request on a collection. */
@@ -104,45 +110,51 @@ public final class PointRoutes {
   }
 
   private static <Q, A> Route read(
-      String path, Bodies.Form<Q> form, Finder<Q, A> finder, Function<A, JsonPage> writer) {
+      String path,
+      RequestBodies.Parser<Q> form,
+      Finder<Q, A> finder,
+      Function<A, JsonPage> writer) {
     return found(POINTS + path, form, finder, writer);
   }
 
   private static <Q, A> Route found(
-      String path, Bodies.Form<Q> form, Finder<Q, A> finder, Function<A, JsonPage> writer) {
+      String path,
+      RequestBodies.Parser<Q> form,
+      Finder<Q, A> finder,
+      Function<A, JsonPage> writer) {
     return Route.withBody(
-        Access.READ,
+        RequiredAccess.READ,
         "POST",
         path,
         call -> {
-          var collection = Params.collection(call);
-          var options = Params.readOptions(call);
-          var request = Bodies.read(call, form);
+          var collection = RequestParams.collection(call);
+          var options = RequestParams.readOptions(call);
+          var request = RequestBodies.read(call, form);
           return pages(finder.find(collection, request, options).thenApply(writer), options);
         });
   }
 
-  private Route search(String path, Bodies.Form<QueryRequest> form) {
+  private Route search(String path, RequestBodies.Parser<QueryRequest> form) {
     return read(path, form, points::queryPages, ResultWriter::hits);
   }
 
-  private Route searchBatch(String path, Bodies.Form<List<QueryRequest>> form) {
+  private Route searchBatch(String path, RequestBodies.Parser<List<QueryRequest>> form) {
     return read(path, form, points::queryBatchPages, ResultWriter::hitLists);
   }
 
-  private Route groups(String path, Bodies.Form<GroupRequest> form) {
+  private Route groups(String path, RequestBodies.Parser<GroupRequest> form) {
     return read(path, form, points::queryGroupsPages, ResultWriter::groups);
   }
 
-  private static CompletionStage<Answer> pages(
+  private static CompletionStage<RestResponse> pages(
       CompletionStage<JsonPage> result, ReadOptions options) {
     var memory = options.memory();
-    return result.thenApply(first -> new Answer.Pages(first, memory));
+    return result.thenApply(first -> new RestResponse.Pages(first, memory));
   }
 
-  private CompletionStage<Answer> get(Call call) {
-    var collection = Params.collection(call);
-    var options = Params.readOptions(call);
+  private CompletionStage<RestResponse> get(RestCall call) {
+    var collection = RequestParams.collection(call);
+    var options = RequestParams.readOptions(call);
     var id = id(call.variable("id"));
     var request =
         new ReadRequest.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.ALL, null);
@@ -158,14 +170,15 @@ public final class PointRoutes {
       return PointId.parseUuid(text)
           .orElseThrow(
               () ->
-                  new RefusedException(
-                      new Refusal.BadInput("Can not recognize \"" + text + "\" as point id")));
+                  new RejectedException(
+                      new Rejection.BadInput("Can not recognize \"" + text + "\" as point id")));
     }
   }
 
   private static PointRecord only(List<PointRecord> found, PointId id) {
     if (found.isEmpty()) {
-      throw new RefusedException(new Refusal.NotFound("Point with id " + id + " does not exists!"));
+      throw new RejectedException(
+          new Rejection.NotFound("Point with id " + id + " does not exists!"));
     }
     return found.getFirst();
   }

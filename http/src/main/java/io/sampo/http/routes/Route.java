@@ -1,6 +1,6 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.access.Access;
+import io.sampo.cluster.data.access.RequiredAccess;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param body how the request body is read
  */
 public record Route(
-    Access access,
+    RequiredAccess access,
     String method,
     List<String> segments,
     String name,
@@ -34,24 +34,25 @@ public record Route(
   }
 
   /** Creates a route that ignores the body. */
-  static Route bare(Access access, String method, String template, Endpoint endpoint) {
+  static Route withoutBody(
+      RequiredAccess access, String method, String template, Endpoint endpoint) {
     return of(access, method, template, Body.IGNORED, endpoint);
   }
 
   /** Creates a route that buffers the whole body. */
-  static Route withBody(Access access, String method, String template, Endpoint endpoint) {
+  static Route withBody(RequiredAccess access, String method, String template, Endpoint endpoint) {
     return of(access, method, template, Body.WHOLE, endpoint);
   }
 
   /** Creates a route that streams a multipart form of any size. */
-  static Route withForm(Access access, String method, String template, Endpoint endpoint) {
+  static Route withForm(RequiredAccess access, String method, String template, Endpoint endpoint) {
     return of(access, method, template, Body.STREAMED, endpoint);
   }
 
   private static Route of(
-      Access access, String method, String template, Body body, Endpoint endpoint) {
+      RequiredAccess access, String method, String template, Body body, Endpoint endpoint) {
     return new Route(
-        access, method, Target.segments(template), method + ' ' + template, body, endpoint);
+        access, method, RequestTarget.segments(template), method + ' ' + template, body, endpoint);
   }
 
   /** A matched route and the values of its path variables. */
@@ -74,7 +75,7 @@ public record Route(
   }
 
   /** Returns the number of literal segments in the template. */
-  long words() {
+  long literalSegments() {
     return segments.stream().filter(segment -> !isVariable(segment)).count();
   }
 

@@ -17,7 +17,7 @@ public final class Router {
   public Router(List<Route> routes) {
     this.byMethod =
         routes.stream()
-            .sorted(comparingLong(Route::words).reversed())
+            .sorted(comparingLong(Route::literalSegments).reversed())
             .collect(groupingBy(Route::method));
   }
 

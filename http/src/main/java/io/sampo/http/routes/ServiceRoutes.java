@@ -2,8 +2,8 @@ package io.sampo.http.routes;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.membership.ClusterApi;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.access.RequiredAccess;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -31,32 +31,34 @@ public final class ServiceRoutes {
   public static List<Route> of(Identity identity, BooleanSupplier serving, ClusterApi cluster) {
     Endpoint alive = _ -> text(200, "healthz check passed");
     return List.of(
-        Route.bare(Access.OPEN, "GET", "/", _ -> identity(identity)),
-        Route.bare(Access.OPEN, "GET", "/healthz", alive),
-        Route.bare(Access.OPEN, "GET", "/livez", alive),
-        Route.bare(Access.OPEN, "GET", "/readyz", _ -> readiness(serving, cluster)),
-        Route.bare(Access.ANY, "GET", "/openapi.json", _ -> description(identity.version())));
+        Route.withoutBody(RequiredAccess.OPEN, "GET", "/", _ -> identity(identity)),
+        Route.withoutBody(RequiredAccess.OPEN, "GET", "/healthz", alive),
+        Route.withoutBody(RequiredAccess.OPEN, "GET", "/livez", alive),
+        Route.withoutBody(RequiredAccess.OPEN, "GET", "/readyz", _ -> readiness(serving, cluster)),
+        Route.withoutBody(
+            RequiredAccess.ANY, "GET", "/openapi.json", _ -> description(identity.version())));
   }
 
-  private static CompletionStage<Answer> description(String version) {
-    return completedFuture(new Answer.Bare(out -> ApiDescription.write(version, out)));
+  private static CompletionStage<RestResponse> description(String version) {
+    return completedFuture(new RestResponse.Bare(out -> ApiDescription.write(version, out)));
   }
 
-  private static CompletionStage<Answer> readiness(BooleanSupplier serving, ClusterApi cluster) {
+  private static CompletionStage<RestResponse> readiness(
+      BooleanSupplier serving, ClusterApi cluster) {
     return serving.getAsBoolean()
         ? cluster.ready(READINESS_WAIT).thenApply(ServiceRoutes::readiness)
         : completedFuture(readiness(false));
   }
 
-  private static Answer readiness(boolean ready) {
+  private static RestResponse readiness(boolean ready) {
     return ready
-        ? new Answer.Text(200, "all shards are ready")
-        : new Answer.Text(503, "some shards are not ready");
+        ? new RestResponse.Text(200, "all shards are ready")
+        : new RestResponse.Text(503, "some shards are not ready");
   }
 
-  private static CompletionStage<Answer> identity(Identity identity) {
+  private static CompletionStage<RestResponse> identity(Identity identity) {
     return completedFuture(
-        new Answer.Bare(
+        new RestResponse.Bare(
             out -> {
               out.writeStartObject();
               out.writeStringField("title", identity.title());
@@ -66,7 +68,7 @@ public final class ServiceRoutes {
             }));
   }
 
-  private static CompletionStage<Answer> text(int status, String text) {
-    return completedFuture(new Answer.Text(status, text));
+  private static CompletionStage<RestResponse> text(int status, String text) {
+    return completedFuture(new RestResponse.Text(status, text));
   }
 }

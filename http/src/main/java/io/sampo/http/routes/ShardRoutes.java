@@ -1,14 +1,14 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.cluster.membership.ClusterApi;
-import io.sampo.http.json.CollectionWriter;
-import io.sampo.http.json.PointWriter;
-import io.sampo.http.json.ShardOperation;
-import io.sampo.http.json.ShardReader;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.http.json.request.ClusterOperationReader;
+import io.sampo.http.json.request.ShardOperation;
+import io.sampo.http.json.response.CollectionWriter;
+import io.sampo.http.json.response.PointWriter;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -32,68 +32,69 @@ public final class ShardRoutes {
   public static List<Route> of(CollectionsApi collections, ClusterApi cluster) {
     var routes = new ShardRoutes(collections, cluster);
     return List.of(
-        Route.bare(Access.READ, "GET", ONE + "/shards", routes::keys),
+        Route.withoutBody(RequiredAccess.READ, "GET", ONE + "/shards", routes::keys),
         routes.change("PUT", "/shards", routes::createKey),
         routes.change("POST", "/shards/delete", routes::dropKey),
         routes.change("POST", "/cluster", routes::operation),
-        Route.bare(Access.MANAGE, "POST", ONE + "/shards/{shard_id}/cleanup", routes::clean));
+        Route.withoutBody(
+            RequiredAccess.MANAGE, "POST", ONE + "/shards/{shard_id}/cleanup", routes::clean));
   }
 
   private Route change(
-      String method, String path, Function<Call, CompletionStage<Answer>> inCluster) {
+      String method, String path, Function<RestCall, CompletionStage<RestResponse>> inCluster) {
     return Route.withBody(
-        Access.MANAGE,
+        RequiredAccess.MANAGE,
         method,
         ONE + path,
         call -> {
           if (cluster.status().isEmpty()) {
-            throw new RefusedException(new Refusal.Standalone());
+            throw new RejectedException(new Rejection.Standalone());
           }
           return inCluster.apply(call);
         });
   }
 
-  private CompletionStage<Answer> keys(Call call) {
-    var keys = collections.shardKeys(Params.collection(call));
-    return Answers.now(out -> CollectionWriter.shardKeys(keys, out));
+  private CompletionStage<RestResponse> keys(RestCall call) {
+    var keys = collections.shardKeys(RequestParams.collection(call));
+    return RestResponses.now(out -> CollectionWriter.shardKeys(keys, out));
   }
 
-  private CompletionStage<Answer> createKey(Call call) {
-    var collection = Params.collection(call);
-    var timeout = Params.timeout(call);
-    var key = Bodies.read(call, ShardReader::newKey);
-    return Answers.bool(collections.createShardKey(collection, key, timeout));
+  private CompletionStage<RestResponse> createKey(RestCall call) {
+    var collection = RequestParams.collection(call);
+    var timeout = RequestParams.timeout(call);
+    var key = RequestBodies.read(call, ClusterOperationReader::newKey);
+    return RestResponses.bool(collections.createShardKey(collection, key, timeout));
   }
 
-  private CompletionStage<Answer> dropKey(Call call) {
-    var collection = Params.collection(call);
-    var timeout = Params.timeout(call);
-    var key = Bodies.read(call, ShardReader::dropped);
-    return Answers.bool(collections.deleteShardKey(collection, key, timeout));
+  private CompletionStage<RestResponse> dropKey(RestCall call) {
+    var collection = RequestParams.collection(call);
+    var timeout = RequestParams.timeout(call);
+    var key = RequestBodies.read(call, ClusterOperationReader::dropped);
+    return RestResponses.bool(collections.deleteShardKey(collection, key, timeout));
   }
 
-  private CompletionStage<Answer> clean(Call call) {
-    return Answers.later(
+  private CompletionStage<RestResponse> clean(RestCall call) {
+    return RestResponses.later(
         collections.cleanShard(
-            Params.collection(call),
-            new ShardId(Params.shard(call)),
-            Params.bool(call, "wait"),
-            Params.timeout(call)),
+            RequestParams.collection(call),
+            new ShardId(RequestParams.shard(call)),
+            RequestParams.bool(call, "wait"),
+            RequestParams.timeout(call)),
         PointWriter::result);
   }
 
-  private CompletionStage<Answer> operation(Call call) {
-    var collection = Params.collection(call);
-    var timeout = Params.timeout(call);
-    return switch (Bodies.read(call, ShardReader::operation)) {
+  private CompletionStage<RestResponse> operation(RestCall call) {
+    var collection = RequestParams.collection(call);
+    var timeout = RequestParams.timeout(call);
+    return switch (RequestBodies.read(call, ClusterOperationReader::operation)) {
       case ShardOperation.CreateKey(var key) ->
-          Answers.bool(collections.createShardKey(collection, key, timeout));
+          RestResponses.bool(collections.createShardKey(collection, key, timeout));
       case ShardOperation.DropKey(var key) ->
-          Answers.bool(collections.deleteShardKey(collection, key, timeout));
+          RestResponses.bool(collections.deleteShardKey(collection, key, timeout));
       case ShardOperation.Change(var change) ->
-          Answers.bool(collections.changeShards(collection, change, timeout));
+          RestResponses.bool(collections.changeShards(collection, change, timeout));
       case ShardOperation.Reshard(var change) ->
-          Answers.bool(collections.reshard(collection, change, timeout));
+          RestResponses.bool(collections.reshard(collection, change, timeout));
     };
   }
 }

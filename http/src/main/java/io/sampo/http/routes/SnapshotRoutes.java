@@ -1,13 +1,13 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.snapshot.SnapshotScope;
-import io.sampo.cluster.snapshot.SnapshotSource;
-import io.sampo.cluster.snapshot.SnapshotsApi;
-import io.sampo.http.error.ErrorAnswer;
-import io.sampo.http.json.PartialReader;
-import io.sampo.http.json.RecoveryReader;
-import io.sampo.http.json.SnapshotWriter;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.operations.snapshot.SnapshotScope;
+import io.sampo.cluster.operations.snapshot.SnapshotSource;
+import io.sampo.cluster.operations.snapshot.SnapshotsApi;
+import io.sampo.http.error.ErrorResponse;
+import io.sampo.http.json.request.PartialSnapshotReader;
+import io.sampo.http.json.request.RecoveryReader;
+import io.sampo.http.json.response.SnapshotInfoWriter;
 import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,126 +33,144 @@ public final class SnapshotRoutes {
   public static List<Route> of(SnapshotsApi snapshots) {
     var routes = new SnapshotRoutes(snapshots);
     var all = new ArrayList<Route>();
-    all.addAll(routes.below("", _ -> new SnapshotScope.OfNode(), Access.READ_ALL, Access.MANAGE));
+    all.addAll(
+        routes.below(
+            "", _ -> new SnapshotScope.OfNode(), RequiredAccess.READ_ALL, RequiredAccess.MANAGE));
     all.addAll(routes.below(COLLECTION, SnapshotRoutes::collection));
     all.addAll(routes.recoveries(COLLECTION, SnapshotRoutes::collection));
     all.addAll(routes.below(SHARD, SnapshotRoutes::shard));
     all.addAll(routes.recoveries(SHARD, SnapshotRoutes::shard));
-    all.add(Route.bare(Access.CHANGE_COLLECTION, "GET", SHARD + "/snapshot", routes::pass));
+    all.add(
+        Route.withoutBody(
+            RequiredAccess.CHANGE_COLLECTION, "GET", SHARD + "/snapshot", routes::pass));
     all.addAll(routes.partial(SHARD + "/snapshot/partial"));
     return all;
   }
 
   private List<Route> partial(String path) {
     return List.of(
-        Route.bare(Access.READ_ALL, "GET", path + "/manifest", this::manifest),
-        Route.withBody(Access.CHANGE_COLLECTION, "POST", path + "/create", this::passOthers),
-        Route.withForm(Access.MANAGE, "POST", path + "/recover", call -> upload(shard(call), call)),
-        Route.withBody(Access.MANAGE, "POST", path + "/recover_from", this::follow));
+        Route.withoutBody(RequiredAccess.READ_ALL, "GET", path + "/manifest", this::manifest),
+        Route.withBody(
+            RequiredAccess.CHANGE_COLLECTION, "POST", path + "/create", this::passOthers),
+        Route.withForm(
+            RequiredAccess.MANAGE, "POST", path + "/recover", call -> upload(shard(call), call)),
+        Route.withBody(RequiredAccess.MANAGE, "POST", path + "/recover_from", this::follow));
   }
 
-  private List<Route> below(String path, Function<Call, SnapshotScope> scope) {
-    return below(path, scope, Access.INSPECT, Access.CHANGE_COLLECTION);
+  private List<Route> below(String path, Function<RestCall, SnapshotScope> scope) {
+    return below(path, scope, RequiredAccess.INSPECT, RequiredAccess.CHANGE_COLLECTION);
   }
 
   private List<Route> below(
-      String path, Function<Call, SnapshotScope> scope, Access read, Access change) {
+      String path,
+      Function<RestCall, SnapshotScope> scope,
+      RequiredAccess read,
+      RequiredAccess change) {
     var many = path + "/snapshots";
     var one = many + "/{snapshot_name}";
     return List.of(
-        Route.bare(read, "GET", many, call -> list(scope.apply(call))),
-        Route.bare(change, "POST", many, call -> create(scope.apply(call), call)),
-        Route.bare(read, "GET", one, call -> file(scope.apply(call), call)),
-        Route.bare(change, "DELETE", one, call -> delete(scope.apply(call), call)));
+        Route.withoutBody(read, "GET", many, call -> list(scope.apply(call))),
+        Route.withoutBody(change, "POST", many, call -> create(scope.apply(call), call)),
+        Route.withoutBody(read, "GET", one, call -> file(scope.apply(call), call)),
+        Route.withoutBody(change, "DELETE", one, call -> delete(scope.apply(call), call)));
   }
 
-  private List<Route> recoveries(String path, Function<Call, SnapshotScope> scope) {
+  private List<Route> recoveries(String path, Function<RestCall, SnapshotScope> scope) {
     return List.of(
         Route.withBody(
-            Access.MANAGE,
+            RequiredAccess.MANAGE,
             "PUT",
             path + "/snapshots/recover",
             call -> recover(scope.apply(call), call)),
         Route.withForm(
-            Access.MANAGE,
+            RequiredAccess.MANAGE,
             "POST",
             path + "/snapshots/upload",
             call -> upload(scope.apply(call), call)));
   }
 
-  private static SnapshotScope collection(Call call) {
-    return new SnapshotScope.OfCollection(Params.collection(call));
+  private static SnapshotScope collection(RestCall call) {
+    return new SnapshotScope.OfCollection(RequestParams.collection(call));
   }
 
-  private static SnapshotScope.OfShard shard(Call call) {
-    return new SnapshotScope.OfShard(Params.collection(call), new ShardId(Params.shard(call)));
+  private static SnapshotScope.OfShard shard(RestCall call) {
+    return new SnapshotScope.OfShard(
+        RequestParams.collection(call), new ShardId(RequestParams.shard(call)));
   }
 
-  private CompletionStage<Answer> list(SnapshotScope scope) {
-    return Answers.later(snapshots.list(scope), SnapshotWriter::list);
+  private CompletionStage<RestResponse> list(SnapshotScope scope) {
+    return RestResponses.later(snapshots.list(scope), SnapshotInfoWriter::list);
   }
 
-  private CompletionStage<Answer> create(SnapshotScope scope, Call call) {
-    return awaited(call, () -> Answers.later(snapshots.create(scope), SnapshotWriter::description));
-  }
-
-  private CompletionStage<Answer> recover(SnapshotScope scope, Call call) {
-    Params.bool(call, "wait", true);
-    var request = Bodies.read(call, RecoveryReader::recover);
+  private CompletionStage<RestResponse> create(SnapshotScope scope, RestCall call) {
     return awaited(
-        call, () -> Answers.bool(snapshots.recover(scope, request.source(), request.recovery())));
+        call, () -> RestResponses.later(snapshots.create(scope), SnapshotInfoWriter::description));
+  }
+
+  private CompletionStage<RestResponse> recover(SnapshotScope scope, RestCall call) {
+    RequestParams.bool(call, "wait", true);
+    var request = RequestBodies.read(call, RecoveryReader::recover);
+    return awaited(
+        call,
+        () -> RestResponses.bool(snapshots.recover(scope, request.source(), request.recovery())));
   }
 
   /**
    * Recovers from an uploaded snapshot. The form is read to its end even with {@code wait=false}.
    */
-  private CompletionStage<Answer> upload(SnapshotScope scope, Call call) {
+  private CompletionStage<RestResponse> upload(SnapshotScope scope, RestCall call) {
     if (!call.contentType().startsWith("multipart/")) {
       return CompletableFuture.completedFuture(
-          new Answer.Text(400, "Could not find Content-Type header of a form"));
+          new RestResponse.Text(400, "Could not find Content-Type header of a form"));
     }
-    var recovery = Params.recovery(call);
+    var recovery = RequestParams.recovery(call);
     var source = new SnapshotSource.Upload(file -> call.upload().save("snapshot", file));
-    return awaited(call, () -> Answers.bool(snapshots.recover(scope, source, recovery)));
+    return awaited(call, () -> RestResponses.bool(snapshots.recover(scope, source, recovery)));
   }
 
-  private CompletionStage<Answer> delete(SnapshotScope scope, Call call) {
-    return awaited(call, () -> Answers.bool(snapshots.delete(scope, name(call))));
+  private CompletionStage<RestResponse> delete(SnapshotScope scope, RestCall call) {
+    return awaited(call, () -> RestResponses.bool(snapshots.delete(scope, name(call))));
   }
 
   /** Downloads a snapshot. Errors are returned as plain text. */
-  private CompletionStage<Answer> file(SnapshotScope scope, Call call) {
+  private CompletionStage<RestResponse> file(SnapshotScope scope, RestCall call) {
     return snapshots
         .file(scope, name(call))
-        .<Answer>thenApply(Answer.File::new)
+        .<RestResponse>thenApply(RestResponse.File::new)
         .exceptionally(
             failure -> {
-              var error = ErrorAnswer.of(failure);
-              return new Answer.Text(error.status(), error.text());
+              var error = ErrorResponse.of(failure);
+              return new RestResponse.Text(error.status(), error.text());
             });
   }
 
-  private CompletionStage<Answer> pass(Call call) {
-    return snapshots.pass(shard(call)).thenApply(Answer.File::new);
+  private CompletionStage<RestResponse> pass(RestCall call) {
+    return snapshots.createTemporary(shard(call)).thenApply(RestResponse.File::new);
   }
 
-  private CompletionStage<Answer> manifest(Call call) {
-    return Answers.later(snapshots.manifest(shard(call)), SnapshotWriter::manifest);
+  private CompletionStage<RestResponse> manifest(RestCall call) {
+    return RestResponses.later(snapshots.manifest(shard(call)), SnapshotInfoWriter::manifest);
   }
 
-  private CompletionStage<Answer> passOthers(Call call) {
+  private CompletionStage<RestResponse> passOthers(RestCall call) {
     return snapshots
-        .pass(shard(call), Bodies.read(call, (json, _) -> PartialReader.manifest(json)))
-        .thenApply(made -> made.<Answer>map(Answer.File::new).orElseGet(Answer.Unchanged::new));
+        .createTemporary(
+            shard(call),
+            RequestBodies.read(call, (json, _) -> PartialSnapshotReader.manifest(json)))
+        .thenApply(
+            made ->
+                made.<RestResponse>map(RestResponse.File::new)
+                    .orElseGet(RestResponse.Unchanged::new));
   }
 
-  private CompletionStage<Answer> follow(Call call) {
-    var source = Bodies.read(call, (json, _) -> PartialReader.source(json));
+  private CompletionStage<RestResponse> follow(RestCall call) {
+    var source = RequestBodies.read(call, (json, _) -> PartialSnapshotReader.source(json));
     return awaited(
-        call, () -> Answers.bool(snapshots.follow(shard(call), source.server(), source.apiKey())));
+        call,
+        () -> RestResponses.bool(snapshots.follow(shard(call), source.server(), source.apiKey())));
   }
 
-  private static String name(Call call) {
+  private static String name(RestCall call) {
     return call.variable("snapshot_name");
   }
 
@@ -160,17 +178,18 @@ public final class SnapshotRoutes {
    * Runs the work. With {@code wait=false}, responds with "accepted" at once and only logs a
    * failure.
    */
-  static CompletionStage<Answer> awaited(Call call, Supplier<CompletionStage<Answer>> work) {
-    if (Params.bool(call, "wait", true)) {
+  static CompletionStage<RestResponse> awaited(
+      RestCall call, Supplier<CompletionStage<RestResponse>> work) {
+    if (RequestParams.bool(call, "wait", true)) {
       return work.get();
     }
     work.get()
         .whenComplete(
             (_, failure) -> {
               if (failure != null) {
-                LOG.warn("what nobody waits for has failed: {}", ErrorAnswer.of(failure).text());
+                LOG.warn("what nobody waits for has failed: {}", ErrorResponse.of(failure).text());
               }
             });
-    return Answers.accepted();
+    return RestResponses.accepted();
   }
 }

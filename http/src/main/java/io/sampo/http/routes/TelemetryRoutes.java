@@ -1,9 +1,9 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.access.Access;
-import io.sampo.cluster.telemetry.Anonymity;
-import io.sampo.cluster.telemetry.NodeTelemetry;
-import io.sampo.http.json.TelemetryWriter;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.operations.telemetry.Anonymization;
+import io.sampo.cluster.operations.telemetry.NodeTelemetry;
+import io.sampo.http.json.response.TelemetryWriter;
 import io.sampo.http.metrics.MetricsText;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -26,40 +26,43 @@ public final class TelemetryRoutes {
   public static List<Route> of(NodeTelemetry telemetry, String prefix) {
     var routes = new TelemetryRoutes(telemetry, prefix);
     return List.of(
-        Route.bare(Access.ANY, "GET", "/telemetry", routes::telemetry),
+        Route.withoutBody(RequiredAccess.ANY, "GET", "/telemetry", routes::telemetry),
         metricsOnly(telemetry, prefix));
   }
 
   /** Returns only the metrics route, for the dedicated metrics port. */
   public static Route metricsOnly(NodeTelemetry telemetry, String prefix) {
-    return Route.bare(
-        Access.READ_ALL, "GET", "/metrics", new TelemetryRoutes(telemetry, prefix)::metrics);
+    return Route.withoutBody(
+        RequiredAccess.READ_ALL,
+        "GET",
+        "/metrics",
+        new TelemetryRoutes(telemetry, prefix)::metrics);
   }
 
-  private CompletionStage<Answer> telemetry(Call call) {
-    int level = Params.detailsLevel(call);
-    var anonymity = Anonymity.of(Params.bool(call, "anonymize"));
-    boolean perCollection = Params.bool(call, "per_collection");
+  private CompletionStage<RestResponse> telemetry(RestCall call) {
+    int level = RequestParams.detailsLevel(call);
+    var anonymity = Anonymization.of(RequestParams.bool(call, "anonymize"));
+    boolean perCollection = RequestParams.bool(call, "per_collection");
     if (!call.rights().isGlobal()) {
-      return Answers.later(
-          telemetry.view(true, Params.timeout(call)),
+      return RestResponses.later(
+          telemetry.view(true, RequestParams.timeout(call)),
           (view, out) ->
               TelemetryWriter.writeCollections(
                   view.restrictedTo(call.rights()::sees), level, anonymity, out));
     }
-    return Answers.later(
-        telemetry.view(level >= TelemetryWriter.COLLECTIONS_LEVEL, Params.timeout(call)),
+    return RestResponses.later(
+        telemetry.view(level >= TelemetryWriter.COLLECTIONS_LEVEL, RequestParams.timeout(call)),
         (view, out) -> TelemetryWriter.write(view, level, anonymity, perCollection, out));
   }
 
-  private CompletionStage<Answer> metrics(Call call) {
-    var anonymity = Anonymity.of(Params.bool(call, "anonymize"));
-    boolean perCollection = Params.bool(call, "per_collection");
+  private CompletionStage<RestResponse> metrics(RestCall call) {
+    var anonymity = Anonymization.of(RequestParams.bool(call, "anonymize"));
+    boolean perCollection = RequestParams.bool(call, "per_collection");
     return telemetry
-        .view(true, Params.timeout(call))
+        .view(true, RequestParams.timeout(call))
         .thenApply(
             view ->
-                new Answer.Text(
+                new RestResponse.Text(
                     200,
                     MetricsText.of(view, anonymity, perCollection, prefix)
                         + telemetry.own(view, anonymity)));

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.http.json.request.CollectionReader;
+import io.sampo.http.json.request.FieldSchemaReader;
+import io.sampo.http.json.response.CollectionWriter;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
 import io.sampo.storage.model.CollectionInfo.Status;
@@ -110,7 +113,7 @@ class CollectionRoundTripTest {
             + "\"snowball\",\"language\":\"english\"}},\"points\":3}"
       })
   void indexesAreEchoedWithWhatTheirTypeKnows(String given, String echoed) throws IOException {
-    var at = At.root();
+    var at = ValidationPath.root();
     var index =
         FieldSchemaReader.read(json("{\"field_name\":\"a.b\",\"field_schema\":" + given + "}"), at);
     var schema = Objects.requireNonNull(index.schema());
@@ -145,7 +148,7 @@ class CollectionRoundTripTest {
             + " or larger"
       })
   void brokenRulesSayWhere(String body, String violation) {
-    var at = At.root();
+    var at = ValidationPath.root();
     CollectionReader.create(json(body), at);
     assertThat(at.violations()).hasToString("[" + violation + "]");
   }
@@ -167,7 +170,7 @@ class CollectionRoundTripTest {
         "{\"optimizers_config\":{\"max_optimization_threads\":\"all\"}}"
       })
   void wrongShapesAreFormatErrors(String body) {
-    assertThatThrownBy(() -> CollectionReader.create(json(body), At.root()))
+    assertThatThrownBy(() -> CollectionReader.create(json(body), ValidationPath.root()))
         .isInstanceOf(FormatException.class);
   }
 
@@ -176,7 +179,7 @@ class CollectionRoundTripTest {
   }
 
   private static NewCollection created(String body) {
-    var at = At.root();
+    var at = ValidationPath.root();
     var created = CollectionReader.create(json(body), at);
     assertThat(at.violations().isEmpty()).isTrue();
     return created;

@@ -66,7 +66,7 @@ class JsonReaderTest {
         "tru",
         "\u0000"
       })
-  void refusesWhatIsNotJson(String text) {
+  void rejectsWhatIsNotJson(String text) {
     assertThatThrownBy(() -> parse(text)).isInstanceOf(FormatException.class);
   }
 
@@ -83,7 +83,7 @@ class JsonReaderTest {
   }
 
   @Test
-  void refusesBytesThatAreNotUtf8() {
+  void rejectsBytesThatAreNotUtf8() {
     assertThatThrownBy(() -> Json.parse(new byte[] {'"', (byte) 0xC3, '"'}))
         .isInstanceOf(FormatException.class);
     assertThatThrownBy(() -> Json.parse(new byte[] {'"', (byte) 0xFF, 'a', '"'}))
@@ -91,7 +91,7 @@ class JsonReaderTest {
   }
 
   @Test
-  void bearsOnlySoManyContainersInEachOther() {
+  void nestingDepthIsLimited() {
     assertThat(parse("[".repeat(128) + "]".repeat(128))).isNotNull();
     assertThatThrownBy(() -> parse("[".repeat(129) + "]".repeat(129)))
         .hasMessageContaining("recursion");

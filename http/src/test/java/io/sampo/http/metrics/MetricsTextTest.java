@@ -2,7 +2,7 @@ package io.sampo.http.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.telemetry.Anonymity;
+import io.sampo.cluster.operations.telemetry.Anonymization;
 import io.sampo.http.TelemetryFixture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ class MetricsTextTest {
 
   @Test
   void tellsOfCollectionsAndReplicas() {
-    assertThat(lines(Anonymity.NONE, false))
+    assertThat(lines(Anonymization.NONE, false))
         .contains(
             "app_info{name=\"qdrant\",version=\"1.19.0\"} 1",
             "collections_total 1",
@@ -37,7 +37,7 @@ class MetricsTextTest {
 
   @Test
   void tellsOfTheClusterAndTheProcess() {
-    assertThat(lines(Anonymity.NONE, false))
+    assertThat(lines(Anonymization.NONE, false))
         .contains(
             "cluster_enabled 1",
             "cluster_peers_total 3",
@@ -54,8 +54,8 @@ class MetricsTextTest {
   }
 
   @Test
-  void tellsOfAnswersAboutPointsAlone() {
-    assertThat(lines(Anonymity.NONE, false))
+  void tellsOfResponsesAboutPointsAlone() {
+    assertThat(lines(Anonymization.NONE, false))
         .contains(
             "rest_responses_total" + UPSERT + "} 1",
             "rest_responses_avg_duration_seconds" + UPSERT + "} 0.5",
@@ -72,25 +72,26 @@ class MetricsTextTest {
 
   @Test
   void tellsCollectionsApartOnlyIfAsked() {
-    assertThat(lines(Anonymity.NONE, true))
+    assertThat(lines(Anonymization.NONE, true))
         .contains("rest_responses_total" + UPSERT + ",collection=\"things\"} 1")
         .doesNotContain("rest_responses_total" + UPSERT + "} 1");
   }
 
   @Test
   void givesNoNameAwayIfAsked() {
-    assertThat(lines(Anonymity.FULL, true))
+    assertThat(lines(Anonymization.FULL, true))
         .noneMatch(line -> line.contains("things") || line.contains("body"))
         .anyMatch(line -> line.matches("collection_points\\{id=\"[0-9]+\"} 40"));
   }
 
   @Test
   void announcesEveryFamilyOnceAndBeforeItsSamples() {
-    var announced = lines(Anonymity.NONE, false).stream().filter(line -> line.startsWith("# TYPE"));
+    var announced =
+        lines(Anonymization.NONE, false).stream().filter(line -> line.startsWith("# TYPE"));
     assertThat(announced).doesNotHaveDuplicates().hasSizeGreaterThan(40);
   }
 
-  private static List<String> lines(Anonymity anonymity, boolean perCollection) {
+  private static List<String> lines(Anonymization anonymity, boolean perCollection) {
     return MetricsText.of(TelemetryFixture.view(), anonymity, perCollection, "").lines().toList();
   }
 }

@@ -4,20 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.access.Rights;
-import io.sampo.cluster.balance.Auto;
-import io.sampo.cluster.balance.BalanceReport;
-import io.sampo.cluster.balance.BalanceReport.Planned;
-import io.sampo.cluster.balance.core.Step;
-import io.sampo.cluster.catalog.TransferEntry;
-import io.sampo.cluster.membership.ClusterStatus;
-import io.sampo.cluster.membership.ClusterStatus.ConsensusThread;
-import io.sampo.cluster.membership.ClusterStatus.RaftInfo;
-import io.sampo.cluster.membership.ClusterStatus.Role;
-import io.sampo.cluster.membership.ClusterTelemetry;
-import io.sampo.cluster.membership.CollectionCluster;
-import io.sampo.cluster.membership.TransferProgress;
-import io.sampo.cluster.metadata.SendFailures;
+import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
+import io.sampo.cluster.control.membership.ClusterStatus.RaftInfo;
+import io.sampo.cluster.control.membership.ClusterStatus.Role;
+import io.sampo.cluster.control.membership.ClusterTelemetry;
+import io.sampo.cluster.control.membership.CollectionClusterInfo;
+import io.sampo.cluster.control.membership.TransferProgress;
+import io.sampo.cluster.control.metadata.SendFailures;
+import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.operations.balance.BalanceMode;
+import io.sampo.cluster.operations.balance.BalanceReport;
+import io.sampo.cluster.operations.balance.BalanceReport.Planned;
+import io.sampo.cluster.operations.balance.core.BalanceStep;
 import io.sampo.http.FakeCluster;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
@@ -53,7 +53,7 @@ class ClusterRoutesTest {
   }
 
   @Test
-  void aPeerTellsItsClusterInTheOrderOfTheReference() {
+  void aPeerTellsItsClusterInTheOrderOfQdrant() {
     cluster.status =
         Optional.of(
             status(
@@ -108,11 +108,12 @@ class ClusterRoutesTest {
   @Test
   void theReplicasOfACollectionAreListedByWhereTheyAre() {
     cluster.collection =
-        new CollectionCluster(
+        new CollectionClusterInfo(
             ONE,
             2,
-            List.of(new CollectionCluster.LocalShard(0, null, 38, ReplicaState.ACTIVE)),
-            List.of(new CollectionCluster.RemoteShard(1, null, TWO, ReplicaState.PARTIAL_SNAPSHOT)),
+            List.of(new CollectionClusterInfo.LocalShard(0, null, 38, ReplicaState.ACTIVE)),
+            List.of(
+                new CollectionClusterInfo.RemoteShard(1, null, TWO, ReplicaState.PARTIAL_SNAPSHOT)),
             List.of(
                 new TransferEntry(5, 1, 7, 8, true, TransferMethod.WAL_DELTA),
                 new TransferEntry(6, 2, 7, 8, false, TransferMethod.WAL_DELTA)),
@@ -159,11 +160,11 @@ class ClusterRoutesTest {
     peers.put(TWO, 3);
     cluster.plan =
         new BalanceReport(
-            Auto.PLAN,
+            BalanceMode.PLAN,
             List.of(
-                new Planned(new Step.Move(shard, ONE, TWO, "it is full"), false),
-                new Planned(new Step.Drop(shard, ONE, "too many"), true),
-                new Planned(new Step.Remove(TWO, "it is empty"), true)),
+                new Planned(new BalanceStep.Move(shard, ONE, TWO, "it is full"), false),
+                new Planned(new BalanceStep.Drop(shard, ONE, "too many"), true),
+                new Planned(new BalanceStep.Remove(TWO, "it is empty"), true)),
             Map.of(shard, "c"),
             1,
             peers);
@@ -283,9 +284,9 @@ class ClusterRoutesTest {
                 + tail);
     assertThat(cluster.asked).isEqualTo("telemetry 3 PT2S");
 
-    rights = new Rights.Chosen(Map.of("c", Rights.Level.READ));
+    rights = new Rights.PerCollection(Map.of("c", Rights.Level.READ));
     assertThat(get("/cluster/telemetry")).isEqualTo("{\"collections\":{\"c\":{\"id\":\"c\"}}}");
-    rights = new Rights.Chosen(Map.of("other", Rights.Level.READ));
+    rights = new Rights.PerCollection(Map.of("other", Rights.Level.READ));
     assertThat(get("/cluster/telemetry")).isEqualTo("{\"collections\":{}}");
   }
 
@@ -312,26 +313,29 @@ class ClusterRoutesTest {
    * Calls a route and returns its {@code result}, or the status and text of a plain-text response.
    */
   private String call(String method, String target, String contentType, String body) {
-    var parsed = Target.parse(target);
+    var parsed = RequestTarget.parse(target);
     var match = router.find(method, parsed.segments()).orElseThrow();
     var call =
-        new Call(
+        new RestCall(
             match.variables(),
             parsed.query(),
             contentType,
             rights,
             null,
             body.getBytes(UTF_8),
-            Upload.NONE,
+            MultipartUpload.NONE,
             null,
             Reservation.UNLIMITED);
-    var answer = match.route().endpoint().answer(call).toCompletableFuture().join();
-    return switch (answer) {
-      case Answer.Result(var result) -> new String(result.toBytes(), UTF_8);
-      case Answer.Bare(var bare) -> new String(bare.toBytes(), UTF_8);
-      case Answer.Accepted _, Answer.File _, Answer.Unchanged _, Answer.Pages _ ->
-          throw new AssertionError(answer);
-      case Answer.Text(var status, var text) -> status + " " + text;
+    var response = match.route().endpoint().handle(call).toCompletableFuture().join();
+    return switch (response) {
+      case RestResponse.Result(var result) -> new String(result.toBytes(), UTF_8);
+      case RestResponse.Bare(var bare) -> new String(bare.toBytes(), UTF_8);
+      case RestResponse.Accepted _,
+          RestResponse.File _,
+          RestResponse.Unchanged _,
+          RestResponse.Pages _ ->
+          throw new AssertionError(response);
+      case RestResponse.Text(var status, var text) -> status + " " + text;
     };
   }
 }

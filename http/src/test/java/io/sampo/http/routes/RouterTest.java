@@ -2,7 +2,7 @@ package io.sampo.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.access.Access;
+import io.sampo.cluster.data.access.RequiredAccess;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -13,10 +13,10 @@ class RouterTest {
   private final Router router =
       new Router(
           List.of(
-              Route.bare(Access.READ, "GET", "/c/{name}", NEVER),
-              Route.bare(Access.READ, "GET", "/c/aliases", NEVER),
-              Route.withBody(Access.READ, "POST", "/c/{name}/points/query", NEVER),
-              Route.bare(Access.READ, "GET", "/c/{name}/points/{id}", NEVER)));
+              Route.withoutBody(RequiredAccess.READ, "GET", "/c/{name}", NEVER),
+              Route.withoutBody(RequiredAccess.READ, "GET", "/c/aliases", NEVER),
+              Route.withBody(RequiredAccess.READ, "POST", "/c/{name}/points/query", NEVER),
+              Route.withoutBody(RequiredAccess.READ, "GET", "/c/{name}/points/{id}", NEVER)));
 
   @Test
   void wordsWinOverVariables() {

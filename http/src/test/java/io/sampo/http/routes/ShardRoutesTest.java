@@ -4,22 +4,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.collection.api.CollectionsApi;
-import io.sampo.cluster.collection.api.NewShardKey;
-import io.sampo.cluster.collection.api.ReshardingChange;
-import io.sampo.cluster.collection.api.ShardChange;
-import io.sampo.cluster.membership.ClusterStatus;
-import io.sampo.cluster.membership.ClusterStatus.ConsensusThread;
-import io.sampo.cluster.membership.ClusterStatus.RaftInfo;
-import io.sampo.cluster.membership.ClusterStatus.Role;
+import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.control.membership.ClusterStatus.ConsensusThread;
+import io.sampo.cluster.control.membership.ClusterStatus.RaftInfo;
+import io.sampo.cluster.control.membership.ClusterStatus.Role;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ShardChange;
 import io.sampo.http.FakeCluster;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateResult;
@@ -84,13 +84,13 @@ class ShardRoutesTest {
   }
 
   @Test
-  void aServerWithoutAClusterRefusesBeforeItReads() {
+  void aServerWithoutAClusterRejectsBeforeItReads() {
     cluster.status = Optional.empty();
     for (var path : List.of("PUT /shards", "POST /shards/delete", "POST /cluster")) {
       assertThatThrownBy(() -> call(path, "{bad"))
           .isInstanceOfSatisfying(
-              RefusedException.class,
-              e -> assertThat(e.refusal()).isEqualTo(new Refusal.Standalone()));
+              RejectedException.class,
+              e -> assertThat(e.rejection()).isEqualTo(new Rejection.Standalone()));
     }
   }
 
@@ -132,7 +132,7 @@ class ShardRoutesTest {
 
   @Test
   void aShardIsMovedOrReplicatedAsItIsAskedFor() {
-    var way = new ShardChange.Way(new ShardId(3), null, new PeerId(7), new PeerId(9));
+    var way = new ShardChange.TransferRoute(new ShardId(3), null, new PeerId(7), new PeerId(9));
     var body = "{\"shard_id\": 3, \"from_peer_id\": 7, \"to_peer_id\": 9";
 
     assertThat(call("POST /cluster?timeout=5", "{\"move_shard\": " + body + "}}"))
@@ -147,8 +147,8 @@ class ShardRoutesTest {
   }
 
   @Test
-  void transfersAreEndedOrBegunAnewAndReplicasDropped() {
-    var way = new ShardChange.Way(new ShardId(3), null, new PeerId(7), new PeerId(9));
+  void transfersAreEndedOrRestartedEmptyAndReplicasDropped() {
+    var way = new ShardChange.TransferRoute(new ShardId(3), null, new PeerId(7), new PeerId(9));
     var body = "{\"shard_id\": 3, \"from_peer_id\": 7, \"to_peer_id\": 9";
     call("POST /cluster", "{\"abort_transfer\": " + body + "}}");
     call("POST /cluster", "{\"restart_transfer\": " + body + ", \"method\": \"snapshot\"}}");
@@ -271,7 +271,7 @@ class ShardRoutesTest {
             new ReshardingChange.Abort(),
             null,
             "c",
-            new ReshardingChange.Give(new ShardId(0), new ShardId(2)),
+            new ReshardingChange.MigratePoints(new ShardId(0), new ShardId(2)),
             null);
   }
 
@@ -298,12 +298,13 @@ class ShardRoutesTest {
   /** Calls a route and returns its {@code result}. */
   private String call(String request, String body) {
     var words = request.split(" ", 2);
-    var parsed = Target.parse("/collections/c" + words[1]);
+    var parsed = RequestTarget.parse("/collections/c" + words[1]);
     var match = router.find(words[0], parsed.segments()).orElseThrow();
     var call =
-        new Call(match.variables(), parsed.query(), "application/json", null, body.getBytes(UTF_8));
-    return match.route().endpoint().answer(call).toCompletableFuture().join()
-            instanceof Answer.Result(var json)
+        new RestCall(
+            match.variables(), parsed.query(), "application/json", null, body.getBytes(UTF_8));
+    return match.route().endpoint().handle(call).toCompletableFuture().join()
+            instanceof RestResponse.Result(var json)
         ? new String(json.toBytes(), UTF_8)
         : "";
   }

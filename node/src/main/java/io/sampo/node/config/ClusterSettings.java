@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.balance.BalanceSettings;
+import io.sampo.cluster.operations.balance.BalanceSettings;
 import io.sampo.cluster.wire.PeerKeys;
 import java.nio.file.Path;
 import java.time.Duration;

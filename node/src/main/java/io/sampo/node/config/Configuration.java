@@ -1,9 +1,9 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.balance.Auto;
-import io.sampo.cluster.balance.BalanceSettings;
-import io.sampo.cluster.catalog.TransferPolicy;
-import io.sampo.cluster.upkeep.QuotaConfig;
+import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.operations.balance.BalanceMode;
+import io.sampo.cluster.operations.balance.BalanceSettings;
+import io.sampo.cluster.operations.upkeep.QuotaConfig;
 import io.sampo.node.config.LogSettings.Format;
 import io.sampo.node.config.StorageSettings.Fsync;
 import io.sampo.transfer.model.TransferMethod;
@@ -33,9 +33,9 @@ public final class Configuration {
    * @param workingFolder the base of {@code config/} and of relative paths
    * @param extra the file of {@code --config-path}
    */
-  public static Loaded load(
+  public static LoadResult load(
       Path workingFolder, Map<String, String> environment, Optional<String> extra) {
-    var layers = new ArrayList<Layer>();
+    var layers = new ArrayList<ConfigLayer>();
     var notes = new ArrayList<String>();
     var errors = new ArrayList<String>();
     var runMode = environment.getOrDefault("RUN_MODE", "development");
@@ -54,24 +54,24 @@ public final class Configuration {
     layers.add(Environment.read(environment, "QDRANT__"));
     layers.add(Environment.read(environment, "SAMPO__"));
 
-    var merged = Merged.of(layers);
+    var merged = MergedConfig.of(layers);
     if (!merged.faults().isEmpty()) {
-      return new Loaded.Faulty(merged.faults());
+      return new LoadResult.Invalid(merged.faults());
     }
-    var faults = new ArrayList<>(Certificates.faults(merged, workingFolder));
-    var bucket = new SnapshotBucket(merged, environment);
+    var faults = new ArrayList<>(TlsConfig.faults(merged, workingFolder));
+    var bucket = new S3Config(merged, environment);
     faults.addAll(bucket.faults());
-    faults.addAll(AccessKeys.faults(merged));
-    faults.addAll(CollectionKeys.faults(merged));
+    faults.addAll(ApiKeyConfig.faults(merged));
+    faults.addAll(CollectionDefaultsReader.faults(merged));
     if (!faults.isEmpty()) {
-      return new Loaded.Faulty(faults);
+      return new LoadResult.Invalid(faults);
     }
     if (!merged.withoutEffect().isEmpty()) {
       notes.add(
           "These settings have no effect in this version yet: "
               + String.join(", ", merged.withoutEffect()));
     }
-    return new Loaded.Usable(
+    return new LoadResult.Valid(
         new NodeSettings(
             log(merged, workingFolder),
             storage(merged, workingFolder, bucket),
@@ -82,7 +82,7 @@ public final class Configuration {
         errors);
   }
 
-  private static ClusterSettings cluster(Merged from, Path workingFolder) {
+  private static ClusterSettings cluster(MergedConfig from, Path workingFolder) {
     var peerId = from.wholeOrNull("cluster.peer_id");
     return new ClusterSettings(
         from.flag("cluster.enabled"),
@@ -92,12 +92,12 @@ public final class Configuration {
         (int) from.whole("cluster.p2p.control_port"),
         from.whole("cluster.p2p.max_transfer_mb_per_sec") << 20,
         new BalanceSettings(
-            Auto.of(from.text("cluster.balance.auto")).orElseThrow(),
+            BalanceMode.of(from.text("cluster.balance.auto")).orElseThrow(),
             Duration.ofSeconds(from.whole("cluster.recovery.grace_s")),
             (int) from.whole("cluster.balance.max_transfers"),
             from.optionalText("cluster.zone").orElse("")),
-        Certificates.ofPeers(from, workingFolder),
-        AccessKeys.ofPeers(from),
+        TlsConfig.ofPeers(from, workingFolder),
+        ApiKeyConfig.ofPeers(from),
         from.flag("service.enforce_internal_auth"),
         Duration.ofMillis(from.whole("cluster.consensus.tick_period_ms")),
         from.whole("cluster.consensus.compact_wal_entries"),
@@ -109,7 +109,7 @@ public final class Configuration {
         from.flag("cluster.resharding_enabled"));
   }
 
-  private static ServiceSettings service(Merged from, Path workingFolder) {
+  private static ServiceSettings service(MergedConfig from, Path workingFolder) {
     var grpcPort = from.intOrNull("service.grpc_port");
     var metricsPort = from.intOrNull("service.metrics_port");
     return new ServiceSettings(
@@ -123,13 +123,13 @@ public final class Configuration {
         from.flag("service.enable_cors"),
         from.flag("service.enable_snapshot_url_recovery"),
         Duration.ofMillis((long) (from.decimal("service.slow_query_secs") * 1000)),
-        AccessKeys.of(from),
-        Certificates.ofClients(from, workingFolder),
+        ApiKeyConfig.of(from),
+        TlsConfig.ofClients(from, workingFolder),
         audit(from, workingFolder),
         from.flag("service.hardware_reporting"));
   }
 
-  private static Optional<ServiceSettings.Audit> audit(Merged from, Path workingFolder) {
+  private static Optional<ServiceSettings.Audit> audit(MergedConfig from, Path workingFolder) {
     return from.flag("audit.enabled")
         ? Optional.of(
             new ServiceSettings.Audit(
@@ -141,12 +141,12 @@ public final class Configuration {
   }
 
   /** Returns warnings about unknown keys and unprotected peer ports. */
-  private static List<String> warnings(Merged from) {
+  private static List<String> warnings(MergedConfig from) {
     var warnings = new ArrayList<>(from.unknown());
-    if (AccessKeys.of(from).areNeeded()
+    if (ApiKeyConfig.of(from).areRequired()
         && from.flag("cluster.enabled")
         && !from.flag("cluster.p2p.enable_tls")
-        && (AccessKeys.ofPeers(from).isEmpty() || !from.flag("service.enforce_internal_auth"))) {
+        && (ApiKeyConfig.ofPeers(from).isEmpty() || !from.flag("service.enforce_internal_auth"))) {
       warnings.add(
           "The ports between peers accept any connection. To protect them, set service.api_key and"
               + " service.enforce_internal_auth, or cluster.p2p.enable_tls");
@@ -154,7 +154,7 @@ public final class Configuration {
     return warnings;
   }
 
-  private static StorageSettings storage(Merged from, Path workingFolder, SnapshotBucket bucket) {
+  private static StorageSettings storage(MergedConfig from, Path workingFolder, S3Config bucket) {
     var limit = from.wholeOrNull("storage.performance.update_rate_limit");
     return new StorageSettings(
         workingFolder.resolve(from.text("storage.storage_path")).normalize(),
@@ -180,11 +180,11 @@ public final class Configuration {
             from.intOrNull("storage.performance.incoming_shard_transfers_limit"),
             from.intOrNull("storage.performance.outgoing_shard_transfers_limit"),
             from.wordOrNull("storage.shard_transfer_method", TransferMethod.class)),
-        CollectionKeys.optimizers(from, "storage.optimizers_overwrite."),
-        CollectionKeys.defaults(from));
+        CollectionDefaultsReader.optimizers(from, "storage.optimizers_overwrite."),
+        CollectionDefaultsReader.defaults(from));
   }
 
-  private static LogSettings log(Merged from, Path workingFolder) {
+  private static LogSettings log(MergedConfig from, Path workingFolder) {
     var level = level(from.optionalText("logger.log_level").orElse(from.text("log_level")));
     var disk =
         from.flag("logger.on_disk.enabled")

@@ -18,19 +18,19 @@ final class Environment {
   private Environment() {}
 
   /** Reads the variables that start with {@code prefix}, in the order of their names. */
-  static Layer read(Map<String, String> variables, String prefix) {
-    var entries = new ArrayList<Entry>();
+  static ConfigLayer read(Map<String, String> variables, String prefix) {
+    var entries = new ArrayList<ConfigEntry>();
     variables.entrySet().stream()
         .filter(variable -> variable.getKey().regionMatches(true, 0, prefix, 0, prefix.length()))
         .sorted(Map.Entry.comparingByKey(ORDER))
         .forEach(
             variable ->
                 entries.add(
-                    new Entry(
+                    new ConfigEntry(
                         path(variable.getKey().substring(prefix.length())),
-                        new Entry.Written.Scalar(withoutLineEnd(variable.getValue())),
-                        new Origin.InEnvironment(variable.getKey()))));
-    return new Layer(entries, List.of());
+                        new ConfigEntry.RawValue.Scalar(withoutLineEnd(variable.getValue())),
+                        new ConfigOrigin.InEnvironment(variable.getKey()))));
+    return new ConfigLayer(entries, List.of());
   }
 
   private static String path(String name) {

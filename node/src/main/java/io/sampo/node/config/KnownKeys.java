@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.node.config.Key.Use;
+import io.sampo.node.config.ConfigKey.Support;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.QuantizationConfig;
 import java.util.Arrays;
@@ -19,101 +19,152 @@ import org.jspecify.annotations.Nullable;
  */
 final class KnownKeys {
   private static final long MAX = Long.MAX_VALUE;
-  private static final Use EFFECTIVE = new Use.Effective();
-  private static final Use LATER = new Use.NoEffectYet();
+  private static final Support EFFECTIVE = new Support.Effective();
+  private static final Support LATER = new Support.NoEffectYet();
 
-  private static final Map<String, Key> KEYS = new LinkedHashMap<>();
+  private static final Map<String, ConfigKey> KEYS = new LinkedHashMap<>();
   private static final Map<String, String> OTHER_NAMES = new LinkedHashMap<>();
   private static final Set<String> FORMATS = words("text", "json");
 
   static {
-    add("log_level", new Kind.LogLevel(), "INFO", EFFECTIVE);
-    add("logger.format", new Kind.Word(FORMATS), "text", EFFECTIVE);
-    optional("logger.log_level", new Kind.LogLevel(), EFFECTIVE);
-    optional("logger.span_events", new Kind.Tree(), LATER);
-    optional("logger.color", new Kind.Text(), LATER);
-    add("logger.on_disk.enabled", new Kind.Flag(), false, EFFECTIVE);
-    optional("logger.on_disk.log_file", new Kind.Text(), EFFECTIVE);
-    optional("logger.on_disk.log_level", new Kind.LogLevel(), EFFECTIVE);
-    add("logger.on_disk.format", new Kind.Word(FORMATS), "text", EFFECTIVE);
-    optional("logger.on_disk.span_events", new Kind.Tree(), LATER);
-    optional("logger.on_disk.buffer_size_bytes", new Kind.Whole(1, MAX), LATER);
-    add("telemetry_disabled", new Kind.Flag(), false, LATER);
-    optional("debugger", new Kind.Tree(), LATER);
+    add("log_level", new ValueType.LogLevel(), "INFO", EFFECTIVE);
+    add("logger.format", new ValueType.OneOf(FORMATS), "text", EFFECTIVE);
+    optional("logger.log_level", new ValueType.LogLevel(), EFFECTIVE);
+    optional("logger.span_events", new ValueType.Tree(), LATER);
+    optional("logger.color", new ValueType.Text(), LATER);
+    add("logger.on_disk.enabled", new ValueType.Flag(), false, EFFECTIVE);
+    optional("logger.on_disk.log_file", new ValueType.Text(), EFFECTIVE);
+    optional("logger.on_disk.log_level", new ValueType.LogLevel(), EFFECTIVE);
+    add("logger.on_disk.format", new ValueType.OneOf(FORMATS), "text", EFFECTIVE);
+    optional("logger.on_disk.span_events", new ValueType.Tree(), LATER);
+    optional("logger.on_disk.buffer_size_bytes", new ValueType.IntegerRange(1, MAX), LATER);
+    add("telemetry_disabled", new ValueType.Flag(), false, LATER);
+    optional("debugger", new ValueType.Tree(), LATER);
 
-    add("storage.storage_path", new Kind.Text(), "./storage", EFFECTIVE);
-    add("storage.snapshots_path", new Kind.Text(), "./snapshots", EFFECTIVE);
-    optional("storage.temp_path", new Kind.Text(), EFFECTIVE);
+    add("storage.storage_path", new ValueType.Text(), "./storage", EFFECTIVE);
+    add("storage.snapshots_path", new ValueType.Text(), "./snapshots", EFFECTIVE);
+    optional("storage.temp_path", new ValueType.Text(), EFFECTIVE);
     add(
         "storage.snapshots_config.snapshots_storage",
-        new Kind.Word(words("local", "links", "s3")),
+        new ValueType.OneOf(words("local", "links", "s3")),
         "local",
         EFFECTIVE);
-    optional("storage.snapshots_config.s3_config.bucket", new Kind.Text(), EFFECTIVE);
-    optional("storage.snapshots_config.s3_config.prefix", new Kind.Text(), EFFECTIVE);
-    optional("storage.snapshots_config.s3_config.region", new Kind.Text(), EFFECTIVE);
+    optional("storage.snapshots_config.s3_config.bucket", new ValueType.Text(), EFFECTIVE);
+    optional("storage.snapshots_config.s3_config.prefix", new ValueType.Text(), EFFECTIVE);
+    optional("storage.snapshots_config.s3_config.region", new ValueType.Text(), EFFECTIVE);
     secret("storage.snapshots_config.s3_config.access_key", EFFECTIVE);
     secret("storage.snapshots_config.s3_config.secret_key", EFFECTIVE);
-    optional("storage.snapshots_config.s3_config.endpoint_url", new Kind.Text(), EFFECTIVE);
-    add("storage.on_disk_payload", new Kind.Flag(), true, EFFECTIVE);
-    optional("storage.update_concurrency", new Kind.Whole(1, MAX), LATER);
-    optional("storage.update_queue_size", new Kind.Whole(1, MAX), LATER);
-    add("storage.wal.wal_capacity_mb", new Kind.Whole(1, 4096), 32L, EFFECTIVE);
-    add("storage.wal.wal_segments_ahead", new Kind.Whole(0, 1024), 0L, EFFECTIVE);
-    add("storage.wal.wal_retain_closed", new Kind.Whole(1, 1024), 1L, EFFECTIVE);
+    optional("storage.snapshots_config.s3_config.endpoint_url", new ValueType.Text(), EFFECTIVE);
+    add("storage.on_disk_payload", new ValueType.Flag(), true, EFFECTIVE);
+    optional("storage.update_concurrency", new ValueType.IntegerRange(1, MAX), LATER);
+    optional("storage.update_queue_size", new ValueType.IntegerRange(1, MAX), LATER);
+    add("storage.wal.wal_capacity_mb", new ValueType.IntegerRange(1, 4096), 32L, EFFECTIVE);
+    add("storage.wal.wal_segments_ahead", new ValueType.IntegerRange(0, 1024), 0L, EFFECTIVE);
+    add("storage.wal.wal_retain_closed", new ValueType.IntegerRange(1, 1024), 1L, EFFECTIVE);
     // Sampo's own: when the WAL is fsynced.
     add(
         "storage.wal.fsync",
-        new Kind.Word(words("always", "interval", "never")),
+        new ValueType.OneOf(words("always", "interval", "never")),
         "always",
         EFFECTIVE);
     // Sampo's own: WAL retained after flushes, from which lagging replicas catch up.
-    add("storage.wal.history_mb", new Kind.Whole(0, 1 << 20), 256L, EFFECTIVE);
-    add("storage.node_type", new Kind.Word(words("Normal", "Listener")), "Normal", EFFECTIVE);
-    optional("storage.recovery_mode", new Kind.Text(), EFFECTIVE);
-    add("storage.performance.max_search_threads", new Kind.Whole(0, 1024), 0L, EFFECTIVE);
+    add("storage.wal.history_mb", new ValueType.IntegerRange(0, 1 << 20), 256L, EFFECTIVE);
+    add("storage.node_type", new ValueType.OneOf(words("Normal", "Listener")), "Normal", EFFECTIVE);
+    optional("storage.recovery_mode", new ValueType.Text(), EFFECTIVE);
+    add(
+        "storage.performance.max_search_threads",
+        new ValueType.IntegerRange(0, 1024),
+        0L,
+        EFFECTIVE);
     // Negative: that many processors are left free.
-    add("storage.performance.optimizer_cpu_budget", new Kind.Whole(-1024, 1024), 0L, EFFECTIVE);
-    add("storage.performance.max_optimization_threads", new Kind.Whole(0, 1024), 0L, LATER);
-    add("storage.performance.search_timeout_sec", new Kind.Whole(1, 86_400), 60L, EFFECTIVE);
+    add(
+        "storage.performance.optimizer_cpu_budget",
+        new ValueType.IntegerRange(-1024, 1024),
+        0L,
+        EFFECTIVE);
+    add(
+        "storage.performance.max_optimization_threads",
+        new ValueType.IntegerRange(0, 1024),
+        0L,
+        LATER);
+    add(
+        "storage.performance.search_timeout_sec",
+        new ValueType.IntegerRange(1, 86_400),
+        60L,
+        EFFECTIVE);
     optional(
-        "storage.performance.update_rate_limit", new Kind.Whole(1, Integer.MAX_VALUE), EFFECTIVE);
+        "storage.performance.update_rate_limit",
+        new ValueType.IntegerRange(1, Integer.MAX_VALUE),
+        EFFECTIVE);
     put(
         "storage.performance.incoming_shard_transfers_limit",
-        new Kind.Whole(0, 1024),
+        new ValueType.IntegerRange(0, 1024),
         1L,
         true,
         false,
         EFFECTIVE);
     put(
         "storage.performance.outgoing_shard_transfers_limit",
-        new Kind.Whole(0, 1024),
+        new ValueType.IntegerRange(0, 1024),
         1L,
         true,
         false,
         EFFECTIVE);
-    add("storage.performance.async_scorer", new Kind.Flag(), false, LATER);
-    optional("storage.performance.load_concurrency", new Kind.Tree(), LATER);
+    add("storage.performance.async_scorer", new ValueType.Flag(), false, LATER);
+    optional("storage.performance.load_concurrency", new ValueType.Tree(), LATER);
 
-    add("storage.optimizers.deleted_threshold", new Kind.Decimal(0, 1), 0.2, EFFECTIVE);
-    add("storage.optimizers.vacuum_min_vector_number", new Kind.Whole(100, MAX), 1000L, EFFECTIVE);
-    add("storage.optimizers.default_segment_number", new Kind.Whole(0, 1024), 0L, EFFECTIVE);
-    optional("storage.optimizers.max_segment_size_kb", new Kind.Whole(1, MAX), EFFECTIVE);
-    optional("storage.optimizers.memmap_threshold_kb", new Kind.Whole(0, MAX), EFFECTIVE);
-    add("storage.optimizers.indexing_threshold_kb", new Kind.Whole(0, MAX), 10_000L, EFFECTIVE);
-    add("storage.optimizers.flush_interval_sec", new Kind.Whole(1, 86_400), 5L, EFFECTIVE);
-    optional("storage.optimizers.max_optimization_threads", new Kind.Whole(0, 1024), EFFECTIVE);
-    optional("storage.optimizers.prevent_unoptimized", new Kind.Flag(), EFFECTIVE);
+    add("storage.optimizers.deleted_threshold", new ValueType.Decimal(0, 1), 0.2, EFFECTIVE);
+    add(
+        "storage.optimizers.vacuum_min_vector_number",
+        new ValueType.IntegerRange(100, MAX),
+        1000L,
+        EFFECTIVE);
+    add(
+        "storage.optimizers.default_segment_number",
+        new ValueType.IntegerRange(0, 1024),
+        0L,
+        EFFECTIVE);
+    optional(
+        "storage.optimizers.max_segment_size_kb", new ValueType.IntegerRange(1, MAX), EFFECTIVE);
+    optional(
+        "storage.optimizers.memmap_threshold_kb", new ValueType.IntegerRange(0, MAX), EFFECTIVE);
+    add(
+        "storage.optimizers.indexing_threshold_kb",
+        new ValueType.IntegerRange(0, MAX),
+        10_000L,
+        EFFECTIVE);
+    add(
+        "storage.optimizers.flush_interval_sec",
+        new ValueType.IntegerRange(1, 86_400),
+        5L,
+        EFFECTIVE);
+    optional(
+        "storage.optimizers.max_optimization_threads",
+        new ValueType.IntegerRange(0, 1024),
+        EFFECTIVE);
+    optional("storage.optimizers.prevent_unoptimized", new ValueType.Flag(), EFFECTIVE);
     overwrite("storage.optimizers.", "storage.optimizers_overwrite.");
-    add("storage.hnsw_index.m", new Kind.Whole(0, 10_000), 16L, EFFECTIVE);
-    add("storage.hnsw_index.ef_construct", new Kind.Whole(4, 1_000_000), 100L, EFFECTIVE);
-    add("storage.hnsw_index.full_scan_threshold_kb", new Kind.Whole(10, MAX), 10_000L, EFFECTIVE);
-    add("storage.hnsw_index.max_indexing_threads", new Kind.Whole(0, 1024), 0L, EFFECTIVE);
-    add("storage.hnsw_index.on_disk", new Kind.Flag(), false, EFFECTIVE);
-    optional("storage.hnsw_index.payload_m", new Kind.Whole(0, 10_000), EFFECTIVE);
-    optional("storage.hnsw_index.inline_storage", new Kind.Flag(), EFFECTIVE);
+    add("storage.hnsw_index.m", new ValueType.IntegerRange(0, 10_000), 16L, EFFECTIVE);
+    add(
+        "storage.hnsw_index.ef_construct",
+        new ValueType.IntegerRange(4, 1_000_000),
+        100L,
+        EFFECTIVE);
+    add(
+        "storage.hnsw_index.full_scan_threshold_kb",
+        new ValueType.IntegerRange(10, MAX),
+        10_000L,
+        EFFECTIVE);
+    add(
+        "storage.hnsw_index.max_indexing_threads",
+        new ValueType.IntegerRange(0, 1024),
+        0L,
+        EFFECTIVE);
+    add("storage.hnsw_index.on_disk", new ValueType.Flag(), false, EFFECTIVE);
+    optional("storage.hnsw_index.payload_m", new ValueType.IntegerRange(0, 10_000), EFFECTIVE);
+    optional("storage.hnsw_index.inline_storage", new ValueType.Flag(), EFFECTIVE);
     optional("storage.hnsw_index.memory", oneOf(Memory.values()), EFFECTIVE);
-    optional("storage.hnsw_global_config", new Kind.Tree(), LATER);
+    optional("storage.hnsw_global_config", new ValueType.Tree(), LATER);
     for (var section : List.of("storage.optimizers.", "storage.optimizers_overwrite.")) {
       for (var size : List.of("max_segment_size", "memmap_threshold", "indexing_threshold")) {
         sameAs(section + size, section + size + "_kb");
@@ -123,106 +174,146 @@ final class KnownKeys {
 
     optional(
         "storage.shard_transfer_method",
-        new Kind.Word(words("stream_records", "snapshot", "wal_delta")),
+        new ValueType.OneOf(words("stream_records", "snapshot", "wal_delta")),
         EFFECTIVE);
-    add("storage.collection.replication_factor", new Kind.Whole(1, 1024), 1L, EFFECTIVE);
-    add("storage.collection.write_consistency_factor", new Kind.Whole(1, 1024), 1L, EFFECTIVE);
-    optional("storage.collection.shard_number", new Kind.Whole(1, 1024), EFFECTIVE);
-    optional("storage.collection.shard_number_per_node", new Kind.Whole(1, 1024), EFFECTIVE);
-    optional("storage.collection.vectors.on_disk", new Kind.Flag(), EFFECTIVE);
+    add(
+        "storage.collection.replication_factor",
+        new ValueType.IntegerRange(1, 1024),
+        1L,
+        EFFECTIVE);
+    add(
+        "storage.collection.write_consistency_factor",
+        new ValueType.IntegerRange(1, 1024),
+        1L,
+        EFFECTIVE);
+    optional("storage.collection.shard_number", new ValueType.IntegerRange(1, 1024), EFFECTIVE);
+    optional(
+        "storage.collection.shard_number_per_node", new ValueType.IntegerRange(1, 1024), EFFECTIVE);
+    optional("storage.collection.vectors.on_disk", new ValueType.Flag(), EFFECTIVE);
     optional("storage.collection.vectors.memory", oneOf(Memory.COLD, Memory.CACHED), EFFECTIVE);
-    quantization(CollectionKeys.QUANTIZATION);
+    quantization(CollectionDefaultsReader.QUANTIZATION);
     strictMode("storage.collection.strict_mode.");
-    optional("storage.max_collections", new Kind.Whole(1, MAX), EFFECTIVE);
-    add("storage.handle_collection_load_errors", new Kind.Flag(), true, LATER);
-    add("storage.quotas.enabled", new Kind.Flag(), false, EFFECTIVE);
-    optional("storage.quotas.max_resident_memory_percent", new Kind.Whole(1, 100), EFFECTIVE);
-    optional("storage.quotas.max_disk_usage_percent", new Kind.Whole(1, 100), EFFECTIVE);
-    optional("storage.quotas.release_margin_percent", new Kind.Whole(0, 100), EFFECTIVE);
+    optional("storage.max_collections", new ValueType.IntegerRange(1, MAX), EFFECTIVE);
+    add("storage.handle_collection_load_errors", new ValueType.Flag(), true, LATER);
+    add("storage.quotas.enabled", new ValueType.Flag(), false, EFFECTIVE);
+    optional(
+        "storage.quotas.max_resident_memory_percent",
+        new ValueType.IntegerRange(1, 100),
+        EFFECTIVE);
+    optional(
+        "storage.quotas.max_disk_usage_percent", new ValueType.IntegerRange(1, 100), EFFECTIVE);
+    optional(
+        "storage.quotas.release_margin_percent", new ValueType.IntegerRange(0, 100), EFFECTIVE);
     optional("storage.payload.memory", oneOf(Memory.COLD, Memory.CACHED), EFFECTIVE);
-    optional("storage.mmap_advice", new Kind.Text(), LATER);
-    optional("storage.low_memory_mode", new Kind.Text(), LATER);
+    optional("storage.mmap_advice", new ValueType.Text(), LATER);
+    optional("storage.low_memory_mode", new ValueType.Text(), LATER);
 
-    add("service.max_request_size_mb", new Kind.Whole(1, 2047), 32L, EFFECTIVE);
-    add("service.memory_budget_percent", new Kind.Whole(10, 100), 80L, EFFECTIVE);
-    optional("service.max_workers", new Kind.Whole(0, 1024), LATER);
-    add("service.host", new Kind.Text(), "0.0.0.0", EFFECTIVE);
-    add("service.http_port", new Kind.Whole(0, 65_535), 6333L, EFFECTIVE);
-    put("service.grpc_port", new Kind.Whole(0, 65_535), 6334L, true, false, EFFECTIVE);
-    optional("service.metrics_port", new Kind.Whole(0, 65_535), EFFECTIVE);
-    optional("service.metrics_prefix", new Kind.MetricName(), EFFECTIVE);
-    add("service.enable_cors", new Kind.Flag(), true, EFFECTIVE);
-    add("service.enable_tls", new Kind.Flag(), false, EFFECTIVE);
-    add("service.verify_https_client_certificate", new Kind.Flag(), false, EFFECTIVE);
+    add("service.max_request_size_mb", new ValueType.IntegerRange(1, 2047), 32L, EFFECTIVE);
+    add("service.memory_budget_percent", new ValueType.IntegerRange(10, 100), 80L, EFFECTIVE);
+    optional("service.max_workers", new ValueType.IntegerRange(0, 1024), LATER);
+    add("service.host", new ValueType.Text(), "0.0.0.0", EFFECTIVE);
+    add("service.http_port", new ValueType.IntegerRange(0, 65_535), 6333L, EFFECTIVE);
+    put("service.grpc_port", new ValueType.IntegerRange(0, 65_535), 6334L, true, false, EFFECTIVE);
+    optional("service.metrics_port", new ValueType.IntegerRange(0, 65_535), EFFECTIVE);
+    optional("service.metrics_prefix", new ValueType.MetricName(), EFFECTIVE);
+    add("service.enable_cors", new ValueType.Flag(), true, EFFECTIVE);
+    add("service.enable_tls", new ValueType.Flag(), false, EFFECTIVE);
+    add("service.verify_https_client_certificate", new ValueType.Flag(), false, EFFECTIVE);
     secret("service.api_key", EFFECTIVE);
     secret("service.alt_api_key", EFFECTIVE);
     secret("service.read_only_api_key", EFFECTIVE);
-    add("service.jwt_rbac", new Kind.Flag(), false, EFFECTIVE);
-    optional("service.hide_jwt_dashboard", new Kind.Flag(), LATER);
-    add("service.enforce_internal_auth", new Kind.Flag(), true, EFFECTIVE);
-    add("service.hardware_reporting", new Kind.Flag(), false, EFFECTIVE);
-    add("service.slow_query_secs", new Kind.Decimal(0, 86_400), 1.2, EFFECTIVE);
-    optional("service.enable_static_content", new Kind.Flag(), LATER);
-    optional("service.static_content_dir", new Kind.Text(), LATER);
-    add("service.enable_snapshot_url_recovery", new Kind.Flag(), true, EFFECTIVE);
-    optional("service.http_keep_alive_timeout_sec", new Kind.Whole(0, 86_400), LATER);
-    optional("service.http_client_request_timeout_sec", new Kind.Whole(0, 86_400), LATER);
-    optional("service.http_client_disconnect_timeout_sec", new Kind.Whole(0, 86_400), LATER);
+    add("service.jwt_rbac", new ValueType.Flag(), false, EFFECTIVE);
+    optional("service.hide_jwt_dashboard", new ValueType.Flag(), LATER);
+    add("service.enforce_internal_auth", new ValueType.Flag(), true, EFFECTIVE);
+    add("service.hardware_reporting", new ValueType.Flag(), false, EFFECTIVE);
+    add("service.slow_query_secs", new ValueType.Decimal(0, 86_400), 1.2, EFFECTIVE);
+    optional("service.enable_static_content", new ValueType.Flag(), LATER);
+    optional("service.static_content_dir", new ValueType.Text(), LATER);
+    add("service.enable_snapshot_url_recovery", new ValueType.Flag(), true, EFFECTIVE);
+    optional("service.http_keep_alive_timeout_sec", new ValueType.IntegerRange(0, 86_400), LATER);
+    optional(
+        "service.http_client_request_timeout_sec", new ValueType.IntegerRange(0, 86_400), LATER);
+    optional(
+        "service.http_client_disconnect_timeout_sec", new ValueType.IntegerRange(0, 86_400), LATER);
 
-    add("cluster.enabled", new Kind.Flag(), false, EFFECTIVE);
-    optional("cluster.peer_id", new Kind.Whole(1, (1L << 53) - 1), EFFECTIVE);
-    optional("cluster.p2p.host", new Kind.Text(), EFFECTIVE);
-    add("cluster.p2p.port", new Kind.Whole(1, 65_535), 6335L, EFFECTIVE);
-    add("cluster.p2p.enable_tls", new Kind.Flag(), false, EFFECTIVE);
-    optional("cluster.p2p.connection_pool_size", new Kind.Whole(1, 1024), LATER);
+    add("cluster.enabled", new ValueType.Flag(), false, EFFECTIVE);
+    optional("cluster.peer_id", new ValueType.IntegerRange(1, (1L << 53) - 1), EFFECTIVE);
+    optional("cluster.p2p.host", new ValueType.Text(), EFFECTIVE);
+    add("cluster.p2p.port", new ValueType.IntegerRange(1, 65_535), 6335L, EFFECTIVE);
+    add("cluster.p2p.enable_tls", new ValueType.Flag(), false, EFFECTIVE);
+    optional("cluster.p2p.connection_pool_size", new ValueType.IntegerRange(1, 1024), LATER);
     // Sampo's own: the port of the control plane; 0 selects a free one.
-    add("cluster.p2p.control_port", new Kind.Whole(0, 65_535), 0L, EFFECTIVE);
+    add("cluster.p2p.control_port", new ValueType.IntegerRange(0, 65_535), 0L, EFFECTIVE);
     // Sampo's own: rate limit for incoming replica files; 0 for none.
-    add("cluster.p2p.max_transfer_mb_per_sec", new Kind.Whole(0, 1 << 20), 0L, EFFECTIVE);
+    add(
+        "cluster.p2p.max_transfer_mb_per_sec",
+        new ValueType.IntegerRange(0, 1 << 20),
+        0L,
+        EFFECTIVE);
     // Sampo's own: re-replication and rebalancing.
-    optional("cluster.zone", new Kind.Text(), EFFECTIVE);
-    add("cluster.balance.auto", new Kind.Word(words("off", "plan", "on")), "plan", EFFECTIVE);
-    add("cluster.balance.max_transfers", new Kind.Whole(1, 1024), 2L, EFFECTIVE);
-    add("cluster.recovery.grace_s", new Kind.Whole(0, 1L << 32), 600L, EFFECTIVE);
-    add("cluster.consensus.tick_period_ms", new Kind.Whole(1, 60_000), 100L, EFFECTIVE);
-    add("cluster.consensus.compact_wal_entries", new Kind.Whole(0, MAX), 128L, EFFECTIVE);
-    add("cluster.consensus.bootstrap_timeout_sec", new Kind.Whole(1, 86_400), 15L, EFFECTIVE);
-    optional("cluster.consensus.message_timeout_ticks", new Kind.Whole(1, MAX), LATER);
-    add("cluster.consensus.max_message_queue_size", new Kind.Whole(1, 1 << 20), 100L, EFFECTIVE);
+    optional("cluster.zone", new ValueType.Text(), EFFECTIVE);
+    add("cluster.balance.auto", new ValueType.OneOf(words("off", "plan", "on")), "plan", EFFECTIVE);
+    add("cluster.balance.max_transfers", new ValueType.IntegerRange(1, 1024), 2L, EFFECTIVE);
+    add("cluster.recovery.grace_s", new ValueType.IntegerRange(0, 1L << 32), 600L, EFFECTIVE);
+    add("cluster.consensus.tick_period_ms", new ValueType.IntegerRange(1, 60_000), 100L, EFFECTIVE);
+    add(
+        "cluster.consensus.compact_wal_entries",
+        new ValueType.IntegerRange(0, MAX),
+        128L,
+        EFFECTIVE);
+    add(
+        "cluster.consensus.bootstrap_timeout_sec",
+        new ValueType.IntegerRange(1, 86_400),
+        15L,
+        EFFECTIVE);
+    optional("cluster.consensus.message_timeout_ticks", new ValueType.IntegerRange(1, MAX), LATER);
+    add(
+        "cluster.consensus.max_message_queue_size",
+        new ValueType.IntegerRange(1, 1 << 20),
+        100L,
+        EFFECTIVE);
     // Sampo's own: time without a heartbeat after which a peer is considered lost.
-    add("cluster.consensus.silence_limit_ms", new Kind.Whole(500, 60_000), 1500L, EFFECTIVE);
-    add("cluster.grpc_timeout_ms", new Kind.Whole(1, 86_400_000), 60_000L, EFFECTIVE);
-    add("cluster.connection_timeout_ms", new Kind.Whole(1, 86_400_000), 2000L, EFFECTIVE);
-    add("cluster.resharding_enabled", new Kind.Flag(), true, EFFECTIVE);
-    optional("cluster.peer", new Kind.Tree(), LATER);
+    add(
+        "cluster.consensus.silence_limit_ms",
+        new ValueType.IntegerRange(500, 60_000),
+        1500L,
+        EFFECTIVE);
+    add("cluster.grpc_timeout_ms", new ValueType.IntegerRange(1, 86_400_000), 60_000L, EFFECTIVE);
+    add(
+        "cluster.connection_timeout_ms",
+        new ValueType.IntegerRange(1, 86_400_000),
+        2000L,
+        EFFECTIVE);
+    add("cluster.resharding_enabled", new ValueType.Flag(), true, EFFECTIVE);
+    optional("cluster.peer", new ValueType.Tree(), LATER);
 
     // Used for peers with cluster.p2p.enable_tls, and for clients with service.enable_tls.
-    optional("tls.cert", new Kind.Text(), EFFECTIVE);
-    optional("tls.key", new Kind.Text(), EFFECTIVE);
-    optional("tls.ca_cert", new Kind.Text(), EFFECTIVE);
-    put("tls.cert_ttl", new Kind.Whole(1, 1L << 32), 3600L, true, false, EFFECTIVE);
-    add("audit.enabled", new Kind.Flag(), false, EFFECTIVE);
-    add("audit.dir", new Kind.Text(), "./storage/audit", EFFECTIVE);
-    add("audit.rotation", new Kind.Word(words("daily", "hourly")), "daily", EFFECTIVE);
-    add("audit.max_log_files", new Kind.Whole(0, 1 << 20), 7L, EFFECTIVE);
-    add("audit.trust_forwarded_headers", new Kind.Flag(), false, EFFECTIVE);
-    optional("inference", new Kind.Tree(), LATER);
-    optional("gpu", new Kind.Tree(), LATER);
-    optional("feature_flags", new Kind.Tree(), LATER);
+    optional("tls.cert", new ValueType.Text(), EFFECTIVE);
+    optional("tls.key", new ValueType.Text(), EFFECTIVE);
+    optional("tls.ca_cert", new ValueType.Text(), EFFECTIVE);
+    put("tls.cert_ttl", new ValueType.IntegerRange(1, 1L << 32), 3600L, true, false, EFFECTIVE);
+    add("audit.enabled", new ValueType.Flag(), false, EFFECTIVE);
+    add("audit.dir", new ValueType.Text(), "./storage/audit", EFFECTIVE);
+    add("audit.rotation", new ValueType.OneOf(words("daily", "hourly")), "daily", EFFECTIVE);
+    add("audit.max_log_files", new ValueType.IntegerRange(0, 1 << 20), 7L, EFFECTIVE);
+    add("audit.trust_forwarded_headers", new ValueType.Flag(), false, EFFECTIVE);
+    optional("inference", new ValueType.Tree(), LATER);
+    optional("gpu", new ValueType.Tree(), LATER);
+    optional("feature_flags", new ValueType.Tree(), LATER);
   }
 
   private KnownKeys() {}
 
   /** Looks up a key by its name or an alias. */
-  static Optional<Key> find(String path) {
+  static Optional<ConfigKey> find(String path) {
     return Optional.ofNullable(KEYS.get(OTHER_NAMES.getOrDefault(path, path)));
   }
 
   /** Returns the unvalidated section that contains this path, if any. */
-  static Optional<Key> treeAbove(String path) {
+  static Optional<ConfigKey> treeAbove(String path) {
     for (var end = path.lastIndexOf('.'); end > 0; end = path.lastIndexOf('.', end - 1)) {
       var key = KEYS.get(path.substring(0, end));
-      if (key != null && key.kind() instanceof Kind.Tree) {
+      if (key != null && key.kind() instanceof ValueType.Tree) {
         return Optional.of(key);
       }
     }
@@ -234,7 +325,7 @@ final class KnownKeys {
     return KEYS.keySet().stream().anyMatch(key -> key.startsWith(path + '.'));
   }
 
-  static Iterable<Key> all() {
+  static Iterable<ConfigKey> all() {
     return KEYS.values();
   }
 
@@ -282,12 +373,12 @@ final class KnownKeys {
   }
 
   private static void quantization(String section) {
-    for (var kind : CollectionKeys.QUANTIZATIONS) {
-      optional(section + kind + ".always_ram", new Kind.Flag(), EFFECTIVE);
+    for (var kind : CollectionDefaultsReader.QUANTIZATIONS) {
+      optional(section + kind + ".always_ram", new ValueType.Flag(), EFFECTIVE);
       optional(section + kind + ".memory", oneOf(Memory.values()), EFFECTIVE);
     }
-    optional(section + "scalar.type", new Kind.Word(words("int8")), EFFECTIVE);
-    optional(section + "scalar.quantile", new Kind.Decimal(0.5, 1), EFFECTIVE);
+    optional(section + "scalar.type", new ValueType.OneOf(words("int8")), EFFECTIVE);
+    optional(section + "scalar.quantile", new ValueType.Decimal(0.5, 1), EFFECTIVE);
     optional(
         section + "product.compression", oneOf(QuantizationConfig.Compression.values()), EFFECTIVE);
     optional(section + "binary.encoding", oneOf(QuantizationConfig.Encoding.values()), EFFECTIVE);
@@ -306,7 +397,7 @@ final class KnownKeys {
             "unindexed_filtering_retrieve",
             "unindexed_filtering_update",
             "search_allow_exact")) {
-      optional(section + flag, new Kind.Flag(), EFFECTIVE);
+      optional(section + flag, new ValueType.Flag(), EFFECTIVE);
     }
     for (var limit :
         List.of(
@@ -315,7 +406,7 @@ final class KnownKeys {
             "max_points_count",
             "read_rate_limit",
             "write_rate_limit")) {
-      optional(section + limit, new Kind.Whole(1, MAX), EFFECTIVE);
+      optional(section + limit, new ValueType.IntegerRange(1, MAX), EFFECTIVE);
     }
     for (var limit :
         List.of(
@@ -327,30 +418,37 @@ final class KnownKeys {
             "filter_max_conditions",
             "condition_max_size",
             "max_payload_index_count")) {
-      optional(section + limit, new Kind.Whole(0, MAX), EFFECTIVE);
+      optional(section + limit, new ValueType.IntegerRange(0, MAX), EFFECTIVE);
     }
-    optional(section + "search_max_oversampling", new Kind.Decimal(0, Double.MAX_VALUE), EFFECTIVE);
-    optional(section + "max_resident_memory_percent", new Kind.Whole(1, 100), EFFECTIVE);
+    optional(
+        section + "search_max_oversampling", new ValueType.Decimal(0, Double.MAX_VALUE), EFFECTIVE);
+    optional(
+        section + "max_resident_memory_percent", new ValueType.IntegerRange(1, 100), EFFECTIVE);
     // These are keyed by vector name, which differs between collections.
-    optional(section + "multivector_config", new Kind.Tree(), LATER);
-    optional(section + "sparse_config", new Kind.Tree(), LATER);
+    optional(section + "multivector_config", new ValueType.Tree(), LATER);
+    optional(section + "sparse_config", new ValueType.Tree(), LATER);
   }
 
-  private static void add(String path, Kind kind, Object builtIn, Use use) {
+  private static void add(String path, ValueType kind, Object builtIn, Support use) {
     put(path, kind, builtIn, false, false, use);
   }
 
-  private static void optional(String path, Kind kind, Use use) {
+  private static void optional(String path, ValueType kind, Support use) {
     put(path, kind, null, true, false, use);
   }
 
-  private static void secret(String path, Use use) {
-    put(path, new Kind.Text(), null, true, true, use);
+  private static void secret(String path, Support use) {
+    put(path, new ValueType.Text(), null, true, true, use);
   }
 
   private static void put(
-      String path, Kind kind, @Nullable Object builtIn, boolean nullable, boolean secret, Use use) {
-    KEYS.put(path, new Key(path, kind, builtIn, nullable, secret, use));
+      String path,
+      ValueType kind,
+      @Nullable Object builtIn,
+      boolean nullable,
+      boolean secret,
+      Support use) {
+    KEYS.put(path, new ConfigKey(path, kind, builtIn, nullable, secret, use));
   }
 
   private static void sameAs(String otherName, String path) {
@@ -361,8 +459,8 @@ final class KnownKeys {
     return new LinkedHashSet<>(List.of(words));
   }
 
-  private static Kind oneOf(Enum<?>... constants) {
-    return new Kind.Word(
+  private static ValueType oneOf(Enum<?>... constants) {
+    return new ValueType.OneOf(
         words(
             Arrays.stream(constants)
                 .map(one -> one.name().toLowerCase(Locale.ROOT))

@@ -2,7 +2,7 @@ package io.sampo.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.sampo.cluster.coordinator.SupervisorRegion;
+import io.sampo.cluster.control.coordinator.SupervisorRegion;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.node.config.ClusterSettings.Tls;
 import java.time.Duration;
@@ -22,10 +22,10 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
  */
 public final class PekkoConfig {
   /** The downing provider, which Pekko instantiates by class name. */
-  private static final String DOWNING = "io.sampo.cluster.formation.RaftDowningProvider";
+  private static final String DOWNING = "io.sampo.cluster.control.formation.RaftDowningProvider";
 
   /** Artery's frame limit; must hold the largest coordinator command. */
-  private static final String LARGEST_FRAME = "1 MiB";
+  private static final String MAX_FRAME = "1 MiB";
 
   /**
    * Interval of Pekko Cluster's periodic tasks. A short one is cheap with few members and speeds up
@@ -52,13 +52,13 @@ public final class PekkoConfig {
   private static final String CLUSTER_TIMERS = "50ms";
 
   /** Reconnect interval; short, so that peers that start together find each other quickly. */
-  private static final String CONNECT_AGAIN = "200ms";
+  private static final String RECONNECT_INTERVAL = "200ms";
 
   /**
    * Interval of repeated Artery handshakes. It can be long, because a restarted peer starts its own
    * handshake.
    */
-  private static final String INTRODUCE_AGAIN = "10s";
+  private static final String HANDSHAKE_INTERVAL = "10s";
 
   /** Bounds the buffers of connections to the control port; a member needs about six. */
   private static final int MAX_CONTROL_CONNECTIONS = 512;
@@ -105,7 +105,8 @@ public final class PekkoConfig {
     }
     return ActorSystemSetup.create(
         BootstrapSetup.create(compose(Map.of("pekko.remote.artery.transport", "tls-tcp"), control)),
-        SSLEngineProviderSetup.create(_ -> new KeyedEngines(network.auth(), network.security())));
+        SSLEngineProviderSetup.create(
+            _ -> new ApiKeyEngineProvider(network.auth(), network.security())));
   }
 
   /** Returns the base configuration of all libraries. */
@@ -179,16 +180,16 @@ public final class PekkoConfig {
     own.put(artery + "canonical.port", port);
     own.put(artery + "bind.hostname", cluster.host());
     own.put(artery + "bind.port", port);
-    own.put(artery + "advanced.maximum-frame-size", LARGEST_FRAME);
+    own.put(artery + "advanced.maximum-frame-size", MAX_FRAME);
     // frames decode quickly, and more lanes would add a thread hop
     own.put(artery + "advanced.inbound-lanes", 1);
     for (var names : List.of("actor-refs", "manifests")) {
       // too few messages to benefit
       own.put(artery + "advanced.compression." + names + ".max", "off");
     }
-    own.put(artery + "advanced.handshake-retry-interval", CONNECT_AGAIN);
-    own.put(artery + "advanced.inject-handshake-interval", INTRODUCE_AGAIN);
-    own.put(artery + "advanced.tcp.outbound-restart-backoff", CONNECT_AGAIN);
+    own.put(artery + "advanced.handshake-retry-interval", RECONNECT_INTERVAL);
+    own.put(artery + "advanced.inject-handshake-interval", HANDSHAKE_INTERVAL);
+    own.put(artery + "advanced.tcp.outbound-restart-backoff", RECONNECT_INTERVAL);
     own.put(artery + "advanced.tcp.connection-timeout", millis(cluster.connectTimeout()));
     cluster.tls().ifPresent(tls -> own.putAll(ssl(tls)));
     return own;
@@ -196,11 +197,12 @@ public final class PekkoConfig {
 
   private static Map<String, Object> ssl(Tls tls) {
     var own = new HashMap<String, Object>();
-    own.put("pekko.remote.artery.ssl.ssl-engine-provider", PeerEngines.class.getName());
-    own.put(PeerEngines.PATH + ".certificate", tls.certificate().toString());
-    own.put(PeerEngines.PATH + ".key", tls.key().toString());
-    own.put(PeerEngines.PATH + ".authority", tls.authority().toString());
-    tls.reload().ifPresent(reload -> own.put(PeerEngines.PATH + ".reload", millis(reload)));
+    own.put("pekko.remote.artery.ssl.ssl-engine-provider", PeerTlsEngineProvider.class.getName());
+    own.put(PeerTlsEngineProvider.PATH + ".certificate", tls.certificate().toString());
+    own.put(PeerTlsEngineProvider.PATH + ".key", tls.key().toString());
+    own.put(PeerTlsEngineProvider.PATH + ".authority", tls.authority().toString());
+    tls.reload()
+        .ifPresent(reload -> own.put(PeerTlsEngineProvider.PATH + ".reload", millis(reload)));
     return own;
   }
 

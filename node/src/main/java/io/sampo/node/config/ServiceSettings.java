@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.access.ApiKeys;
+import io.sampo.cluster.data.access.ApiKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.sampo.node.config;
 
-import io.sampo.cluster.catalog.TransferPolicy;
-import io.sampo.cluster.collection.change.CollectionDefaults;
-import io.sampo.cluster.snapshot.BucketSettings;
-import io.sampo.cluster.upkeep.QuotaConfig;
+import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.data.collection.change.CollectionDefaults;
+import io.sampo.cluster.operations.snapshot.BucketSettings;
+import io.sampo.cluster.operations.upkeep.QuotaConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.nio.file.Path;
 import java.time.Duration;

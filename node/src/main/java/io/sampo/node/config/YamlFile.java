@@ -1,6 +1,6 @@
 package io.sampo.node.config;
 
-import io.sampo.node.config.Entry.Written;
+import io.sampo.node.config.ConfigEntry.RawValue;
 import io.sampo.storage.payload.Utf8;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,8 +26,8 @@ import org.snakeyaml.engine.v2.nodes.Tag;
 /** Parses a YAML file into entries with line numbers. Keys are case-insensitive. */
 final class YamlFile {
   private final String name;
-  private final List<Entry> entries = new ArrayList<>();
-  private final List<Fault> faults = new ArrayList<>();
+  private final List<ConfigEntry> entries = new ArrayList<>();
+  private final List<ConfigError> faults = new ArrayList<>();
 
   private YamlFile(String name) {
     this.name = name;
@@ -38,17 +38,17 @@ final class YamlFile {
    *
    * @param name the file's name in error messages
    */
-  static Layer read(Path file, String name) {
+  static ConfigLayer read(Path file, String name) {
     var yaml = new YamlFile(name);
     try {
       var text = Utf8.of(Files.readAllBytes(file));
       var broken = Utf8.brokenLine(text);
       if (broken.isPresent()) {
         yaml.faults.add(
-            new Fault(
+            new ConfigError(
                 "%s:%d: the file is not UTF-8; save it as UTF-8"
                     .formatted(name, broken.getAsInt())));
-        return new Layer(List.of(), yaml.faults);
+        return new ConfigLayer(List.of(), yaml.faults);
       }
       var settings = LoadSettings.builder().setLabel(name).build();
       new Compose(settings)
@@ -57,13 +57,13 @@ final class YamlFile {
     } catch (MarkedYamlEngineException e) {
       var place = e.getProblemMark().or(e::getContextMark).map(YamlFile::line);
       yaml.faults.add(
-          new Fault(name + place.map(line -> ":" + line).orElse("") + ": " + e.getProblem()));
+          new ConfigError(name + place.map(line -> ":" + line).orElse("") + ": " + e.getProblem()));
     } catch (YamlEngineException e) {
-      yaml.faults.add(new Fault(name + ": " + e.getMessage()));
+      yaml.faults.add(new ConfigError(name + ": " + e.getMessage()));
     } catch (IOException e) {
-      yaml.faults.add(new Fault(name + " cannot be read: " + reason(e)));
+      yaml.faults.add(new ConfigError(name + " cannot be read: " + reason(e)));
     }
-    return new Layer(yaml.entries, yaml.faults);
+    return new ConfigLayer(yaml.entries, yaml.faults);
   }
 
   private static String reason(IOException e) {
@@ -74,40 +74,42 @@ final class YamlFile {
     switch (node) {
       case MappingNode mapping -> {
         if (!path.isEmpty()) {
-          add(path, new Written.Section(), node);
+          add(path, new RawValue.Section(), node);
         }
         var seen = new HashSet<String>();
         for (var tuple : mapping.getValue()) {
           if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
-            faults.add(new Fault(origin(tuple.getKeyNode()).describe() + ": a key must be a word"));
+            faults.add(
+                new ConfigError(origin(tuple.getKeyNode()).describe() + ": a key must be a word"));
             continue;
           }
           var word = key.getValue().toLowerCase(Locale.ROOT);
           var below = path.isEmpty() ? word : path + '.' + word;
           if (!seen.add(word)) {
-            faults.add(new Fault(origin(key).describe() + ": " + below + " is written twice"));
+            faults.add(
+                new ConfigError(origin(key).describe() + ": " + below + " is written twice"));
           }
           value(below, tuple.getValueNode());
         }
       }
       case ScalarNode scalar when scalar.getTag().equals(Tag.NULL) ->
-          add(path, new Written.Nothing(), node);
-      case ScalarNode scalar -> add(path, new Written.Scalar(scalar.getValue()), node);
-      case SequenceNode _ -> add(path, new Written.Listed(), node);
+          add(path, new RawValue.Null(), node);
+      case ScalarNode scalar -> add(path, new RawValue.Scalar(scalar.getValue()), node);
+      case SequenceNode _ -> add(path, new RawValue.Sequence(), node);
       default -> throw new IllegalStateException("no YAML value: " + node.getNodeType());
     }
   }
 
-  private void add(String path, Written value, Node node) {
+  private void add(String path, RawValue value, Node node) {
     if (!path.isEmpty()) {
-      entries.add(new Entry(path, value, origin(node)));
-    } else if (!(value instanceof Written.Nothing)) {
-      faults.add(new Fault(origin(node).describe() + ": the file must hold keys and values"));
+      entries.add(new ConfigEntry(path, value, origin(node)));
+    } else if (!(value instanceof RawValue.Null)) {
+      faults.add(new ConfigError(origin(node).describe() + ": the file must hold keys and values"));
     }
   }
 
-  private Origin origin(Node node) {
-    return new Origin.InFile(name, node.getStartMark().map(YamlFile::line).orElse(1));
+  private ConfigOrigin origin(Node node) {
+    return new ConfigOrigin.InFile(name, node.getStartMark().map(YamlFile::line).orElse(1));
   }
 
   private static int line(Mark mark) {

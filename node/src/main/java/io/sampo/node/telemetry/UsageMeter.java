@@ -1,6 +1,6 @@
 package io.sampo.node.telemetry;
 
-import io.sampo.cluster.upkeep.ResourceUsage;
+import io.sampo.cluster.operations.upkeep.ResourceUsage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.sampo.node.tls;
 
-import io.sampo.cluster.wire.LineSecurity;
+import io.sampo.cluster.wire.PeerTlsEngines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -13,8 +13,8 @@ import javax.net.ssl.SSLEngine;
  * Creates TLS engines for mutual TLS between peers. Each side trusts any certificate issued by the
  * configured CA, without checking host names. Thread-safe.
  */
-public final class PeerTls implements LineSecurity {
-  private final RenewedContext context;
+public final class PeerTls implements PeerTlsEngines {
+  private final ReloadingSslContext context;
 
   /**
    * The PEM files of a peer.
@@ -34,8 +34,8 @@ public final class PeerTls implements LineSecurity {
   public PeerTls(Files files, Optional<Duration> reload, LongSupplier nanoTime)
       throws IOException, GeneralSecurityException {
     context =
-        new RenewedContext(
-            new RenewedContext.Files(
+        new ReloadingSslContext(
+            new ReloadingSslContext.Files(
                 files.certificate(), files.key(), Optional.of(files.authority())),
             reload,
             nanoTime);

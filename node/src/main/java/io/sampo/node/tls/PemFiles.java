@@ -92,7 +92,7 @@ public final class PemFiles {
   }
 
   /** Returns true if the private key and the public key form a pair. */
-  public static boolean belong(PrivateKey key, PublicKey to) throws GeneralSecurityException {
+  public static boolean arePair(PrivateKey key, PublicKey to) throws GeneralSecurityException {
     if (!key.getAlgorithm().equals(to.getAlgorithm())) {
       return false;
     }

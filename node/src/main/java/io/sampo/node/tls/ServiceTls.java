@@ -13,7 +13,7 @@ import javax.net.ssl.SSLEngine;
 public final class ServiceTls implements Supplier<SSLEngine> {
   static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
-  private final RenewedContext context;
+  private final ReloadingSslContext context;
   private final boolean verifiesClients;
 
   /**
@@ -32,7 +32,8 @@ public final class ServiceTls implements Supplier<SSLEngine> {
       LongSupplier nanoTime)
       throws IOException, GeneralSecurityException {
     context =
-        new RenewedContext(new RenewedContext.Files(certificate, key, clients), reload, nanoTime);
+        new ReloadingSslContext(
+            new ReloadingSslContext.Files(certificate, key, clients), reload, nanoTime);
     verifiesClients = clients.isPresent();
   }
 

@@ -2,13 +2,13 @@ package io.sampo.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.access.ApiKeys;
-import io.sampo.cluster.access.Entrance;
-import io.sampo.cluster.access.Rights;
-import io.sampo.cluster.access.Verdict;
-import io.sampo.cluster.balance.BalanceSettings;
-import io.sampo.cluster.catalog.TransferPolicy;
-import io.sampo.cluster.snapshot.BucketSettings;
+import io.sampo.cluster.control.catalog.TransferPolicy;
+import io.sampo.cluster.data.access.ApiKeys;
+import io.sampo.cluster.data.access.AuthResult;
+import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.operations.balance.BalanceSettings;
+import io.sampo.cluster.operations.snapshot.BucketSettings;
 import io.sampo.cluster.wire.PeerKeys;
 import io.sampo.node.tls.TestCertificates;
 import io.sampo.storage.schema.QuantizationConfig;
@@ -265,8 +265,11 @@ class ConfigurationTest {
     assertThat(strict.readRateLimit()).isNull();
   }
 
-  private static Verdict judge(ApiKeys keys, String key) {
-    return Entrance.of(keys).judge(Optional.of(key), Optional.empty()).toCompletableFuture().join();
+  private static AuthResult judge(ApiKeys keys, String key) {
+    return ClientSecurity.of(keys)
+        .authenticate(Optional.of(key), Optional.empty())
+        .toCompletableFuture()
+        .join();
   }
 
   @Test
@@ -277,7 +280,7 @@ class ConfigurationTest {
                 + " given");
     var signed =
         Map.of("QDRANT__SERVICE__JWT_RBAC", "true", "QDRANT__SERVICE__ALT_API_KEY", "geheim");
-    assertThat(usable(signed).settings().service().keys().areNeeded()).isTrue();
+    assertThat(usable(signed).settings().service().keys().areRequired()).isTrue();
   }
 
   @Test
@@ -286,9 +289,9 @@ class ConfigurationTest {
     var loaded = usable(Map.of("QDRANT__SERVICE__API_KEY", "geheim\n"));
     var keys = loaded.settings().service().keys();
 
-    assertThat(judge(keys, "geheim")).isEqualTo(new Verdict.Admitted(Rights.ALL));
-    assertThat(judge(keys, "reader")).isEqualTo(new Verdict.Admitted(Rights.READ));
-    assertThat(judge(keys, "old")).isEqualTo(Verdict.WRONG_KEY);
+    assertThat(judge(keys, "geheim")).isEqualTo(new AuthResult.Authenticated(Rights.ALL));
+    assertThat(judge(keys, "reader")).isEqualTo(new AuthResult.Authenticated(Rights.READ));
+    assertThat(judge(keys, "old")).isEqualTo(AuthResult.WRONG_KEY);
     assertThat(loaded.toString()).doesNotContain("geheim", "reader");
     assertThat(loaded.warnings()).isEmpty();
     assertThat(loaded.settings().cluster().keys()).isEqualTo(new PeerKeys(List.of("geheim")));
@@ -380,7 +383,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void withoutAWordAboutItThereIsNoCluster() {
+  void clusterModeIsOffByDefault() {
     assertThat(usable(Map.of()).settings().cluster())
         .isEqualTo(
             new ClusterSettings(
@@ -405,7 +408,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void aClusterIsSetUpByTheKeysOfTheReferenceAndTwoOfItsOwn() {
+  void aClusterIsSetUpByTheKeysOfQdrantAndTwoOfItsOwn() {
     write(
         "config/config.yaml",
         """
@@ -503,7 +506,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void ofTheReferencesLogFilterTheWordWithoutAModuleCounts() {
+  void ofQdrantsLogFilterTheWordWithoutAModuleCounts() {
     assertThat(usable(Map.of("QDRANT__LOG_LEVEL", "raft=warn,debug")).settings().log().level())
         .contains(Level.DEBUG);
     assertThat(usable(Map.of("QDRANT__LOG_LEVEL", "off")).settings().log().level()).isEmpty();
@@ -541,20 +544,20 @@ class ConfigurationTest {
         .isEqualTo(usable(Map.of()).settings());
   }
 
-  private Loaded.Usable usable(Map<String, String> environment) {
+  private LoadResult.Valid usable(Map<String, String> environment) {
     return usable(environment, Optional.empty());
   }
 
-  private Loaded.Usable usable(Map<String, String> environment, Optional<String> extra) {
+  private LoadResult.Valid usable(Map<String, String> environment, Optional<String> extra) {
     var loaded = Configuration.load(folder, environment, extra);
-    assertThat(loaded).isInstanceOf(Loaded.Usable.class);
-    return (Loaded.Usable) loaded;
+    assertThat(loaded).isInstanceOf(LoadResult.Valid.class);
+    return (LoadResult.Valid) loaded;
   }
 
   private List<String> faults(Map<String, String> environment) {
     var loaded = Configuration.load(folder, environment, Optional.empty());
-    assertThat(loaded).isInstanceOf(Loaded.Faulty.class);
-    return ((Loaded.Faulty) loaded).faults().stream().map(Fault::text).toList();
+    assertThat(loaded).isInstanceOf(LoadResult.Invalid.class);
+    return ((LoadResult.Invalid) loaded).faults().stream().map(ConfigError::text).toList();
   }
 
   private void write(String name, String text) {

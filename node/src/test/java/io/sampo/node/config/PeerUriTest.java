@@ -36,7 +36,7 @@ class PeerUriTest {
         "http://a:123456",
         "http://::1:6335"
       })
-  void whatIsNoUriIsRefusedWithWhatItMustBe(String given) {
+  void whatIsNoUriIsRejectedWithWhatItMustBe(String given) {
     assertThatThrownBy(() -> PeerUri.parse(given)).hasMessage("must be like http://host:6335");
   }
 

@@ -62,7 +62,7 @@ class PekkoConfigTest {
     assertThat(artery.getInt("bind.port")).isZero();
     var cluster = config.getConfig("pekko.cluster");
     assertThat(cluster.getString("downing-provider-class"))
-        .isEqualTo("io.sampo.cluster.formation.RaftDowningProvider");
+        .isEqualTo("io.sampo.cluster.control.formation.RaftDowningProvider");
     assertThat(cluster.getStringList("seed-nodes")).isEmpty();
     assertThat(cluster.getBoolean("run-coordinated-shutdown-when-down")).isTrue();
     assertThat(cluster.getBoolean("jmx.enabled")).isFalse();
@@ -103,7 +103,8 @@ class PekkoConfigTest {
     var config = PekkoConfig.control(settings, "node-0", 0);
     var artery = config.getConfig("pekko.remote.artery");
     assertThat(artery.getString("transport")).isEqualTo("tls-tcp");
-    assertThat(artery.getString("ssl.ssl-engine-provider")).isEqualTo(PeerEngines.class.getName());
+    assertThat(artery.getString("ssl.ssl-engine-provider"))
+        .isEqualTo(PeerTlsEngineProvider.class.getName());
     var tls = config.getConfig("sampo.peer-tls");
     assertThat(tls.getString("certificate")).isEqualTo(files.certificate().toString());
     assertThat(tls.getString("key")).isEqualTo(files.key().toString());
@@ -130,7 +131,7 @@ class PekkoConfigTest {
     var environment = new HashMap<>(variables);
     environment.put("QDRANT__CLUSTER__ENABLED", "true");
     var loaded = Configuration.load(folder, environment, Optional.empty());
-    assertThat(loaded).isInstanceOf(Loaded.Usable.class);
-    return ((Loaded.Usable) loaded).settings();
+    assertThat(loaded).isInstanceOf(LoadResult.Valid.class);
+    return ((LoadResult.Valid) loaded).settings();
   }
 }

@@ -2,7 +2,7 @@ package io.sampo.node.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.telemetry.HostTelemetry.ContainerRuntime;
+import io.sampo.cluster.operations.telemetry.HostTelemetry.ContainerRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ class HostStatusTest {
   @TempDir Path root;
 
   @Test
-  void readsWhatLinuxTells() throws IOException {
+  void readsHostStatusFromLinux() throws IOException {
     write("etc/os-release", "PRETTY_NAME=\"Debian GNU/Linux 12\"\nID=debian\nVERSION_ID=\"12\"\n");
     write("proc/meminfo", "MemTotal:        9007199 kB\n");
     write("proc/cpuinfo", "model name : x\nflags\t\t: fpu sse sse2 fma avx2 avx other\n");
@@ -31,7 +31,7 @@ class HostStatusTest {
   }
 
   @Test
-  void saysWhatTheJvmKnowsWhereNobodyTells() {
+  void fallsBackToJvmValues() {
     var host = new HostStatus(root, root.resolve("gone"), Map.of()).get();
     assertThat(host.distribution()).isNotBlank();
     assertThat(host.cores()).isPositive();

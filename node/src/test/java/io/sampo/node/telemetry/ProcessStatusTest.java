@@ -12,7 +12,7 @@ class ProcessStatusTest {
   @TempDir Path root;
 
   @Test
-  void readsWhatLinuxTells() throws IOException {
+  void readsProcessStatusFromLinux() throws IOException {
     write("proc/self/status", "Name:\tjava\nVmRSS:\t   2048 kB\nThreads:\t41\n");
     write("proc/self/stat", "7 (a ) b) S 1 7 7 0 -1 4194304 5341 0 26 0 200 30 0 0");
     write("proc/self/maps", "00-01 r\n01-02 r\n");
@@ -30,13 +30,13 @@ class ProcessStatusTest {
     assertThat(process.minorFaults()).hasValue(5341);
     assertThat(process.majorFaults()).hasValue(26);
     assertThat(process.openMaps()).hasValue(2);
-    assertThat(process.mostMaps()).hasValue(65_530);
+    assertThat(process.maxMaps()).hasValue(65_530);
     assertThat(process.openFiles()).hasValue(2);
-    assertThat(process.mostFiles()).hasValue(20_000);
+    assertThat(process.maxFiles()).hasValue(20_000);
   }
 
   @Test
-  void leavesOutWhatNobodyTells() {
+  void omitsUnavailableValues() {
     var process = new ProcessStatus(root).get();
     assertThat(process.threads()).isEmpty();
     assertThat(process.openFiles()).isEmpty();
@@ -49,7 +49,7 @@ class ProcessStatusTest {
   @Test
   void anUnlimitedNumberOfFilesIsNotTold() throws IOException {
     write("proc/self/limits", "Max open files            unlimited   unlimited   files\n");
-    assertThat(new ProcessStatus(root).get().mostFiles()).isEmpty();
+    assertThat(new ProcessStatus(root).get().maxFiles()).isEmpty();
   }
 
   private void write(String path, String text) throws IOException {

@@ -2,10 +2,10 @@ package io.sampo.node.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.wire.LineSecurity;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerTlsEngines;
 import io.sampo.cluster.wire.Service;
 import io.sampo.storage.io.WholeFiles;
 import java.nio.ByteBuffer;
@@ -33,7 +33,7 @@ class EncryptedNetworkTest {
 
   @TempDir Path folder = Path.of(".");
 
-  private static PeerNetwork peer(Optional<LineSecurity> tls) {
+  private static PeerNetwork peer(Optional<PeerTlsEngines> tls) {
     return PeerNetwork.start(
         new NetworkSettings(new PeerAddress(HOST, 0), HOST, 0, PATIENCE, tls), System::nanoTime);
   }
@@ -43,57 +43,57 @@ class EncryptedNetworkTest {
     var tls = tls();
     try (var one = peer(tls);
         var other = peer(tls)) {
-      other.onQuestion(Service.PROPOSE, CompletableFuture::completedFuture);
+      other.onRequest(Service.PROPOSE, CompletableFuture::completedFuture);
       var random = new Random(1);
       var bodies = new ArrayList<byte[]>();
-      var answers = new ArrayList<CompletableFuture<byte[]>>();
+      var responses = new ArrayList<CompletableFuture<byte[]>>();
       for (int round = 0; round < 3; round++) {
         for (int bytes : BODY_BYTES) {
           var body = new byte[bytes];
           random.nextBytes(body);
           bodies.add(body);
-          answers.add(
+          responses.add(
               one.ask(other.address(), Service.PROPOSE, body, PATIENCE).toCompletableFuture());
         }
       }
       for (int i = 0; i < bodies.size(); i++) {
-        assertThat(answers.get(i).get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThat(responses.get(i).get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
             .isEqualTo(bodies.get(i));
       }
     }
   }
 
-  private Optional<LineSecurity> tls() throws Exception {
+  private Optional<PeerTlsEngines> tls() throws Exception {
     var files = TestCertificates.authority("ca").issue("peer", "EC").write(folder);
     return Optional.of(new PeerTls(files, Optional.empty(), System::nanoTime));
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void piecesOfAMappedFileComeIntoTheBuffersThatWereGiven(boolean encrypted) throws Exception {
+  void chunksOfAMappedFileComeIntoTheBuffersThatWereGiven(boolean encrypted) throws Exception {
     var content = new byte[1 << 20];
     new Random(1).nextBytes(content);
     var file = WholeFiles.map(Files.write(folder.resolve("file"), content), content.length);
-    var tls = encrypted ? tls() : Optional.<LineSecurity>empty();
+    var tls = encrypted ? tls() : Optional.<PeerTlsEngines>empty();
     int[] lengths = {1 << 20, 0, 1, 1 << 20, 17_000, 1 << 20, 1 << 20, 300_000};
     try (var one = peer(tls);
         var other = peer(tls)) {
       // This service allows chunk-sized frames, and slow responses without heartbeats.
-      other.onFileQuestion(
+      other.onFileRequest(
           Service.RAFT,
           which ->
               CompletableFuture.completedFuture(file.asSlice(0, lengths[which[0]]).asByteBuffer()));
 
       var places = new ArrayList<ByteBuffer>();
-      var answers = new ArrayList<CompletionStage<ByteBuffer>>();
+      var responses = new ArrayList<CompletionStage<ByteBuffer>>();
       for (int i = 0; i < lengths.length; i++) {
         places.add(ByteBuffer.allocateDirect(content.length));
-        answers.add(
+        responses.add(
             one.askInto(
                 places.getLast(), other.address(), Service.RAFT, new byte[] {(byte) i}, PATIENCE));
       }
       for (int i = 0; i < lengths.length; i++) {
-        assertThat(answers.get(i).toCompletableFuture().get())
+        assertThat(responses.get(i).toCompletableFuture().get())
             .isEqualTo(ByteBuffer.wrap(content, 0, lengths[i]))
             .isEqualTo(places.get(i).slice(0, lengths[i]));
       }

@@ -35,7 +35,7 @@ class PemFilesTest {
       var key = issued.keys().getPrivate();
       for (var pem : new String[] {issued.keyPem(), issued.oldKeyPem()}) {
         var read = PemFiles.key(file("first a text\n" + pem.replace("\n", "\r\n") + "then one"));
-        assertThat(PemFiles.belong(read, issued.keys().getPublic())).isTrue();
+        assertThat(PemFiles.arePair(read, issued.keys().getPublic())).isTrue();
         assertThat(read.getAlgorithm()).isEqualTo(key.getAlgorithm());
       }
     }
@@ -46,7 +46,7 @@ class PemFilesTest {
     var issued = issued("EC");
     var file = file((issued.pem().strip() + issued.keyPem()).indent(4));
 
-    assertThat(PemFiles.belong(PemFiles.key(file), issued.keys().getPublic())).isTrue();
+    assertThat(PemFiles.arePair(PemFiles.key(file), issued.keys().getPublic())).isTrue();
     assertThat(PemFiles.certificates(file)).hasSize(1);
   }
 
@@ -58,7 +58,7 @@ class PemFilesTest {
     var padded = TestCertificates.block("TEXT", new byte[16 << 10]);
     var pem = TestCertificates.block("PRIVATE KEY", keys.getPrivate().getEncoded());
 
-    assertThat(PemFiles.belong(PemFiles.key(file(padded + pem)), keys.getPublic())).isTrue();
+    assertThat(PemFiles.arePair(PemFiles.key(file(padded + pem)), keys.getPublic())).isTrue();
   }
 
   @Test
@@ -66,7 +66,7 @@ class PemFilesTest {
     var keys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
     var read =
         PemFiles.key(file(TestCertificates.block("PRIVATE KEY", keys.getPrivate().getEncoded())));
-    assertThat(PemFiles.belong(read, keys.getPublic())).isTrue();
+    assertThat(PemFiles.arePair(read, keys.getPublic())).isTrue();
   }
 
   @Test
@@ -74,7 +74,7 @@ class PemFilesTest {
     var issued = issued("EC");
     var curve = TestCertificates.block("EC PARAMETERS", new byte[] {6, 1, 1});
     assertThat(
-            PemFiles.belong(
+            PemFiles.arePair(
                 PemFiles.key(file(curve + issued.oldKeyPem())), issued.keys().getPublic()))
         .isTrue();
   }
@@ -82,8 +82,9 @@ class PemFilesTest {
   @Test
   void otherKeysDoNotBelong() throws Exception {
     var one = issued("EC");
-    assertThat(PemFiles.belong(one.keys().getPrivate(), issued("EC").keys().getPublic())).isFalse();
-    assertThat(PemFiles.belong(one.keys().getPrivate(), issued("RSA").keys().getPublic()))
+    assertThat(PemFiles.arePair(one.keys().getPrivate(), issued("EC").keys().getPublic()))
+        .isFalse();
+    assertThat(PemFiles.arePair(one.keys().getPrivate(), issued("RSA").keys().getPublic()))
         .isFalse();
   }
 

@@ -1,10 +1,10 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.LocalView;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ final class ApplyWorker {
 
   private final ShardEngine engine;
   private final Path folder;
-  private final ShardErrors errors;
+  private final ShardErrorHandler errors;
   private final Executor executor;
   private final Consumer<StorageFailure> onFailure;
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
@@ -55,7 +55,7 @@ final class ApplyWorker {
   ApplyWorker(ShardEngine engine, Setup setup) {
     this.engine = engine;
     this.folder = setup.folder();
-    this.errors = new ShardErrors(folder);
+    this.errors = new ShardErrorHandler(folder);
     this.executor = setup.executor();
     this.onFailure = setup.onFailure();
   }
@@ -66,18 +66,18 @@ final class ApplyWorker {
   }
 
   /** Logs that an operation is skipped because applying it hit a bug. */
-  void passOver(OperationTaken taken, RuntimeException bug) {
+  void logSkipped(OperationLogged taken, RuntimeException bug) {
     LOG.error(
         "{}: operation {} cannot be applied and is passed over", folder, taken.operation(), bug);
   }
 
   /** Queues the operation, and completes the update once it is applied. */
-  void apply(OperationTaken taken, PendingUpdate update) {
+  void apply(OperationLogged taken, PendingUpdate update) {
     enqueue(update.bytes(), () -> applyNow(taken, update));
   }
 
   /** Runs {@code work} after all previously queued operations are applied. */
-  void afterwards(Runnable work) {
+  void runAfterPending(Runnable work) {
     enqueue(0, work);
   }
 
@@ -98,38 +98,38 @@ final class ApplyWorker {
     return false;
   }
 
-  private void applyNow(OperationTaken taken, PendingUpdate update) {
+  private void applyNow(OperationLogged taken, PendingUpdate update) {
     var broken = failed;
     if (broken != null) {
-      update.applied().completeExceptionally(new RefusedException(refusal(broken)));
+      update.applied().completeExceptionally(new RejectedException(rejection(broken)));
       return;
     }
     try {
       applyHere(taken)
           .ifPresentOrElse(
               why -> {
-                if (!update.await() && !(why instanceof Refusal.NotFound)) {
+                if (!update.await() && !(why instanceof Rejection.NotFound)) {
                   LOG.warn(
                       "{}: operation {} is refused, and its client did not wait for that: {}",
                       folder,
                       taken.operation(),
                       why.text());
                 }
-                update.applied().completeExceptionally(new RefusedException(why));
+                update.applied().completeExceptionally(new RejectedException(why));
               },
               () -> update.applied().complete(taken.operation()));
     } catch (StorageException e) {
       failed = e.failure();
-      update.applied().completeExceptionally(new RefusedException(refusal(e.failure())));
+      update.applied().completeExceptionally(new RejectedException(rejection(e.failure())));
       onFailure.accept(e.failure());
     } catch (RuntimeException bug) {
-      passOver(taken, bug);
+      logSkipped(taken, bug);
       update.applied().completeExceptionally(bug);
     }
   }
 
   /** Applies the operation on the calling thread, which must have exclusive use of the engine. */
-  Optional<Refusal> applyHere(OperationTaken taken) {
+  Optional<Rejection> applyHere(OperationLogged taken) {
     return errors.contain(() -> engine.apply(taken.operation(), taken.stamp(), taken.update()));
   }
 
@@ -141,11 +141,11 @@ final class ApplyWorker {
     return errors.contain(() -> work.apply(engine.view().stored()));
   }
 
-  static Refusal refusal(StorageFailure failure) {
+  static Rejection rejection(StorageFailure failure) {
     return switch (failure) {
-      case StorageFailure.DiskFull full -> new Refusal.InsufficientStorage(full.describe());
-      case StorageFailure.Corrupt corrupt -> new Refusal.Internal(corrupt.describe());
-      case StorageFailure.Lost lost -> new Refusal.Internal(lost.describe());
+      case StorageFailure.DiskFull full -> new Rejection.InsufficientStorage(full.describe());
+      case StorageFailure.Corrupt corrupt -> new Rejection.Internal(corrupt.describe());
+      case StorageFailure.Lost lost -> new Rejection.Internal(lost.describe());
     };
   }
 

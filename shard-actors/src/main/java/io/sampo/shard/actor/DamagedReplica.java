@@ -1,16 +1,16 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.Draft;
-import io.sampo.shard.model.Missing;
-import io.sampo.shard.model.Replica;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.UpdateInput;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
-import io.sampo.storage.shard.FrozenFiles;
+import io.sampo.shard.model.WalDelta;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.LocalView;
-import io.sampo.storage.shard.ShardFigures;
 import io.sampo.storage.shard.ShardInfo;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import io.sampo.storage.shard.ShardStats;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,12 +22,12 @@ import java.util.function.BooleanSupplier;
  * Reads go to other replicas if there are any.
  */
 record DamagedReplica(ReplicaState state, String why) implements ReplicaHandle {
-  private RefusedException refused(String operation) {
-    return new RefusedException(new Refusal.Internal(DamagedView.text(operation, why)));
+  private RejectedException rejected(String operation) {
+    return new RejectedException(new Rejection.Internal(DamagedView.text(operation, why)));
   }
 
-  private <T> CompletionStage<T> refusedLater(String operation) {
-    return CompletableFuture.failedStage(refused(operation));
+  private <T> CompletionStage<T> rejectedLater(String operation) {
+    return CompletableFuture.failedStage(rejected(operation));
   }
 
   @Override
@@ -67,9 +67,9 @@ record DamagedReplica(ReplicaState state, String why) implements ReplicaHandle {
   }
 
   @Override
-  public Submission submit(Draft draft, boolean await, BooleanSupplier mayBegin) {
+  public Submission submit(UpdateInput draft, boolean await, BooleanSupplier mayBegin) {
     var update = PendingUpdate.of(draft, await, mayBegin);
-    update.fail(refused("Update Points"));
+    update.fail(rejected("Update Points"));
     return update.submission();
   }
 
@@ -80,12 +80,12 @@ record DamagedReplica(ReplicaState state, String why) implements ReplicaHandle {
 
   @Override
   public ShardInfo info() {
-    throw refused("Get Info");
+    throw rejected("Get Info");
   }
 
   @Override
-  public ShardFigures figures() {
-    throw refused("Get Info");
+  public ShardStats stats() {
+    throw rejected("Get Info");
   }
 
   @Override
@@ -94,33 +94,33 @@ record DamagedReplica(ReplicaState state, String why) implements ReplicaHandle {
   }
 
   @Override
-  public CompletionStage<Replica> replica() {
-    return refusedLater("Get Info");
+  public CompletionStage<ReplicaFsmState> replica() {
+    return rejectedLater("Get Info");
   }
 
   @Override
-  public CompletionStage<Missing> missing(VersionVector known, long mostBytes) {
-    return refusedLater("Get Info");
+  public CompletionStage<WalDelta> missing(VersionVector known, long maxBytes) {
+    return rejectedLater("Get Info");
   }
 
   @Override
-  public CompletionStage<Missing> loggedAfter(long operation, long mostBytes) {
-    return refusedLater("Get Info");
+  public CompletionStage<WalDelta> loggedAfter(long operation, long maxBytes) {
+    return rejectedLater("Get Info");
   }
 
   @Override
   public CompletionStage<Void> settled() {
-    return refusedLater("Get Info");
+    return rejectedLater("Get Info");
   }
 
   @Override
-  public CompletionStage<FrozenFiles> freeze(Path folder) {
-    return refusedLater("create snapshot");
+  public CompletionStage<ShardSnapshotFiles> freeze(Path folder) {
+    return rejectedLater("create snapshot");
   }
 
   @Override
   public CompletionStage<Void> adopt(VersionVector versionVector, long latestHlt) {
-    return refusedLater("Update Points");
+    return rejectedLater("Update Points");
   }
 
   @Override

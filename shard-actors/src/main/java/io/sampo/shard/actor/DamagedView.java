@@ -1,7 +1,7 @@
 package io.sampo.shard.actor;
 
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalView;
 import io.sampo.storage.shard.ShardRead;
@@ -18,38 +18,38 @@ record DamagedView(String why) implements LocalView {
     return "Failed to %s,  %s".formatted(operation, why);
   }
 
-  private RefusedException refused(ShardRead<?> request) {
-    return new RefusedException(new Refusal.Internal(text(name(request), why)));
+  private RejectedException rejected(ShardRead<?> request) {
+    return new RejectedException(new Rejection.Internal(text(name(request), why)));
   }
 
   private static String name(ShardRead<?> request) {
     return switch (request) {
       case ShardRead.Retrieve _ -> "retrieve";
       case ShardRead.Scroll _,
-          ShardRead.Ordered _,
+          ShardRead.OrderedScrollRead _,
           ShardRead.Sample _,
-          ShardRead.Matching _,
-          ShardRead.States _ ->
+          ShardRead.MatchingIds _,
+          ShardRead.ReadPointStates _ ->
           "scroll";
       case ShardRead.Count _ -> "count";
-      case ShardRead.Sum _ -> "Get Info";
+      case ShardRead.ComputeDigest _ -> "Get Info";
       case ShardRead.Facet _ -> "facet";
       case ShardRead.Search _,
           ShardRead.ByExamples _,
-          ShardRead.Ranked _,
-          ShardRead.Evaluate _,
-          ShardRead.Complete _ ->
+          ShardRead.SearchText _,
+          ShardRead.EvaluateFormula _,
+          ShardRead.LoadContent _ ->
           "search";
     };
   }
 
   @Override
   public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
-    return CompletableFuture.failedStage(refused(request));
+    return CompletableFuture.failedStage(rejected(request));
   }
 
   @Override
-  public <A> A readHere(ShardRead.Direct<A> request, Deadline deadline) {
-    throw refused(request);
+  public <A> A readSync(ShardRead.SingleThreaded<A> request, Deadline deadline) {
+    throw rejected(request);
   }
 }

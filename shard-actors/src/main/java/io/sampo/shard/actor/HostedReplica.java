@@ -23,8 +23,8 @@ final class HostedReplica {
     REMOVING
   }
 
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
-  private static final Duration LAST_PAUSE = Duration.ofSeconds(30);
+  private static final Duration MIN_BACKOFF = Duration.ofMillis(500);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
   private DesiredReplica desired;
   private Stage stage = Stage.OPENING;
@@ -39,7 +39,7 @@ final class HostedReplica {
   private boolean again;
 
   /** The file replacement for which the replica is being stopped. */
-  private @Nullable Adoption adoption;
+  private @Nullable FileReplacement adoption;
 
   /** Completes when the replica first reaches its desired state. */
   private volatile CompletableFuture<Void> settled = new CompletableFuture<>();
@@ -98,7 +98,7 @@ final class HostedReplica {
    *
    * @return whether the replica was assigned again and must be recreated
    */
-  boolean comeBack() {
+  boolean isReassigned() {
     wanted |= again;
     again = false;
     return wanted;
@@ -128,7 +128,7 @@ final class HostedReplica {
    * Returns true if the replica may be empty although it has a WAL; see {@link
    * ShardReplica#create}.
    */
-  boolean mayBeginAnew() {
+  boolean mayRestartEmpty() {
     return !desired.state().isUpdateTruth() && desired.state() != ReplicaState.INITIALIZING;
   }
 
@@ -146,22 +146,22 @@ final class HostedReplica {
   }
 
   /** Records a failure and returns the exponential backoff before the next attempt. */
-  Duration pause() {
+  Duration nextBackoff() {
     stage = Stage.WAITING;
     long pauseMillis =
-        Math.min(LAST_PAUSE.toMillis(), FIRST_PAUSE.toMillis() << Math.min(failures, 10));
+        Math.min(MAX_BACKOFF.toMillis(), MIN_BACKOFF.toMillis() << Math.min(failures, 10));
     failures++;
     return Duration.ofMillis(pauseMillis);
   }
 
   /** Schedules a file replacement for when the replica is closed. */
-  void adopt(Adoption wanted) {
+  void adopt(FileReplacement wanted) {
     adoption = wanted;
     stage = Stage.STOPPING;
   }
 
   /** Returns and clears the pending file replacement. */
-  Optional<Adoption> takeAdoption() {
+  Optional<FileReplacement> takeAdoption() {
     var taken = Optional.ofNullable(adoption);
     adoption = null;
     return taken;

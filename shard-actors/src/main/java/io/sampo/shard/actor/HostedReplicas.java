@@ -2,8 +2,8 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.actor.HostedReplica.Stage;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -88,6 +88,6 @@ final class HostedReplicas {
     return replica != null
         ? replica.settled()
         : CompletableFuture.failedFuture(
-            new RefusedException(new Refusal.ShardUnavailable("the shard was removed")));
+            new RejectedException(new Rejection.ShardUnavailable("the shard was removed")));
   }
 }

@@ -1,22 +1,22 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.Draft;
-import io.sampo.shard.model.Missing;
-import io.sampo.shard.model.Replica;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.UpdateInput;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.shard.port.Progress;
+import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.port.WriteProgress;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionConfig;
-import io.sampo.storage.shard.FrozenFiles;
 import io.sampo.storage.shard.LocalView;
 import io.sampo.storage.shard.ShardEngine;
-import io.sampo.storage.shard.ShardFigures;
 import io.sampo.storage.shard.ShardInfo;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import io.sampo.storage.shard.ShardStats;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -38,22 +38,22 @@ import org.jspecify.annotations.Nullable;
  * last published state, and references to the current actor and engine.
  */
 final class LocalReplica implements ReplicaHandle {
-  private static final Refusal CLOSED =
-      new Refusal.ShardUnavailable("the shard is not open, or is being closed");
+  private static final Rejection CLOSED =
+      new Rejection.ShardUnavailable("the shard is not open, or is being closed");
 
   /** Timeout of a request to the actor; long enough for a slow disk. */
-  private static final Duration LONGEST_ANSWER = Duration.ofSeconds(30);
+  private static final Duration ASK_TIMEOUT = Duration.ofSeconds(30);
 
   private final ReplicaId id;
-  private final HistoryReader history;
+  private final WalDeltaReader history;
   private final Executor reads;
-  private final Surroundings surroundings;
+  private final Dependencies dependencies;
   private final UpdateQueue queue = new UpdateQueue();
   private final CompletableFuture<Void> active = new CompletableFuture<>();
   private final CompletableFuture<Void> arrived = new CompletableFuture<>();
 
   /** Callbacks that fail the pending requests to the actor, one per request. */
-  private final Set<Runnable> refusals = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> rejections = ConcurrentHashMap.newKeySet();
 
   private volatile ShardEngine engine;
 
@@ -76,7 +76,7 @@ final class LocalReplica implements ReplicaHandle {
    *
    * @param readable checked on every read
    */
-  record Surroundings(
+  record Dependencies(
       Consumer<ReplicaId> onOpened,
       Consumer<ReplicaId> onLacking,
       Predicate<ReplicaId> readable,
@@ -86,11 +86,11 @@ final class LocalReplica implements ReplicaHandle {
   LocalReplica(
       ReplicaId id,
       ShardEngine engine,
-      HistoryReader history,
+      WalDeltaReader history,
       Executor reads,
       ApplyWorker.Setup applying,
-      Surroundings surroundings) {
-    this.surroundings = surroundings;
+      Dependencies dependencies) {
+    this.dependencies = dependencies;
     this.id = id;
     this.history = history;
     this.reads = reads;
@@ -116,7 +116,7 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   WriteBacklog backlog() {
-    return surroundings.backlog();
+    return dependencies.backlog();
   }
 
   /** Completes when the replica is Active for the first time. */
@@ -129,7 +129,7 @@ final class LocalReplica implements ReplicaHandle {
    *
    * @param self sends a command to the actor
    */
-  void started(Replica replica, Consumer<ShardReplica.Command> self) {
+  void started(ReplicaFsmState replica, Consumer<ShardReplica.Command> self) {
     if (replica.state() != ReplicaState.INITIALIZING) {
       arrived.complete(null);
     }
@@ -139,7 +139,7 @@ final class LocalReplica implements ReplicaHandle {
     paused = false;
     logged(replica.lastOperation());
     become(replica.state());
-    surroundings.onOpened().accept(id);
+    dependencies.onOpened().accept(id);
   }
 
   /** Records the last operation in the WAL. */
@@ -155,12 +155,12 @@ final class LocalReplica implements ReplicaHandle {
   /** Called when the actor has stopped. Fails the requests left in its mailbox. */
   void ended() {
     actorEnded = true;
-    refusals.forEach(Runnable::run);
+    rejections.forEach(Runnable::run);
   }
 
   /** Reports that this replica failed to log a write that other replicas may have. */
-  void lacks() {
-    surroundings.onLacking().accept(id);
+  void reportMissedWrite() {
+    dependencies.onLacking().accept(id);
   }
 
   /** Returns true if the WAL has been replayed at least once, so that there is data to read. */
@@ -210,11 +210,11 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   /** Rejects further updates and fails the queued ones. */
-  void close(Refusal why) {
+  void close(Rejection why) {
     closed = true;
     queue.failAll(why);
     arrived.complete(null);
-    active.completeExceptionally(new RefusedException(why));
+    active.completeExceptionally(new RejectedException(why));
   }
 
   @Override
@@ -224,7 +224,7 @@ final class LocalReplica implements ReplicaHandle {
 
   @Override
   public Optional<LocalView> view() {
-    return !closed && confirmed && state.servesReads() && surroundings.readable().test(id)
+    return !closed && confirmed && state.servesReads() && dependencies.readable().test(id)
         ? Optional.of(shown.view())
         : Optional.empty();
   }
@@ -255,11 +255,11 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   @Override
-  public Submission submit(Draft draft, boolean await, BooleanSupplier mayBegin) {
+  public Submission submit(UpdateInput draft, boolean await, BooleanSupplier mayBegin) {
     var update = PendingUpdate.of(draft, await, mayBegin);
-    boolean isCopy = draft instanceof Draft.Copied;
+    boolean isCopy = draft instanceof UpdateInput.Copied;
     if (isCopy && backlog().isExhausted()) {
-      update.fail(new Refusal.Overloaded("unapplied writes take the whole memory budget"));
+      update.fail(new Rejection.Overloaded("unapplied writes take the whole memory budget"));
     } else {
       backlog().hold(id.collection(), update.heapBytes(), update.applied());
       offer(update);
@@ -270,7 +270,7 @@ final class LocalReplica implements ReplicaHandle {
     }
     var here = submission.here();
     return new Submission(
-        new Progress(backlog().acknowledge(id.collection(), here.logged()), here.applied()),
+        new WriteProgress(backlog().acknowledge(id.collection(), here.logged()), here.applied()),
         submission.copies());
   }
 
@@ -304,8 +304,8 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   @Override
-  public ShardFigures figures() {
-    return engine.figures();
+  public ShardStats stats() {
+    return engine.stats();
   }
 
   @Override
@@ -314,21 +314,21 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   @Override
-  public CompletionStage<Replica> replica() {
-    return ask(ShardReplica.Command.Tell::new);
+  public CompletionStage<ReplicaFsmState> replica() {
+    return ask(ShardReplica.Command.GetState::new);
   }
 
   @Override
-  public CompletionStage<Missing> missing(VersionVector known, long mostBytes) {
+  public CompletionStage<WalDelta> missing(VersionVector known, long maxBytes) {
     return replica()
-        .thenApplyAsync(now -> history.missing(id.persistenceId(), now, known, mostBytes), reads);
+        .thenApplyAsync(now -> history.missing(id.persistenceId(), now, known, maxBytes), reads);
   }
 
   @Override
-  public CompletionStage<Missing> loggedAfter(long operation, long mostBytes) {
+  public CompletionStage<WalDelta> loggedAfter(long operation, long maxBytes) {
     return replica()
         .thenApplyAsync(
-            now -> history.loggedAfter(id.persistenceId(), now, operation, mostBytes), reads);
+            now -> history.loggedAfter(id.persistenceId(), now, operation, maxBytes), reads);
   }
 
   @Override
@@ -337,14 +337,14 @@ final class LocalReplica implements ReplicaHandle {
         .thenCompose(
             _ -> {
               var done = new CompletableFuture<Void>();
-              worker.afterwards(() -> done.complete(null));
+              worker.runAfterPending(() -> done.complete(null));
               return done;
             });
   }
 
   @Override
-  public CompletionStage<FrozenFiles> freeze(Path folder) {
-    return this.<CompletionStage<FrozenFiles>>ask(
+  public CompletionStage<ShardSnapshotFiles> freeze(Path folder) {
+    return this.<CompletionStage<ShardSnapshotFiles>>ask(
             frozen -> new ShardReplica.Command.Freeze(folder, frozen))
         .thenCompose(frozen -> frozen);
   }
@@ -355,17 +355,17 @@ final class LocalReplica implements ReplicaHandle {
   }
 
   private <T> CompletionStage<T> ask(Function<CompletableFuture<T>, ShardReplica.Command> command) {
-    var answer = new CompletableFuture<T>();
-    Runnable refuse = () -> answer.completeExceptionally(new RefusedException(CLOSED));
-    refusals.add(refuse);
-    answer.whenComplete((_, _) -> refusals.remove(refuse));
+    var response = new CompletableFuture<T>();
+    Runnable reject = () -> response.completeExceptionally(new RejectedException(CLOSED));
+    rejections.add(reject);
+    response.whenComplete((_, _) -> rejections.remove(reject));
     var live = actor;
     if (closed || paused || actorEnded || live == null) {
-      refuse.run();
+      reject.run();
     } else {
-      live.accept(command.apply(answer));
+      live.accept(command.apply(response));
     }
-    return surroundings.scheduler().within(LONGEST_ANSWER, answer);
+    return dependencies.scheduler().within(ASK_TIMEOUT, response);
   }
 
   @Override

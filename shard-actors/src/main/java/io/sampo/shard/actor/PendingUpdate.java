@@ -1,10 +1,10 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.Draft;
-import io.sampo.shard.port.Copy;
-import io.sampo.shard.port.Progress;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.WriteProgress;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.operation.OperationSize;
 import java.util.List;
@@ -20,18 +20,18 @@ import java.util.function.ToLongFunction;
  * @param mayBegin checked when the update is assigned its position in the WAL
  */
 record PendingUpdate(
-    Draft draft,
+    UpdateInput draft,
     boolean await,
     BooleanSupplier mayBegin,
     long bytes,
     CompletableFuture<Long> logged,
     CompletableFuture<Long> applied,
-    CompletableFuture<List<Copy>> copies) {
+    CompletableFuture<List<RemoteWrite>> copies) {
 
   /** Heap overhead of an update: its futures, callbacks, event and task. */
   private static final long OWN_HEAP_BYTES = 1 << 10;
 
-  static PendingUpdate of(Draft draft, boolean await, BooleanSupplier mayBegin) {
+  static PendingUpdate of(UpdateInput draft, boolean await, BooleanSupplier mayBegin) {
     return of(
         draft,
         await,
@@ -42,22 +42,22 @@ record PendingUpdate(
   }
 
   private static PendingUpdate of(
-      Draft draft,
+      UpdateInput draft,
       boolean await,
       BooleanSupplier mayBegin,
       CompletableFuture<Long> logged,
       CompletableFuture<Long> applied,
-      CompletableFuture<List<Copy>> copies) {
+      CompletableFuture<List<RemoteWrite>> copies) {
     long bytes = size(draft, OperationSize::estimateBytes);
     return new PendingUpdate(draft, await, mayBegin, bytes, logged, applied, copies);
   }
 
-  private static long size(Draft draft, ToLongFunction<UpdateOperation> measure) {
+  private static long size(UpdateInput draft, ToLongFunction<UpdateOperation> measure) {
     return switch (draft) {
-      case Draft.Resolved(var update) -> measure.applyAsLong(update);
-      case Draft.Copied(_, var update) -> measure.applyAsLong(update);
-      case Draft.Local(var update) -> measure.applyAsLong(update);
-      case Draft.Conditional _ -> OperationSize.FIXED_BYTES;
+      case UpdateInput.Resolved(var update) -> measure.applyAsLong(update);
+      case UpdateInput.Copied(_, var update) -> measure.applyAsLong(update);
+      case UpdateInput.Local(var update) -> measure.applyAsLong(update);
+      case UpdateInput.Conditional _ -> OperationSize.FIXED_BYTES;
     };
   }
 
@@ -76,18 +76,18 @@ record PendingUpdate(
     return updates.stream().mapToLong(PendingUpdate::bytes).sum();
   }
 
-  PendingUpdate resolvedTo(Draft.Resolved resolved) {
+  PendingUpdate resolvedTo(UpdateInput.Resolved resolved) {
     return of(resolved, await, mayBegin, logged, applied, copies);
   }
 
   Submission submission() {
     return new Submission(
-        new Progress(logged.minimalCompletionStage(), applied.minimalCompletionStage()),
+        new WriteProgress(logged.minimalCompletionStage(), applied.minimalCompletionStage()),
         copies.minimalCompletionStage());
   }
 
-  void fail(Refusal why) {
-    fail(new RefusedException(why));
+  void fail(Rejection why) {
+    fail(new RejectedException(why));
   }
 
   void fail(Throwable why) {

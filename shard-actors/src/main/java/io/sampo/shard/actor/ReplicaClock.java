@@ -1,10 +1,10 @@
 package io.sampo.shard.actor;
 
 import io.sampo.shard.core.ReplicaMachine;
-import io.sampo.shard.core.ShardTime;
-import io.sampo.shard.model.Draft;
-import io.sampo.shard.model.Replica;
+import io.sampo.shard.core.ShardWallClock;
 import io.sampo.shard.model.ReplicaCommand;
+import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.model.UpdateInput;
 import io.sampo.shard.model.VersionVector.Clock;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.UpdateOperation;
@@ -27,7 +27,7 @@ final class ReplicaClock {
   private final PeerId self;
   private final InstantSource time;
   private final IntUnaryOperator next;
-  private final ShardTime shardTime = new ShardTime();
+  private final ShardWallClock shardTime = new ShardWallClock();
   private Clock clock;
 
   /**
@@ -46,7 +46,7 @@ final class ReplicaClock {
    * Starts with a number that no earlier incarnation has used. The number is derived from the time,
    * because an incarnation that crashed may have left no trace in the WAL.
    */
-  void begin(Replica state) {
+  void begin(ReplicaFsmState state) {
     long now = time.millis() - CLOCKS_BEGIN_MILLIS;
     int byTime = Math.clamp(now / CLOCK_STEP_MILLIS, 1, Integer.MAX_VALUE / 2);
     int used = state.versionVector().lastClock(self);
@@ -54,19 +54,20 @@ final class ReplicaClock {
   }
 
   /** Converts a resolved update to an FSM command, stamping it if it is new. */
-  ReplicaCommand.Take take(Replica state, Draft draft) {
+  ReplicaCommand.Append take(ReplicaFsmState state, UpdateInput draft) {
     long now = shardTime.forWrites(state.latestHlt(), time.millis());
     return switch (draft) {
-      case Draft.Resolved(var update) ->
-          new ReplicaCommand.Take(
+      case UpdateInput.Resolved(var update) ->
+          new ReplicaCommand.Append(
               ReplicaMachine.stamp(state, clock, now),
               update,
               // forced, because a transfer to this replica sends these
               update instanceof UpdateOperation.MergePoints);
-      case Draft.Copied(var stamp, var update) -> new ReplicaCommand.Take(stamp, update, true);
-      case Draft.Local(var update) ->
-          new ReplicaCommand.Take(ReplicaMachine.localStamp(state, clock, now), update, true);
-      case Draft.Conditional _ -> throw new IllegalStateException("it was not resolved");
+      case UpdateInput.Copied(var stamp, var update) ->
+          new ReplicaCommand.Append(stamp, update, true);
+      case UpdateInput.Local(var update) ->
+          new ReplicaCommand.Append(ReplicaMachine.localStamp(state, clock, now), update, true);
+      case UpdateInput.Conditional _ -> throw new IllegalStateException("it was not resolved");
     };
   }
 }

@@ -2,8 +2,8 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaEvent.Adopted;
-import io.sampo.shard.model.ReplicaEvent.BegunAnew;
-import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaEvent.RestartedEmpty;
 import io.sampo.shard.model.ReplicaEvent.StateChanged;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.journal.ReplayedEvent;
@@ -37,10 +37,10 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
   @Override
   public String manifest(Object event) {
     return switch ((ReplicaEvent) event) {
-      case OperationTaken _ -> OPERATION;
+      case OperationLogged _ -> OPERATION;
       case StateChanged _ -> STATE;
       case Adopted _ -> ADOPTED;
-      case BegunAnew _ -> ANEW;
+      case RestartedEmpty _ -> ANEW;
     };
   }
 
@@ -61,14 +61,15 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
   @Override
   public void toBinary(Object event, ByteBuffer buffer) {
     switch ((ReplicaEvent) event) {
-      case OperationTaken(var operation, var stamp, var update) ->
+      case OperationLogged(var operation, var stamp, var update) ->
           OperationCodec.write(update, stamp, operation, buffer);
       case StateChanged(var operation, var from, var to) ->
           buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation).put(from.code()).put(to.code());
-      case BegunAnew(var operation) -> buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation);
+      case RestartedEmpty(var operation) ->
+          buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation);
       case Adopted(var operation, var versionVector, var latestHlt) -> {
         buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation).putLong(latestHlt);
-        VersionVectorBytes.put(buffer, versionVector);
+        VersionVectorCodec.put(buffer, versionVector);
       }
     }
   }
@@ -83,7 +84,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
     return switch (manifest) {
       case OPERATION -> {
         var logged = OperationCodec.read(buffer);
-        yield new OperationTaken(logged.number(), logged.stamp(), logged.operation());
+        yield new OperationLogged(logged.number(), logged.stamp(), logged.operation());
       }
       case STATE -> {
         buffer.order(ByteOrder.LITTLE_ENDIAN);
@@ -94,9 +95,9 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
         buffer.order(ByteOrder.LITTLE_ENDIAN);
         long operation = buffer.getLong();
         long latestHlt = buffer.getLong();
-        yield new Adopted(operation, VersionVectorBytes.read(buffer), latestHlt);
+        yield new Adopted(operation, VersionVectorCodec.read(buffer), latestHlt);
       }
-      case ANEW -> new BegunAnew(buffer.order(ByteOrder.LITTLE_ENDIAN).getLong());
+      case ANEW -> new RestartedEmpty(buffer.order(ByteOrder.LITTLE_ENDIAN).getLong());
       default -> throw new IllegalArgumentException("unknown kind of replica event: " + manifest);
     };
   }

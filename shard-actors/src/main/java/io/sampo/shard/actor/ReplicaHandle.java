@@ -1,15 +1,15 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.Draft;
-import io.sampo.shard.model.Missing;
-import io.sampo.shard.model.Replica;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.UpdateInput;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.model.WalDelta;
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.shard.FrozenFiles;
 import io.sampo.storage.shard.LocalView;
-import io.sampo.storage.shard.ShardFigures;
 import io.sampo.storage.shard.ShardInfo;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import io.sampo.storage.shard.ShardStats;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +75,7 @@ public interface ReplicaHandle {
    *
    * @param await whether the caller will wait until all replicas have applied it
    */
-  default Submission submit(Draft draft, boolean await) {
+  default Submission submit(UpdateInput draft, boolean await) {
     return submit(draft, await, () -> true);
   }
 
@@ -85,7 +85,7 @@ public interface ReplicaHandle {
    * @param mayBegin checked when the update gets its timestamp; if false, the update fails with
    *     {@code ShardUnavailable} and no replica has it
    */
-  Submission submit(Draft draft, boolean await, BooleanSupplier mayBegin);
+  Submission submit(UpdateInput draft, boolean await, BooleanSupplier mayBegin);
 
   /** Returns the number of updates that are not visible to reads yet. */
   int pendingUpdates();
@@ -95,9 +95,9 @@ public interface ReplicaHandle {
 
   /**
    * Returns the engine's statistics for telemetry and metrics. May scan many rows; see {@link
-   * io.sampo.storage.shard.ShardEngine#figures}.
+   * io.sampo.storage.shard.ShardEngine#stats}.
    */
-  ShardFigures figures();
+  ShardStats stats();
 
   /**
    * Returns the sequence number of the last event in the WAL, or 0 if there is none or the WAL is
@@ -106,20 +106,20 @@ public interface ReplicaHandle {
   long lastOperation();
 
   /** Returns the FSM state after all events logged so far. Fails if the replica closes. */
-  CompletionStage<Replica> replica();
+  CompletionStage<ReplicaFsmState> replica();
 
   /**
    * Returns the operations that a replica with version vector {@code known} is missing.
    *
-   * @param mostBytes approximate size limit; a single operation may exceed it
+   * @param maxBytes approximate size limit; a single operation may exceed it
    */
-  CompletionStage<Missing> missing(VersionVector known, long mostBytes);
+  CompletionStage<WalDelta> missing(VersionVector known, long maxBytes);
 
   /**
    * Returns all point changes after the given WAL entry, including repairs. Reports them as
    * unavailable if the replica's state has changed since, because it may have been refilled.
    */
-  CompletionStage<Missing> loggedAfter(long operation, long mostBytes);
+  CompletionStage<WalDelta> loggedAfter(long operation, long maxBytes);
 
   /** Completes when all operations logged so far are applied. */
   CompletionStage<Void> settled();
@@ -128,11 +128,11 @@ public interface ReplicaHandle {
    * Freezes the files with all operations logged so far; see {@link
    * io.sampo.storage.shard.ShardEngine#freeze}.
    */
-  CompletionStage<FrozenFiles> freeze(Path folder);
+  CompletionStage<ShardSnapshotFiles> freeze(Path folder);
 
   /**
    * Logs that this replica has merged the points of a replica with the given version vector; see
-   * {@link Missing}.
+   * {@link WalDelta}.
    */
   CompletionStage<Void> adopt(VersionVector versionVector, long latestHlt);
 

@@ -4,7 +4,7 @@ import io.sampo.shard.actor.HostedReplica.Stage;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Failures;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
      *
      * @param outcome completes when each one has reached its state or has been set aside
      */
-    record Want(List<DesiredReplica> replicas, CompletableFuture<Void> outcome)
+    record SetDesired(List<DesiredReplica> replicas, CompletableFuture<Void> outcome)
         implements Command {}
 
     /**
@@ -121,7 +121,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Command.Want.class, this::onWant)
+        .onMessage(Command.SetDesired.class, this::onWant)
         .onMessage(Command.Await.class, this::onAwait)
         .onMessage(Command.Adopt.class, this::onAdopt)
         .onMessage(Opened.class, this::onOpened)
@@ -136,7 +136,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
         .build();
   }
 
-  private Behavior<Command> onWant(Command.Want want) {
+  private Behavior<Command> onWant(Command.SetDesired want) {
     for (var desired : want.replicas()) {
       var replica = hosted.get(desired.id());
       if (replica == null) {
@@ -162,9 +162,9 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
 
   private Behavior<Command> onAdopt(Command.Adopt adopt) {
     var replica = hosted.get(adopt.id());
-    var adoption = new Adoption(adopt.frozen(), adopt.wanted(), adopt.done());
+    var adoption = new FileReplacement(adopt.frozen(), adopt.wanted(), adopt.done());
     if (replica == null || replica.stage() != Stage.RUNNING || !stopping.isEmpty()) {
-      adoption.giveUp();
+      adoption.cancel();
     } else {
       replica.adopt(adoption);
       running.pause(adopt.id());
@@ -177,7 +177,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     replica.desired(desired);
     if (replica.stage() == Stage.LEFT_OUT) {
       var why = setup.registry().find(desired.id()).flatMap(ReplicaHandle::damage).orElse("");
-      leaveOut(replica, why);
+      setAside(replica, why);
       return;
     }
     if (replica.stage() != Stage.RUNNING) {
@@ -212,7 +212,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       return;
     }
     if (setup.recoveryMode().isPresent()) {
-      leaveOut(replica, setup.recoveryMode().get());
+      setAside(replica, setup.recoveryMode().get());
       replica.settle();
       return;
     }
@@ -241,7 +241,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
    * Has the replica reject all requests with that reason. Damaged files are removed only when the
    * replica is being recovered from another replica or a snapshot.
    */
-  private void leaveOut(HostedReplica replica, String why) {
+  private void setAside(HostedReplica replica, String why) {
     var desired = replica.desired();
     if (setup.recoveryMode().isEmpty() && replica.mayClear()) {
       replica.clear();
@@ -254,7 +254,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     if (!known.equals(Optional.of(why))) {
       getContext().getLog().warn("{} is left out: {}", desired.folder(), why);
     }
-    setup.registry().leaveOut(desired.id(), new DamagedReplica(desired.state(), why));
+    setup.registry().setAside(desired.id(), new DamagedReplica(desired.state(), why));
   }
 
   private Behavior<Command> onOpened(Opened opened) {
@@ -308,7 +308,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
       if (failure.mayPass() || replica.isCleared()) {
         pause(replica);
       }
-      leaveOut(replica, failure.message(id));
+      setAside(replica, failure.message(id));
     }
     replica.fail(cause); // last, so that its listeners find the replica set aside
   }
@@ -338,7 +338,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   private void stop(HostedReplica replica) {
     var id = replica.id();
     replica.enter(Stage.STOPPING);
-    setup.registry().close(id, new Refusal.ShardUnavailable("the shard is closing"));
+    setup.registry().close(id, new Rejection.ShardUnavailable("the shard is closing"));
     if (replica.isWanted()) {
       running.stop(id);
     } else {
@@ -355,14 +355,14 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   private Behavior<Command> onClosed(Closed closed) {
     running.remove(closed.id());
     var replica = hosted.get(closed.id());
-    var adoption = replica == null ? Optional.<Adoption>empty() : replica.takeAdoption();
+    var adoption = replica == null ? Optional.<FileReplacement>empty() : replica.takeAdoption();
     if (replica != null && adoption.isPresent() && replica.isWanted() && stopping.isEmpty()) {
       replica.begin();
       adoption.get().end(replica.settled());
-      open(replica, folder -> adoption.get().carryOut(setup.engines(), folder));
+      open(replica, folder -> adoption.get().swapFiles(setup.engines(), folder));
       return this;
     }
-    adoption.ifPresent(Adoption::giveUp);
+    adoption.ifPresent(FileReplacement::cancel);
     if (replica == null) {
       finishStop();
     } else if (!replica.isWanted()) {
@@ -381,7 +381,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   }
 
   private void pause(HostedReplica replica) {
-    timers.startSingleTimer(replica.id(), new Retry(replica.id()), replica.pause());
+    timers.startSingleTimer(replica.id(), new Retry(replica.id()), replica.nextBackoff());
   }
 
   private Behavior<Command> onRetry(Retry retry) {
@@ -399,7 +399,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     replica.enter(Stage.REMOVING);
     var id = replica.id();
     timers.cancel(id);
-    setup.registry().remove(id, new Refusal.ShardUnavailable("the shard was removed"));
+    setup.registry().remove(id, new Rejection.ShardUnavailable("the shard was removed"));
     setup.settings().truncation().truncate(id.persistenceId(), Long.MAX_VALUE);
     var folder = replica.desired().folder();
     getContext()
@@ -421,7 +421,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
           .warn("cannot remove {}: {}", gone.desired().folder(), removed.failure().getMessage());
     }
     if (gone != null && stopping.isEmpty()) {
-      if (gone.comeBack()) {
+      if (gone.isReassigned()) {
         gone.retry();
         hosted.add(gone);
         open(gone);

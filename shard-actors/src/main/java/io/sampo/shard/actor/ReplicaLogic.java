@@ -3,14 +3,14 @@ package io.sampo.shard.actor;
 import io.sampo.shard.actor.ShardReplica.Command;
 import io.sampo.shard.core.ReplicaMachine;
 import io.sampo.shard.model.Decision;
-import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaCommand;
 import io.sampo.shard.model.ReplicaEvent;
-import io.sampo.shard.model.ReplicaEvent.BegunAnew;
-import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaEvent.RestartedEmpty;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,10 +26,10 @@ import org.slf4j.LoggerFactory;
  * <p>The caller handles one command at a time. It persists the events of the returned {@link Step},
  * passes each to {@link #evolve}, and runs the step's callback before the next command.
  *
- * <p>Updates arrive through {@link UpdateQueue} and {@link UpdateDrain}, not through the mailbox:
+ * <p>Updates arrive through {@link UpdateQueue} and {@link UpdateBatcher}, not through the mailbox:
  * the next {@link UpdateGroup} collects while one is persisted as a single write. Persisted
  * operations go to the {@link ApplyWorker}. The engine stores the replica state with each flush
- * ({@link FlushCycle}) and the WAL is replayed from there, so no snapshot store is needed.
+ * ({@link FlushScheduler}) and the WAL is replayed from there, so no snapshot store is needed.
  */
 final class ReplicaLogic {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaLogic.class);
@@ -42,7 +42,7 @@ final class ReplicaLogic {
     record None() implements Step {}
 
     /** Persists the events in one write, and passes the state after them to the callback. */
-    record Persist(List<ReplicaEvent> events, Consumer<Replica> then) implements Step {}
+    record Persist(List<ReplicaEvent> events, Consumer<ReplicaFsmState> then) implements Step {}
 
     /** Handles no further commands, and calls {@link ReplicaLogic#failPending}. */
     record Stop() implements Step {}
@@ -61,9 +61,9 @@ final class ReplicaLogic {
   private final ApplyWorker worker;
   private final ReplicaSettings settings;
   private final Shell shell;
-  private final UpdateDrain updates;
+  private final UpdateBatcher updates;
   private final ReplicaClock clock;
-  private final FlushCycle flushes;
+  private final FlushScheduler flushes;
 
   /** The group being persisted. It survives a restart of the actor, so that it can be failed. */
   private @Nullable UpdateGroup persisting;
@@ -79,47 +79,48 @@ final class ReplicaLogic {
     this.settings = settings;
     this.shell = shell;
     this.updates =
-        new UpdateDrain(
+        new UpdateBatcher(
             replica,
             settings.space(),
             () -> shell.tell(new Command.Drain()),
             resolution -> shell.tell(new Command.Resolved(resolution)));
     this.clock = new ReplicaClock(settings.self(), settings.time(), replica::nextClock);
     this.flushes =
-        new FlushCycle(replica, settings, outcome -> shell.tell(new Command.FlushEnded(outcome)));
+        new FlushScheduler(
+            replica, settings, outcome -> shell.tell(new Command.FlushEnded(outcome)));
   }
 
   /** The state at the engine's last flush, where the WAL replay starts. */
-  Replica flushedState() {
-    return ReplicaBytes.read(replica.engine().replicaState());
+  ReplicaFsmState flushedState() {
+    return ReplicaStateCodec.read(replica.engine().replicaState());
   }
 
-  /** See {@link FlushCycle#newest}. */
-  Replica newest(Replica state) {
+  /** See {@link FlushScheduler#newest}. */
+  ReplicaFsmState newest(ReplicaFsmState state) {
     return flushes.newest(state);
   }
 
   /** The state after the event. Before {@link #begin} it also applies the event to the engine. */
-  Replica evolve(Replica state, ReplicaEvent event) {
-    if (!live && event instanceof OperationTaken taken) {
+  ReplicaFsmState evolve(ReplicaFsmState state, ReplicaEvent event) {
+    if (!live && event instanceof OperationLogged taken) {
       replay(taken);
     }
     return ReplicaMachine.evolve(newest(state), event);
   }
 
   /** The outcome is the same as the first time: applied, rejected, or skipped. */
-  private void replay(OperationTaken taken) {
+  private void replay(OperationLogged taken) {
     try {
       worker.applyHere(taken);
     } catch (StorageException e) {
       throw e;
     } catch (RuntimeException bug) {
-      worker.passOver(taken, bug);
+      worker.logSkipped(taken, bug);
     }
   }
 
   /** Starts serving, after the WAL has been replayed. */
-  void begin(Replica state) {
+  void begin(ReplicaFsmState state) {
     live = true;
     flushes.begin();
     updates.begin();
@@ -134,7 +135,7 @@ final class ReplicaLogic {
     return live;
   }
 
-  Step handle(Replica current, Command command) {
+  Step handle(ReplicaFsmState current, Command command) {
     var state = newest(current);
     return switch (command) {
       case Command.Drain _ -> log(state, updates.next());
@@ -142,12 +143,12 @@ final class ReplicaLogic {
       case Command.Become become -> become(state, become);
       case Command.Adopt adopt -> adopt(state, adopt);
       case Command.FlushDue _ -> flush(state);
-      case Command.BeginAnew(var operation) -> {
+      case Command.RestartEmpty(var operation) -> {
         LOG.info("{}: restarts empty at operation {}", worker.folder(), operation);
-        yield new Step.Persist(List.of(new BegunAnew(operation)), this::begin);
+        yield new Step.Persist(List.of(new RestartedEmpty(operation)), this::begin);
       }
       case Command.FlushEnded(var outcome) -> run(() -> flushEnded(outcome));
-      case Command.Tell(var answer) -> run(() -> answer.complete(state));
+      case Command.GetState(var response) -> run(() -> response.complete(state));
       case Command.Freeze(var folder, var frozen) ->
           run(() -> frozen.complete(flushes.freeze(state, folder)));
       case Command.Stop(var done) -> run(() -> flushAndStop(state, done));
@@ -161,7 +162,7 @@ final class ReplicaLogic {
   }
 
   /** Persists the accepted updates as one write. */
-  private Step log(Replica state, List<PendingUpdate> waiting) {
+  private Step log(ReplicaFsmState state, List<PendingUpdate> waiting) {
     if (waiting.isEmpty()) {
       return Step.NONE;
     }
@@ -170,7 +171,7 @@ final class ReplicaLogic {
     var events = group.events();
     if (events.isEmpty()) {
       group.logged(worker);
-      updates.goOn();
+      updates.wakeIfPending();
       return Step.NONE;
     }
     persisting = group;
@@ -184,10 +185,10 @@ final class ReplicaLogic {
     if (flushes.logged(group.bytes())) {
       shell.tell(new Command.FlushDue());
     }
-    updates.goOn();
+    updates.wakeIfPending();
   }
 
-  private Step become(Replica state, Command.Become become) {
+  private Step become(ReplicaFsmState state, Command.Become become) {
     becoming = become;
     var next = become.state();
     Runnable publish =
@@ -195,7 +196,7 @@ final class ReplicaLogic {
           replica.become(next);
           become.done().complete(next);
         };
-    return switch (ReplicaMachine.decide(state, new ReplicaCommand.Become(next))) {
+    return switch (ReplicaMachine.decide(state, new ReplicaCommand.SetState(next))) {
       case Decision.Accepted(var event) ->
           new Step.Persist(
               List.of(event),
@@ -209,12 +210,12 @@ final class ReplicaLogic {
                 publish.run();
               });
       case Decision.Rejected(var why) ->
-          run(() -> become.done().completeExceptionally(new RefusedException(why)));
+          run(() -> become.done().completeExceptionally(new RejectedException(why)));
       case Decision.Ignored _ -> run(publish);
     };
   }
 
-  private Step adopt(Replica state, Command.Adopt adopt) {
+  private Step adopt(ReplicaFsmState state, Command.Adopt adopt) {
     var command = new ReplicaCommand.Adopt(adopt.versionVector(), adopt.latestHlt());
     if (!(ReplicaMachine.decide(state, command) instanceof Decision.Accepted(var event))) {
       throw new IllegalStateException("a merged version vector must be accepted");
@@ -227,7 +228,7 @@ final class ReplicaLogic {
         });
   }
 
-  private Step flush(Replica state) {
+  private Step flush(ReplicaFsmState state) {
     flushes.flush(state);
     replica.engine().retryIndexes();
     return becoming != null && !becoming.done().isDone() && settings.space().availableBytes() > 0
@@ -235,14 +236,14 @@ final class ReplicaLogic {
         : Step.NONE;
   }
 
-  private void flushEnded(FlushCycle.Outcome outcome) {
+  private void flushEnded(FlushScheduler.Outcome outcome) {
     flushes.ended(outcome);
-    if (outcome instanceof FlushCycle.Outcome.Failed(var why)) {
+    if (outcome instanceof FlushScheduler.Outcome.Failed(var why)) {
       LOG.warn("{}: flush failed, the WAL is kept: {}", worker.folder(), why.getMessage());
     }
   }
 
-  private void flushAndStop(Replica state, CompletableFuture<Void> done) {
+  private void flushAndStop(ReplicaFsmState state, CompletableFuture<Void> done) {
     flushes.flushLast(
         state,
         () -> {
@@ -253,13 +254,13 @@ final class ReplicaLogic {
 
   /** Fails the updates in progress, when the replica stops or a WAL write has failed. */
   void failPending() {
-    var why = new Refusal.Internal("the log could not be written");
+    var why = new Rejection.Internal("the log could not be written");
     var group = persisting;
     if (group != null) {
-      replica.lacks(); // the other replicas may already have these updates
+      replica.reportMissedWrite(); // the other replicas may already have these updates
       group.fail(why);
       persisting = null;
     }
-    updates.giveUp(why);
+    updates.abort(why);
   }
 }

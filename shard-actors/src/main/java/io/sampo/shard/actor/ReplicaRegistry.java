@@ -3,7 +3,7 @@ package io.sampo.shard.actor;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.memory.MemoryBudget;
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ShardEngine;
 import java.util.Collections;
 import java.util.HashMap;
@@ -67,7 +67,7 @@ public final class ReplicaRegistry {
    * Adds a listener for replicas that failed to log a write that others may have. It is called on
    * the replica's thread, before the sender sees the failure.
    */
-  public void onLacking(Consumer<ReplicaId> listener) {
+  public void onMissedWrite(Consumer<ReplicaId> listener) {
     lacking.add(listener);
   }
 
@@ -80,17 +80,17 @@ public final class ReplicaRegistry {
     return readable.test(id);
   }
 
-  private void lacks(ReplicaId id) {
+  private void reportMissedWrite(ReplicaId id) {
     lacking.forEach(listener -> listener.accept(id));
   }
 
-  void leaveOut(ReplicaId id, DamagedReplica damaged) {
+  void setAside(ReplicaId id, DamagedReplica damaged) {
     leftOut.put(id, damaged);
     var open = replicas.remove(id);
     if (open != null) {
-      open.close(new Refusal.ShardUnavailable(damaged.why()));
+      open.close(new Rejection.ShardUnavailable(damaged.why()));
     }
-    tellOpened(id);
+    notifyOpened(id);
   }
 
   boolean hasServed(ReplicaId id) {
@@ -101,17 +101,17 @@ public final class ReplicaRegistry {
   /** A replica that was set aside is found again only once its WAL is replayed. */
   void opened(ReplicaId id) {
     leftOut.remove(id);
-    tellOpened(id);
+    notifyOpened(id);
   }
 
-  private void tellOpened(ReplicaId id) {
+  private void notifyOpened(ReplicaId id) {
     listeners.forEach(listener -> listener.accept(id));
   }
 
   LocalReplica serve(
       ReplicaId id,
       ShardEngine engine,
-      HistoryReader history,
+      WalDeltaReader history,
       Executor reads,
       ApplyWorker.Setup applying) {
     return replicas.compute(
@@ -124,8 +124,8 @@ public final class ReplicaRegistry {
                 history,
                 reads,
                 applying,
-                new LocalReplica.Surroundings(
-                    this::opened, this::lacks, this::isReadable, scheduler, backlog));
+                new LocalReplica.Dependencies(
+                    this::opened, this::reportMissedWrite, this::isReadable, scheduler, backlog));
           }
           known.reopened(engine, applying);
           return known;
@@ -143,7 +143,7 @@ public final class ReplicaRegistry {
     var engine = replica.engine();
     replica
         .worker()
-        .afterwards(
+        .runAfterPending(
             () -> {
               try {
                 engine.close();
@@ -154,7 +154,7 @@ public final class ReplicaRegistry {
     return closed;
   }
 
-  void close(ReplicaId id, Refusal why) {
+  void close(ReplicaId id, Rejection why) {
     var replica = replicas.get(id);
     if (replica != null) {
       replica.close(why);
@@ -162,7 +162,7 @@ public final class ReplicaRegistry {
   }
 
   /** Closes and unregisters the replica. */
-  void remove(ReplicaId id, Refusal why) {
+  void remove(ReplicaId id, Rejection why) {
     close(id, why);
     leftOut.remove(id);
     replicas.remove(id);

@@ -1,10 +1,10 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.port.Copying;
-import io.sampo.shard.port.Deletions;
 import io.sampo.shard.port.DiskSpace;
 import io.sampo.shard.port.LogTruncation;
 import io.sampo.shard.port.OperationHistory;
+import io.sampo.shard.port.Replicator;
+import io.sampo.shard.port.TombstonePolicy;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -23,8 +23,8 @@ public record ReplicaSettings(
     DiskSpace space,
     LogTruncation truncation,
     OperationHistory history,
-    Copying copying,
-    Deletions deletions,
+    Replicator copying,
+    TombstonePolicy deletions,
     PeerId self,
     InstantSource time) {
   public ReplicaSettings {

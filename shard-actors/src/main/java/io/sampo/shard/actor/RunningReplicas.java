@@ -60,7 +60,7 @@ final class RunningReplicas {
             .serve(
                 id,
                 engine,
-                new HistoryReader(setup.settings().history()),
+                new WalDeltaReader(setup.settings().history()),
                 setup.opens(),
                 new ApplyWorker.Setup(folder, setup.applies(), onFailure));
     if (hosted.desired().alone()) {
@@ -80,7 +80,7 @@ final class RunningReplicas {
             ShardReplica.create(
                 replica,
                 setup.settings(),
-                hosted.mayBeginAnew(),
+                hosted.mayRestartEmpty(),
                 why -> host.tell(replayFailed.apply(id, why))),
             "replica-" + id.collection() + "-" + id.shard() + "-" + hosted.failures(),
             DispatcherSelector.fromConfig(DISPATCHER));

@@ -1,11 +1,11 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaEvent;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.shard.Failures;
-import io.sampo.storage.shard.FrozenFiles;
+import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +37,8 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
  * The persistent actor of one shard replica. It replays the WAL, checks it against the segments,
  * and runs {@link ReplicaLogic}.
  */
-final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, ReplicaEvent, Replica> {
+final class ShardReplica
+    extends EventSourcedBehavior<ShardReplica.Command, ReplicaEvent, ReplicaFsmState> {
 
   /** The messages of a replica. */
   sealed interface Command {
@@ -48,14 +49,14 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
     record Become(ReplicaState state, CompletableFuture<ReplicaState> done) implements Command {}
 
     /** Returns the state after all earlier commands. */
-    record Tell(CompletableFuture<Replica> answer) implements Command {}
+    record GetState(CompletableFuture<ReplicaFsmState> response) implements Command {}
 
     /** Logs that points of another replica were merged; {@code done} completes afterwards. */
     record Adopt(VersionVector versionVector, long latestHlt, CompletableFuture<Void> done)
         implements Command {}
 
     /** Freezes the engine's files once all earlier operations are applied. */
-    record Freeze(Path folder, CompletableFuture<CompletionStage<FrozenFiles>> frozen)
+    record Freeze(Path folder, CompletableFuture<CompletionStage<ShardSnapshotFiles>> frozen)
         implements Command {}
 
     /** Flushes, then stops. */
@@ -65,22 +66,22 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
     record Abandon() implements Command {}
 
     /** From the replica itself: a conditional update was resolved to points. */
-    record Resolved(UpdateDrain.Resolution resolution) implements Command {}
+    record Resolved(UpdateBatcher.Resolution resolution) implements Command {}
 
     /** From the replica itself: the flush interval or size has been reached. */
     record FlushDue() implements Command {}
 
     /** From the replica itself: the engine has finished a flush. */
-    record FlushEnded(FlushCycle.Outcome outcome) implements Command {}
+    record FlushEnded(FlushScheduler.Outcome outcome) implements Command {}
 
     /** From the replica itself: its segments were removed, so it continues the WAL empty. */
-    record BeginAnew(long operation) implements Command {}
+    record RestartEmpty(long operation) implements Command {}
   }
 
   /** The backoff grows to seconds, because a full disk is not freed in milliseconds. */
-  private static final Duration FIRST_RETRY = Duration.ofMillis(200);
+  private static final Duration MIN_BACKOFF = Duration.ofMillis(200);
 
-  private static final Duration LAST_RETRY = Duration.ofSeconds(10);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
   private final ActorContext<Command> context;
   private final ReplicaLogic logic;
@@ -109,11 +110,11 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
                             context, timers, replica, settings, mayBeginAnew, onReplayFailed)));
     // The journal rejects an event that it cannot encode, also for lack of memory. Only that write
     // fails.
-    return RepeatedFailures.droppedFor(
+    return DuplicateFailureFilter.droppedFor(
         Behaviors.supervise(behavior)
             .onFailure(
                 EventRejectedException.class,
-                SupervisorStrategy.restartWithBackoff(FIRST_RETRY, LAST_RETRY, 0.2)));
+                SupervisorStrategy.restartWithBackoff(MIN_BACKOFF, MAX_BACKOFF, 0.2)));
   }
 
   private ShardReplica(
@@ -125,7 +126,7 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
       Consumer<Throwable> onReplayFailed) {
     super(
         PersistenceId.ofUniqueId(replica.id().persistenceId()),
-        SupervisorStrategy.restartWithBackoff(FIRST_RETRY, LAST_RETRY, 0.2));
+        SupervisorStrategy.restartWithBackoff(MIN_BACKOFF, MAX_BACKOFF, 0.2));
     this.context = context;
     this.mayBeginAnew = mayBeginAnew;
     this.onReplayFailed = onReplayFailed;
@@ -148,7 +149,7 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
   }
 
   @Override
-  public Replica emptyState() {
+  public ReplicaFsmState emptyState() {
     return logic.flushedState();
   }
 
@@ -163,12 +164,12 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
   }
 
   @Override
-  public EventHandler<Replica, ReplicaEvent> eventHandler() {
+  public EventHandler<ReplicaFsmState, ReplicaEvent> eventHandler() {
     return logic::evolve;
   }
 
   @Override
-  public SignalHandler<Replica> signalHandler() {
+  public SignalHandler<ReplicaFsmState> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.instance(), this::onRecovered)
         .onSignal(RecoveryFailed.class, (_, failed) -> onRecoveryFailed(failed.getFailure()))
@@ -188,12 +189,12 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
    * The WAL and the segments number the same events. If they disagree, one of them was removed or
    * replaced, and continuing would lose changes or truncate operations that are not flushed.
    */
-  private void onRecovered(Replica replayed) {
+  private void onRecovered(ReplicaFsmState replayed) {
     var state = logic.newest(replayed);
     long logged = lastSequenceNumber(context);
     if (state.lastOperation() == 0 && logged > 0 && mayBeginAnew) {
       beginsAnew = true;
-      context.getSelf().tell(new Command.BeginAnew(logged + 1));
+      context.getSelf().tell(new Command.RestartEmpty(logged + 1));
     } else if (logged != state.lastOperation()) {
       onReplayFailed.accept(
           new IllegalStateException(
@@ -205,12 +206,12 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
   }
 
   @Override
-  public CommandHandler<Command, ReplicaEvent, Replica> commandHandler() {
+  public CommandHandler<Command, ReplicaEvent, ReplicaFsmState> commandHandler() {
     var builder = newCommandHandlerBuilder();
     builder
         .forState(_ -> beginsAnew)
         .onCommand(
-            Command.BeginAnew.class,
+            Command.RestartEmpty.class,
             (state, command) ->
                 effect(logic.handle(state, command))
                     .thenRun(() -> beginsAnew = false)
@@ -222,7 +223,7 @@ final class ShardReplica extends EventSourcedBehavior<ShardReplica.Command, Repl
     return builder.build();
   }
 
-  private EffectBuilder<ReplicaEvent, Replica> effect(ReplicaLogic.Step step) {
+  private EffectBuilder<ReplicaEvent, ReplicaFsmState> effect(ReplicaLogic.Step step) {
     return switch (step) {
       case ReplicaLogic.Step.Persist(var events, var then) ->
           Effect().persist(events).thenRun(then::accept);

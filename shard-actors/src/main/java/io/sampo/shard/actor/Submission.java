@@ -1,7 +1,7 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.port.Copy;
-import io.sampo.shard.port.Progress;
+import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.WriteProgress;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -11,4 +11,4 @@ import java.util.concurrent.CompletionStage;
  * @param here its progress at this replica
  * @param copies its progress at the other replicas, once it was sent to them; empty if it never was
  */
-public record Submission(Progress here, CompletionStage<List<Copy>> copies) {}
+public record Submission(WriteProgress here, CompletionStage<List<RemoteWrite>> copies) {}

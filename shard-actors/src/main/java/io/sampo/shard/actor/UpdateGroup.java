@@ -2,13 +2,13 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.core.ReplicaMachine;
 import io.sampo.shard.model.Decision;
-import io.sampo.shard.model.Draft;
-import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaEvent;
-import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.port.Copying;
-import io.sampo.storage.model.Refusal;
+import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.port.Replicator;
+import io.sampo.storage.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,7 +18,7 @@ import java.util.List;
  * sends the group to other replicas, persists its events, and then marks it as logged or failed.
  */
 final class UpdateGroup {
-  private final List<OperationTaken> events = new ArrayList<>();
+  private final List<OperationLogged> events = new ArrayList<>();
 
   /** The update of each event. */
   private final List<PendingUpdate> updates = new ArrayList<>();
@@ -27,15 +27,16 @@ final class UpdateGroup {
   private final List<PendingUpdate> known = new ArrayList<>();
 
   private final long bytes;
-  private Replica last;
+  private ReplicaFsmState last;
 
-  private UpdateGroup(Replica state, long bytes) {
+  private UpdateGroup(ReplicaFsmState state, long bytes) {
     this.last = state;
     this.bytes = bytes;
   }
 
   /** Runs each update through the FSM in order, starting from the given state. */
-  static UpdateGroup decide(Replica state, List<PendingUpdate> waiting, ReplicaClock clock) {
+  static UpdateGroup decide(
+      ReplicaFsmState state, List<PendingUpdate> waiting, ReplicaClock clock) {
     var group = new UpdateGroup(state, PendingUpdate.bytes(waiting));
     waiting.forEach(update -> group.decide(update, clock));
     return group;
@@ -43,12 +44,12 @@ final class UpdateGroup {
 
   private void decide(PendingUpdate update, ReplicaClock clock) {
     if (!update.mayBegin().getAsBoolean()) {
-      update.fail(new Refusal.ShardUnavailable("the write came too late"));
+      update.fail(new Rejection.ShardUnavailable("the write came too late"));
       return;
     }
     switch (ReplicaMachine.decide(last, clock.take(last, update.draft()))) {
       case Decision.Accepted(var event) -> {
-        events.add((OperationTaken) event);
+        events.add((OperationLogged) event);
         updates.add(update);
         last = ReplicaMachine.evolve(last, event);
       }
@@ -73,13 +74,13 @@ final class UpdateGroup {
   }
 
   /** Sends the operations that originate here to the other replicas. */
-  void send(ReplicaId replica, Copying copying) {
-    var fresh = new ArrayList<OperationTaken>();
+  void send(ReplicaId replica, Replicator copying) {
+    var fresh = new ArrayList<OperationLogged>();
     var askers = new ArrayList<PendingUpdate>();
     boolean await = false;
     for (int i = 0; i < events.size(); i++) {
       var update = updates.get(i);
-      if (update.draft() instanceof Draft.Resolved) {
+      if (update.draft() instanceof UpdateInput.Resolved) {
         fresh.add(events.get(i));
         askers.add(update);
         await |= update.await();
@@ -105,12 +106,12 @@ final class UpdateGroup {
     for (var update : known) {
       update.copies().complete(List.of());
       update.logged().complete(operation);
-      worker.afterwards(() -> update.applied().complete(operation));
+      worker.runAfterPending(() -> update.applied().complete(operation));
     }
   }
 
   /** Fails all updates because the events could not be logged. */
-  void fail(Refusal why) {
+  void fail(Rejection why) {
     updates.forEach(update -> update.fail(why));
     known.forEach(update -> update.fail(why));
   }

@@ -1,7 +1,7 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.Draft;
-import io.sampo.storage.model.Refusal;
+import io.sampo.shard.model.UpdateInput;
+import io.sampo.storage.model.Rejection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,13 +35,13 @@ final class UpdateQueue {
   synchronized boolean offer(PendingUpdate update) {
     if (update.bytes() > MAX_BYTES) {
       update.fail(
-          new Refusal.BadRequest(
+          new Rejection.BadRequest(
               "this update takes about %d MiB for one shard, more than %d: send it in parts"
                   .formatted(update.bytes() >> 20, MAX_BYTES >> 20)));
       return false;
     }
     if (waiting.size() >= MAX_UPDATES || bytes + update.bytes() > MAX_BYTES) {
-      update.fail(new Refusal.ShardUnavailable("too many updates wait to be written"));
+      update.fail(new Rejection.ShardUnavailable("too many updates wait to be written"));
       return false;
     }
     waiting.addLast(update);
@@ -61,7 +61,7 @@ final class UpdateQueue {
     while (!waiting.isEmpty()
         && group.size() < MAX_GROUP_UPDATES
         && (group.isEmpty() || groupBytes + waiting.getFirst().bytes() <= MAX_GROUP_BYTES)) {
-      boolean alone = waiting.getFirst().draft() instanceof Draft.Conditional;
+      boolean alone = waiting.getFirst().draft() instanceof UpdateInput.Conditional;
       if (alone && !group.isEmpty()) {
         break;
       }
@@ -88,7 +88,7 @@ final class UpdateQueue {
   }
 
   /** Fails all queued updates. */
-  void failAll(Refusal why) {
+  void failAll(Rejection why) {
     List<PendingUpdate> all;
     synchronized (this) {
       all = List.copyOf(waiting);

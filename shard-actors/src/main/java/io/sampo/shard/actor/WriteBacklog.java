@@ -2,8 +2,8 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.memory.MemoryBudget;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public final class WriteBacklog {
 
   /**
    * Completes when a client's write to the collection may begin, or fails with {@link
-   * Refusal.Overloaded}.
+   * Rejection.Overloaded}.
    *
    * @param timeout the client's, {@code null} if it set none
    */
@@ -67,8 +67,8 @@ public final class WriteBacklog {
         .exceptionallyCompose(
             _ ->
                 CompletableFuture.failedFuture(
-                    new RefusedException(
-                        new Refusal.Overloaded(
+                    new RejectedException(
+                        new Rejection.Overloaded(
                             "writes arrive faster than this node applies them; retry later"))));
   }
 

@@ -1,25 +1,25 @@
 package io.sampo.shard.core;
 
-import io.sampo.shard.model.Coverage;
 import io.sampo.shard.model.Decision;
 import io.sampo.shard.model.Decision.Accepted;
 import io.sampo.shard.model.Decision.Ignored;
 import io.sampo.shard.model.Decision.Rejected;
-import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaCommand;
 import io.sampo.shard.model.ReplicaCommand.Adopt;
-import io.sampo.shard.model.ReplicaCommand.Become;
-import io.sampo.shard.model.ReplicaCommand.Take;
+import io.sampo.shard.model.ReplicaCommand.Append;
+import io.sampo.shard.model.ReplicaCommand.SetState;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaEvent.Adopted;
-import io.sampo.shard.model.ReplicaEvent.BegunAnew;
-import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaEvent.RestartedEmpty;
 import io.sampo.shard.model.ReplicaEvent.StateChanged;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
+import io.sampo.shard.model.WalCheckpoints;
 import io.sampo.storage.model.PointState;
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import java.util.List;
@@ -38,27 +38,27 @@ public final class ReplicaMachine {
 
   private ReplicaMachine() {}
 
-  public static Decision decide(Replica replica, ReplicaCommand command) {
+  public static Decision decide(ReplicaFsmState replica, ReplicaCommand command) {
     return switch (command) {
-      case Take take -> take(replica, take);
-      case Become(var state) when state == replica.state() ->
+      case Append take -> take(replica, take);
+      case SetState(var state) when state == replica.state() ->
           new Ignored("it is " + state.label() + " already");
-      case Become(var state) ->
+      case SetState(var state) ->
           new Accepted(new StateChanged(replica.lastOperation() + 1, replica.state(), state));
       case Adopt(var versionVector, var latestHlt) ->
           new Accepted(new Adopted(replica.lastOperation() + 1, versionVector, latestHlt));
     };
   }
 
-  private static Decision take(Replica replica, Take take) {
+  private static Decision take(ReplicaFsmState replica, Append take) {
     if (!take.forced() && replica.state().accepts() != ReplicaState.Acceptance.ALWAYS) {
-      return new Rejected(new Refusal.Precondition("the replica is " + replica.state().label()));
+      return new Rejected(new Rejection.Precondition("the replica is " + replica.state().label()));
     }
     if (replica.versionVector().has(take.stamp())) {
       return new Ignored("it has the operation");
     }
     return new Accepted(
-        new OperationTaken(replica.lastOperation() + 1, take.stamp(), take.update()));
+        new OperationLogged(replica.lastOperation() + 1, take.stamp(), take.update()));
   }
 
   /**
@@ -66,7 +66,7 @@ public final class ReplicaMachine {
    * and a hybrid logical timestamp (Kulkarni et al. 2014) later than all it has seen, even if the
    * wall clock was set back.
    */
-  public static Stamp stamp(Replica replica, Clock clock, long nowMillis) {
+  public static Stamp stamp(ReplicaFsmState replica, Clock clock, long nowMillis) {
     return new Stamp(
         clock.peer(),
         clock.number(),
@@ -77,7 +77,7 @@ public final class ReplicaMachine {
   /**
    * Returns the stamp for an operation that is not replicated, such as a merge or a schema repair.
    */
-  public static Stamp localStamp(Replica replica, Clock clock, long nowMillis) {
+  public static Stamp localStamp(ReplicaFsmState replica, Clock clock, long nowMillis) {
     var fresh = stamp(replica, clock, nowMillis);
     return new Stamp(fresh.peer(), fresh.clock(), 0, fresh.hlt());
   }
@@ -93,28 +93,29 @@ public final class ReplicaMachine {
   }
 
   /** Applies an event. Events that the flushed state already includes are skipped. */
-  public static Replica evolve(Replica replica, ReplicaEvent event) {
+  public static ReplicaFsmState evolve(ReplicaFsmState replica, ReplicaEvent event) {
     if (event.operation() <= replica.lastOperation()) {
       return replica;
     }
-    if (event instanceof BegunAnew(var operation) && replica.lastOperation() == 0) {
-      return Replica.NEW.after(operation, VersionVector.NONE, 0, Coverage.NONE.emptied(operation));
+    if (event instanceof RestartedEmpty(var operation) && replica.lastOperation() == 0) {
+      return ReplicaFsmState.NEW.after(
+          operation, VersionVector.NONE, 0, WalCheckpoints.NONE.emptied(operation));
     }
     if (event.operation() != replica.lastOperation() + 1) {
       throw new IllegalStateException(
           "operation " + event.operation() + " cannot follow " + replica.lastOperation());
     }
     return switch (event) {
-      case OperationTaken(var operation, var stamp, UpdateOperation.Reset _) ->
+      case OperationLogged(var operation, var stamp, UpdateOperation.Reset _) ->
           replica.after(
               operation, VersionVector.NONE, stamp.hlt(), replica.coverage().emptied(operation));
-      case OperationTaken(var operation, var stamp, UpdateOperation.MergePoints(var points)) ->
+      case OperationLogged(var operation, var stamp, UpdateOperation.MergePoints(var points)) ->
           replica.after(
               operation,
               replica.versionVector().with(stamp),
               latestHlt(stamp, points),
               replica.coverage());
-      case OperationTaken(var operation, var stamp, _) ->
+      case OperationLogged(var operation, var stamp, _) ->
           replica.after(
               operation, replica.versionVector().with(stamp), stamp.hlt(), replica.coverage());
       case StateChanged(var operation, var from, var to) -> {
@@ -124,7 +125,7 @@ public final class ReplicaMachine {
         }
         yield replica.after(operation, to);
       }
-      case BegunAnew(var operation) ->
+      case RestartedEmpty(var operation) ->
           throw new IllegalStateException("operation " + operation + " must be the first");
       case Adopted(var operation, var versionVector, var latestHlt) ->
           replica.after(

@@ -2,14 +2,14 @@ package io.sampo.shard.core;
 
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.WriteDecision;
 import io.sampo.shard.model.WriteOutcome;
 import io.sampo.shard.model.WriteOutcome.Done;
 import io.sampo.shard.model.WriteOutcome.Failed;
 import io.sampo.shard.model.WriteOutcome.Outdated;
-import io.sampo.shard.model.WriteOutcome.Refused;
-import io.sampo.shard.model.WriteVerdict;
+import io.sampo.shard.model.WriteOutcome.Rejected;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.WriteOptions.Ordering;
 import java.util.ArrayList;
@@ -133,7 +133,7 @@ public final class ReplicaSetRules {
   /** Returns true if enough in-sync replicas logged a write; see {@link #canReachFactor}. */
   public static boolean reachedFactor(ReplicaSet now, List<WriteOutcome> outcomes) {
     return outcomes.stream()
-            .filter(outcome -> isTaken(outcome) && isTruth(now, outcome.peer()))
+            .filter(outcome -> isTaken(outcome) && isInSync(now, outcome.peer()))
             .count()
         >= needed(now);
   }
@@ -143,13 +143,13 @@ public final class ReplicaSetRules {
     return Math.min(set.writeFactor(), complete);
   }
 
-  private static boolean isTruth(ReplicaSet set, PeerId peer) {
+  private static boolean isInSync(ReplicaSet set, PeerId peer) {
     var state = set.states().get(peer);
     return state != null && state.isUpdateTruth();
   }
 
   private static boolean isTaken(WriteOutcome outcome) {
-    return outcome instanceof Done || outcome instanceof Refused;
+    return outcome instanceof Done || outcome instanceof Rejected;
   }
 
   /**
@@ -158,39 +158,39 @@ public final class ReplicaSetRules {
    * @param set the replica set when the write was sent
    * @param outcomes one per replica that it was sent to, the leader's first
    */
-  public static WriteVerdict judge(ReplicaSet set, List<WriteOutcome> outcomes) {
+  public static WriteDecision judge(ReplicaSet set, List<WriteOutcome> outcomes) {
     var failures = new ArrayList<Failed>();
     int taken = 0;
     boolean truth = false;
     for (var outcome : outcomes) {
       switch (outcome) {
         case Outdated(_, var why) -> {
-          return new WriteVerdict(null, Optional.of(why), List.of());
+          return new WriteDecision(null, Optional.of(why), List.of());
         }
         case Failed failed -> failures.add(failed);
-        case Done _, Refused _ -> {
+        case Done _, Rejected _ -> {
           taken++;
           var state = set.states().get(outcome.peer());
           truth |= state != null && (state.isUpdateTruth() || state == ReplicaState.INITIALIZING);
         }
       }
     }
-    var lacking = failures.stream().filter(failed -> counts(set, failed)).toList();
+    var missingWrite = failures.stream().filter(failed -> counts(set, failed)).toList();
     int needed = Math.min(set.writeFactor(), set.states().size());
     if (!failures.isEmpty() && taken < needed) {
-      return new WriteVerdict(
-          null, Optional.of(failures.getFirst().why()), truth ? lacking : List.of());
+      return new WriteDecision(
+          null, Optional.of(failures.getFirst().why()), truth ? missingWrite : List.of());
     }
     if (!truth) {
-      return new WriteVerdict(
+      return new WriteDecision(
           null,
           Optional.of(
-              new Refusal.Internal(
+              new Rejection.Internal(
                   "Failed to apply operation to at least one `Active` replica. Consistency of this"
                       + " update is not guaranteed. Please retry. ")),
           List.of());
     }
-    return answer(outcomes, lacking);
+    return respond(outcomes, missingWrite);
   }
 
   /**
@@ -198,7 +198,7 @@ public final class ReplicaSetRules {
    *
    * @param now the replica set just before the response is sent
    */
-  public static List<PeerId> lacking(ReplicaSet now, List<WriteOutcome> outcomes) {
+  public static List<PeerId> missingWrite(ReplicaSet now, List<WriteOutcome> outcomes) {
     var taken = outcomes.stream().filter(ReplicaSetRules::isTaken).map(WriteOutcome::peer).toList();
     return now.states().entrySet().stream()
         .filter(entry -> entry.getValue().isUpdateTruth() && !taken.contains(entry.getKey()))
@@ -216,12 +216,12 @@ public final class ReplicaSetRules {
         && switch (state) {
           case DEAD, LISTENER, MANUAL_RECOVERY -> false;
           case PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, ACTIVE_READ ->
-              !(failed.why() instanceof Refusal.Precondition);
+              !(failed.why() instanceof Rejection.Precondition);
           case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN, INITIALIZING -> true;
         };
   }
 
-  private static WriteVerdict answer(List<WriteOutcome> outcomes, List<Failed> lacking) {
+  private static WriteDecision respond(List<WriteOutcome> outcomes, List<Failed> missingWrite) {
     UpdateResult result = null;
     PeerId highest = null;
     for (var outcome : outcomes) {
@@ -234,17 +234,17 @@ public final class ReplicaSetRules {
       }
     }
     var lead = outcomes.getFirst();
-    if (result == null || lead instanceof Refused) {
+    if (result == null || lead instanceof Rejected) {
       for (var outcome : outcomes) {
-        if (outcome instanceof Refused(_, var why)) {
-          return new WriteVerdict(null, Optional.of(why), lacking);
+        if (outcome instanceof Rejected(_, var why)) {
+          return new WriteDecision(null, Optional.of(why), missingWrite);
         }
       }
     }
     if (result == null) {
       throw new IllegalArgumentException("a write that nobody took is not answered");
     }
-    return new WriteVerdict(result, Optional.empty(), lacking);
+    return new WriteDecision(result, Optional.empty(), missingWrite);
   }
 
   private static UpdateResult.Status worse(UpdateResult.Status one, UpdateResult.Status other) {

@@ -1,6 +1,6 @@
 package io.sampo.shard.model;
 
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 
 /** The replica state machine's decision on a command. */
 public sealed interface Decision {
@@ -8,7 +8,7 @@ public sealed interface Decision {
   record Accepted(ReplicaEvent event) implements Decision {}
 
   /** The command is not allowed; the caller gets the error. */
-  record Rejected(Refusal why) implements Decision {}
+  record Rejected(Rejection why) implements Decision {}
 
   /** The command is a duplicate or changes nothing. */
   record Ignored(String why) implements Decision {}

@@ -10,10 +10,10 @@ public sealed interface ReplicaCommand {
    *
    * @param forced whether to accept it even in a state that rejects writes
    */
-  record Take(Stamp stamp, UpdateOperation update, boolean forced) implements ReplicaCommand {}
+  record Append(Stamp stamp, UpdateOperation update, boolean forced) implements ReplicaCommand {}
 
   /** Changes to the state that was committed through Raft. */
-  record Become(ReplicaState state) implements ReplicaCommand {}
+  record SetState(ReplicaState state) implements ReplicaCommand {}
 
   /** Records that the points of a replica with this version vector were merged. */
   record Adopt(VersionVector versionVector, long latestHlt) implements ReplicaCommand {}

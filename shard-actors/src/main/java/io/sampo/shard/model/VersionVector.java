@@ -12,7 +12,7 @@ import java.util.Map;
  *
  * @param clocks the received ticks of each clock
  */
-public record VersionVector(Map<Clock, Ticks> clocks) {
+public record VersionVector(Map<Clock, TickSet> clocks) {
   public static final VersionVector NONE = new VersionVector(Map.of());
 
   /**
@@ -35,8 +35,8 @@ public record VersionVector(Map<Clock, Ticks> clocks) {
   }
 
   /** Returns the received ticks of a clock. */
-  public Ticks of(Clock clock) {
-    return clocks.getOrDefault(clock, Ticks.NONE);
+  public TickSet of(Clock clock) {
+    return clocks.getOrDefault(clock, TickSet.NONE);
   }
 
   /** Returns this vector with the operation added. */
@@ -60,7 +60,7 @@ public record VersionVector(Map<Clock, Ticks> clocks) {
       return this;
     }
     var changed = new HashMap<>(clocks);
-    other.clocks.forEach((clock, ticks) -> changed.merge(clock, ticks, Ticks::with));
+    other.clocks.forEach((clock, ticks) -> changed.merge(clock, ticks, TickSet::with));
     return new VersionVector(changed);
   }
 

@@ -1,7 +1,7 @@
 package io.sampo.shard.model;
 
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 
 /** The outcome of a write at one replica. */
@@ -15,11 +15,11 @@ public sealed interface WriteOutcome {
    * The replica logged the write, but rejected all or part of it because of the data, such as a
    * missing point.
    */
-  record Refused(PeerId peer, Refusal why) implements WriteOutcome {}
+  record Rejected(PeerId peer, Rejection why) implements WriteOutcome {}
 
   /** The write failed, and the replica may or may not have logged it. */
-  record Failed(PeerId peer, Refusal why) implements WriteOutcome {}
+  record Failed(PeerId peer, Rejection why) implements WriteOutcome {}
 
   /** The peer knows that the replica that led the write has been deactivated. */
-  record Outdated(PeerId peer, Refusal why) implements WriteOutcome {}
+  record Outdated(PeerId peer, Rejection why) implements WriteOutcome {}
 }

@@ -12,7 +12,7 @@ public interface OperationHistory {
    * Returns the oldest event from which the WAL is complete, or the next sequence number if it is
    * empty.
    */
-  long firstKept(String persistenceId);
+  long firstRetained(String persistenceId);
 
   /**
    * Reads events in order.

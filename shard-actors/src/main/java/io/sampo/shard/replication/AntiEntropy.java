@@ -2,7 +2,7 @@ package io.sampo.shard.replication;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.model.Replica;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
@@ -27,12 +27,12 @@ public final class AntiEntropy {
   /** Longer than a write is usually in flight. A slower write only causes a needless catch-up. */
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
-  private static final Duration LONGEST_QUESTION = Duration.ofSeconds(10);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private final ReplicaRegistry replicas;
   private final ReplicaSets sets;
   private final ReplicaClient client;
-  private final Deactivation deactivation;
+  private final ReplicaDeactivator deactivation;
   private final Runnable found;
   private final Scheduler scheduler;
   private final Executor executor;
@@ -52,7 +52,7 @@ public final class AntiEntropy {
       ReplicaRegistry replicas,
       ReplicaSets sets,
       ReplicaClient client,
-      Deactivation deactivation,
+      ReplicaDeactivator deactivation,
       Runnable found,
       Scheduler scheduler,
       Executor executor) {
@@ -67,17 +67,17 @@ public final class AntiEntropy {
 
   /** Starts the periodic check. */
   public void start() {
-    scheduler.repeat(PERIOD, executor, this::look);
+    scheduler.repeat(PERIOD, executor, this::check);
   }
 
-  private void look() {
+  private void check() {
     var all = replicas.all();
     seen.keySet().retainAll(all.keySet());
     all.forEach(
         (id, replica) -> {
           var states = sets.of(id).states();
           if (states.size() > 1 && replica.state().isActive() && replica.isCaughtUp()) {
-            look(id, replica, others(id));
+            check(id, replica, others(id));
           }
         });
   }
@@ -94,7 +94,7 @@ public final class AntiEntropy {
         .toList();
   }
 
-  private void look(ReplicaId id, ReplicaHandle replica, List<PeerId> others) {
+  private void check(ReplicaId id, ReplicaHandle replica, List<PeerId> others) {
     replica
         .replica()
         .thenAccept(now -> compare(id, now, others))
@@ -105,7 +105,7 @@ public final class AntiEntropy {
             });
   }
 
-  private void compare(ReplicaId id, Replica now, List<PeerId> others) {
+  private void compare(ReplicaId id, ReplicaFsmState now, List<PeerId> others) {
     var before = seen.put(id, new Seen(now.versionVector(), true));
     if (before == null || !before.versionVector().equals(now.versionVector())) {
       seen.put(id, new Seen(now.versionVector(), false));
@@ -115,7 +115,7 @@ public final class AntiEntropy {
     }
     for (var peer : others) {
       client
-          .holding(peer, id, LONGEST_QUESTION)
+          .version(peer, id, REQUEST_TIMEOUT)
           .thenAccept(
               holding -> {
                 if (!holding.versionVector().covers(before.versionVector())) {
@@ -130,7 +130,7 @@ public final class AntiEntropy {
     LOG.info("replica of {} on peer {} lacks operations that others have", id, peer);
     found.run();
     client
-        .bringUp(peer, id, LONGEST_QUESTION)
+        .requestCatchUp(peer, id, REQUEST_TIMEOUT)
         .whenComplete(
             (all, failure) -> {
               if (failure == null && !all) {

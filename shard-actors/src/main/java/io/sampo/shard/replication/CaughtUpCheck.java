@@ -5,11 +5,11 @@ import io.sampo.shard.actor.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.Scheduler;
-import io.sampo.shard.replication.CaughtUpRule.Hearing;
-import io.sampo.shard.replication.CaughtUpRule.Said;
+import io.sampo.shard.replication.CaughtUpRule.CatchUpResponse;
+import io.sampo.shard.replication.CaughtUpRule.Connectivity;
 import io.sampo.shard.replication.CaughtUpRule.Verdict;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.shard.Failures;
 import java.time.Duration;
 import java.util.List;
@@ -36,19 +36,19 @@ public final class CaughtUpCheck {
   private static final Duration LATER_PAUSE = Duration.ofSeconds(1);
 
   /** Timeout for out-of-sync replicas, which must not delay serving for long. */
-  private static final Duration LONGEST_ASIDE = Duration.ofSeconds(2);
+  private static final Duration OUT_OF_SYNC_TIMEOUT = Duration.ofSeconds(2);
 
   private final ReplicaRegistry replicas;
   private final ReplicaSets sets;
   private final CatchUp catchUp;
-  private final Deactivation deactivation;
+  private final ReplicaDeactivator deactivation;
   private final PeerView peers;
   private final LongSupplier nanoTime;
   private final Scheduler scheduler;
   private final Executor executor;
 
   /** For each replica being checked, when it was last marked stale. */
-  private final Map<ReplicaId, Long> doubted = new ConcurrentHashMap<>();
+  private final Map<ReplicaId, Long> staleSince = new ConcurrentHashMap<>();
 
   /** The replicas being checked that are known to miss operations. */
   private final Set<ReplicaId> behind = ConcurrentHashMap.newKeySet();
@@ -57,7 +57,7 @@ public final class CaughtUpCheck {
       ReplicaRegistry replicas,
       ReplicaSets sets,
       CatchUp catchUp,
-      Deactivation deactivation,
+      ReplicaDeactivator deactivation,
       PeerView peers,
       LongSupplier nanoTime,
       Scheduler scheduler,
@@ -75,7 +75,7 @@ public final class CaughtUpCheck {
   /** Starts checking every replica that opens. */
   public void start() {
     replicas.onOpened(this::confirm);
-    replicas.onLacking(this::lacks);
+    replicas.onMissedWrite(this::onMissedWrite);
     replicas.all().keySet().forEach(this::confirm);
   }
 
@@ -83,7 +83,7 @@ public final class CaughtUpCheck {
    * Marks a replica stale after it failed to log a replicated write, so that reads do not miss the
    * write.
    */
-  private void lacks(ReplicaId id) {
+  private void onMissedWrite(ReplicaId id) {
     if (sets.hasOthers(id)) {
       replicas.find(id).ifPresent(ReplicaHandle::markStale);
       confirm(id);
@@ -94,7 +94,7 @@ public final class CaughtUpCheck {
    * Marks all replicated shards stale, because this process was paused or lost contact with
    * consensus and may have missed writes.
    */
-  public void mayLack() {
+  public void markAllStale() {
     replicas
         .all()
         .forEach(
@@ -105,7 +105,7 @@ public final class CaughtUpCheck {
                 confirm(
                     id,
                     nanoTime.getAsLong()
-                        - CaughtUpRule.LONGEST_SILENCE.dividedBy(3).multipliedBy(2).toNanos());
+                        - CaughtUpRule.UNREACHABLE_TIMEOUT.dividedBy(3).multipliedBy(2).toNanos());
               }
             });
   }
@@ -117,7 +117,7 @@ public final class CaughtUpCheck {
   /** Starts a check. If one is already running, only its timeout restarts. */
   private void confirm(ReplicaId id, long doubtedNanos) {
     if (replicas.find(id).filter(replica -> !replica.isCaughtUp()).isPresent()
-        && doubted.put(id, doubtedNanos) == null) {
+        && staleSince.put(id, doubtedNanos) == null) {
       executor.execute(() -> attempt(id));
     }
   }
@@ -129,7 +129,7 @@ public final class CaughtUpCheck {
       scheduler.later(PAUSE, executor, () -> attempt(id));
       return;
     }
-    if (sets.isCopiedAnew(id)) {
+    if (sets.isBeingReplaced(id)) {
       // A catch-up now would fetch operations that the running copy brings anyway.
       replicas.find(id).filter(ReplicaHandle::isCaughtUp).ifPresent(ReplicaHandle::markStale);
       sets.awaitCopy(id, LATER_PAUSE).whenCompleteAsync((_, _) -> attempt(id), executor);
@@ -147,7 +147,7 @@ public final class CaughtUpCheck {
             executor);
   }
 
-  private CompletableFuture<Said> ask(ReplicaId id, PeerId peer, ReplicaState state) {
+  private CompletableFuture<CatchUpResponse> ask(ReplicaId id, PeerId peer, ReplicaState state) {
     return state.isActive() ? askComplete(id, peer) : askIncomplete(id, peer);
   }
 
@@ -155,73 +155,81 @@ public final class CaughtUpCheck {
    * Catches up from an out-of-sync replica, which may have accepted writes alone before it was
    * marked Dead.
    */
-  private CompletableFuture<Said> askIncomplete(ReplicaId id, PeerId peer) {
+  private CompletableFuture<CatchUpResponse> askIncomplete(ReplicaId id, PeerId peer) {
     if (!peers.isAlive(peer)) {
-      return CompletableFuture.completedFuture(Said.ASIDE);
+      return CompletableFuture.completedFuture(CatchUpResponse.OUT_OF_SYNC);
     }
     var said =
         catchUp
             .from(peer, id)
-            .handle((result, failure) -> failure == null ? incomplete(result) : Said.ASIDE);
+            .handle(
+                (result, failure) ->
+                    failure == null ? incomplete(result) : CatchUpResponse.OUT_OF_SYNC);
     return scheduler
-        .within(LONGEST_ASIDE, said.toCompletableFuture())
-        .exceptionally(_ -> Said.ASIDE);
+        .within(OUT_OF_SYNC_TIMEOUT, said.toCompletableFuture())
+        .exceptionally(_ -> CatchUpResponse.OUT_OF_SYNC);
   }
 
   /**
    * Interprets the response of a replica that this peer believes to be out of sync. If this peer's
    * metadata is stale, the roles may be reversed by now.
    */
-  private Said incomplete(CatchUp.Result result) {
+  private CatchUpResponse incomplete(CatchUp.Result result) {
     return switch (result) {
-      case CatchUp.Result.NotTaken _ -> Said.NOT_TAKEN;
-      case CatchUp.Result.Even(_, var yours) -> incomplete(yours);
-      case CatchUp.Result.GivenUp(var yours) -> incomplete(yours);
+      case CatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
+      case CatchUp.Result.CaughtUp(_, var yours) -> incomplete(yours);
+      case CatchUp.Result.WalTruncated(var yours) -> incomplete(yours);
     };
   }
 
-  private Said incomplete(Optional<ReplicaState> yours) {
-    return peers.isInformed() || servesAs(yours) ? Said.ASIDE : Said.NOT_YOU;
+  private CatchUpResponse incomplete(Optional<ReplicaState> yours) {
+    return peers.isInformed() || servesAs(yours)
+        ? CatchUpResponse.OUT_OF_SYNC
+        : CatchUpResponse.NEEDS_RECOVERY;
   }
 
   private static boolean servesAs(Optional<ReplicaState> yours) {
     return yours.isEmpty() || yours.get().isActive();
   }
 
-  private CompletableFuture<Said> askComplete(ReplicaId id, PeerId peer) {
+  private CompletableFuture<CatchUpResponse> askComplete(ReplicaId id, PeerId peer) {
     return catchUp
         .from(peer, id)
         .handle(
             (result, failure) ->
                 failure == null
                     ? switch (result) {
-                      case CatchUp.Result.Even(_, var yours) ->
-                          servesAs(yours) ? Said.EVEN : Said.NOT_YOU;
-                      case CatchUp.Result.GivenUp _ -> Said.TOO_FAR;
-                      case CatchUp.Result.NotTaken _ -> Said.NOT_TAKEN;
+                      case CatchUp.Result.CaughtUp(_, var yours) ->
+                          servesAs(yours)
+                              ? CatchUpResponse.CAUGHT_UP
+                              : CatchUpResponse.NEEDS_RECOVERY;
+                      case CatchUp.Result.WalTruncated _ -> CatchUpResponse.WAL_TRUNCATED;
+                      case CatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
                     }
-                    : unanswered(peer, failure))
+                    : pending(peer, failure))
         .toCompletableFuture();
   }
 
-  private Said unanswered(PeerId peer, Throwable failure) {
+  private CatchUpResponse pending(PeerId peer, Throwable failure) {
     var cause = Failures.cause(failure);
-    return cause instanceof RefusedException && peers.isAlive(peer) ? Said.NOT_YET : Said.GONE;
+    return cause instanceof RejectedException && peers.isAlive(peer)
+        ? CatchUpResponse.NOT_OPEN
+        : CatchUpResponse.UNREACHABLE;
   }
 
-  private Hearing hearing() {
+  private Connectivity hearing() {
     if (peers.isInformed()) {
-      return Hearing.AGREEMENTS;
+      return Connectivity.FOLLOWS_LOG;
     }
-    return peers.canAgree() ? Hearing.MAJORITY : Hearing.TOO_FEW;
+    return peers.hasQuorum() ? Connectivity.MAJORITY : Connectivity.NO_QUORUM;
   }
 
   /** Acts on the responses. They are discarded if the replica was marked stale again meanwhile. */
-  private void conclude(ReplicaId id, int epoch, List<Said> said) {
+  private void conclude(ReplicaId id, int epoch, List<CatchUpResponse> said) {
     var local = replicas.find(id);
-    var since = doubted.get(id);
+    var since = staleSince.get(id);
     if (local.isEmpty() || since == null) {
-      doubted.remove(id);
+      staleSince.remove(id);
       behind.remove(id);
       return;
     }
@@ -240,7 +248,7 @@ public final class CaughtUpCheck {
       attempt(id);
       return;
     }
-    if (verdict == Verdict.GIVE_UP && CaughtUpRule.mayGiveUp(own)) {
+    if (verdict == Verdict.GIVE_UP && CaughtUpRule.mayMarkDead(own)) {
       LOG.info("replica of {} lacks more than the logs of others have", id);
       deactivation.deactivate(id, List.of(sets.self()));
     }
@@ -252,14 +260,14 @@ public final class CaughtUpCheck {
       scheduler.later(pause, executor, () -> attempt(id));
       return;
     }
-    doubted.remove(id);
+    staleSince.remove(id);
     behind.remove(id);
     if (!local.get().markCaughtUp(epoch)) {
       confirm(id);
       return;
     }
     if (!said.isEmpty() && !peers.isInformed()) {
-      scheduler.later(LATER_PAUSE, executor, () -> lookAgain(id));
+      scheduler.later(LATER_PAUSE, executor, () -> recheck(id));
     }
   }
 
@@ -267,9 +275,9 @@ public final class CaughtUpCheck {
    * Repeats the check periodically while this peer receives no metadata updates. The replica keeps
    * serving meanwhile.
    */
-  private void lookAgain(ReplicaId id) {
+  private void recheck(ReplicaId id) {
     if (replicas.find(id).filter(ReplicaHandle::isCaughtUp).isPresent()
-        && doubted.putIfAbsent(id, nanoTime.getAsLong() - CaughtUpRule.LONGEST_WAIT.toNanos())
+        && staleSince.putIfAbsent(id, nanoTime.getAsLong() - CaughtUpRule.STARTUP_TIMEOUT.toNanos())
             == null) {
       attempt(id);
     }

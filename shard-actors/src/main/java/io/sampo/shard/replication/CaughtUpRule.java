@@ -11,45 +11,45 @@ import java.util.List;
  */
 final class CaughtUpRule {
   /** How long to wait for a peer that is starting, for example after a power failure. */
-  static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
+  static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * How long to wait for a peer that does not respond. It may be alive, because connections take
    * time right after a start.
    */
-  static final Duration LONGEST_SILENCE = Duration.ofSeconds(3);
+  static final Duration UNREACHABLE_TIMEOUT = Duration.ofSeconds(3);
 
   private CaughtUpRule() {}
 
   /** Another replica's response to a catch-up request. */
-  enum Said {
+  enum CatchUpResponse {
     /** This replica now has all operations of the other. */
-    EVEN,
+    CAUGHT_UP,
     /** The other peer considers this replica out of sync and in need of recovery. */
-    NOT_YOU,
+    NEEDS_RECOVERY,
     /** This replica is further behind than the other's WAL reaches. */
-    TOO_FAR,
+    WAL_TRUNCATED,
     /** This peer cannot log the other's operations. */
-    NOT_TAKEN,
+    LOG_FAILED,
     /** The other peer is alive, but its replica is not open yet. */
-    NOT_YET,
+    NOT_OPEN,
     /** The other peer is unreachable. */
-    GONE,
+    UNREACHABLE,
     /** The other replica is itself out of sync, so its response is ignored. */
-    ASIDE
+    OUT_OF_SYNC
   }
 
   /** This peer's connectivity to the rest of the cluster. */
-  enum Hearing {
+  enum Connectivity {
     /** It receives committed metadata changes. */
-    AGREEMENTS,
+    FOLLOWS_LOG,
     /**
      * It reaches a majority but receives no metadata changes, so its replica may have been
      * deactivated.
      */
     MAJORITY,
     /** It reaches fewer peers than a quorum. */
-    TOO_FEW
+    NO_QUORUM
   }
 
   /** The action to take for the replica. */
@@ -70,7 +70,7 @@ final class CaughtUpRule {
    * replica or a transfer target is already being recovered, and marking it Dead would abort every
    * transfer.
    */
-  static boolean mayGiveUp(ReplicaState own) {
+  static boolean mayMarkDead(ReplicaState own) {
     return own != ReplicaState.DEAD && !own.isTransferLike();
   }
 
@@ -78,50 +78,56 @@ final class CaughtUpRule {
    * Returns true if the responses prove that operations are missing. Being considered out of sync
    * proves nothing, because the other peer may not know of a new replica yet.
    */
-  static boolean provesBehind(List<Said> said) {
-    return said.contains(Said.NOT_TAKEN) || said.contains(Said.TOO_FAR);
+  static boolean provesBehind(List<CatchUpResponse> responses) {
+    return responses.contains(CatchUpResponse.LOG_FAILED)
+        || responses.contains(CatchUpResponse.WAL_TRUNCATED);
   }
 
   /**
    * Adjusts the responses for a replica that is known to miss operations. It stays behind even if
    * the peers that have them become unreachable.
    */
-  static List<Said> whileBehind(List<Said> said, boolean upToDate) {
-    boolean silent = said.contains(Said.GONE) && !said.contains(Said.EVEN) && !provesBehind(said);
-    return silent && !upToDate ? List.of(Said.NOT_YOU) : said;
+  static List<CatchUpResponse> whileBehind(List<CatchUpResponse> responses, boolean upToDate) {
+    boolean silent =
+        responses.contains(CatchUpResponse.UNREACHABLE)
+            && !responses.contains(CatchUpResponse.CAUGHT_UP)
+            && !provesBehind(responses);
+    return silent && !upToDate ? List.of(CatchUpResponse.NEEDS_RECOVERY) : responses;
   }
 
   /**
    * Decides whether to serve, retry or recover.
    *
-   * @param said the response of each other Active replica
+   * @param responses the response of each other Active replica
    * @param doubtedAgain whether the replica was marked stale again since the requests were sent
-   * @param hearing this peer's connectivity; if a majority may have deactivated the replica without
-   *     its knowledge, it waits longer for silent peers
+   * @param connectivity this peer's connectivity; if a majority may have deactivated the replica
+   *     without its knowledge, it waits longer for silent peers
    * @param upToDate whether no peer is known to have newer metadata; otherwise the replicas may
    *     have moved
    * @param waited time since the first attempt
    */
   static Verdict decide(
-      Collection<Said> said,
+      Collection<CatchUpResponse> responses,
       boolean doubtedAgain,
-      Hearing hearing,
+      Connectivity connectivity,
       boolean upToDate,
       Duration waited) {
-    if (said.contains(Said.TOO_FAR)) {
+    if (responses.contains(CatchUpResponse.WAL_TRUNCATED)) {
       return Verdict.GIVE_UP;
     }
-    if (said.contains(Said.NOT_TAKEN)) {
+    if (responses.contains(CatchUpResponse.LOG_FAILED)) {
       return Verdict.ASK_AGAIN_LATER;
     }
-    var silence = hearing == Hearing.MAJORITY ? LONGEST_WAIT : LONGEST_SILENCE;
+    var silence = connectivity == Connectivity.MAJORITY ? STARTUP_TIMEOUT : UNREACHABLE_TIMEOUT;
     boolean open =
         doubtedAgain
-            || said.contains(Said.NOT_YOU)
-            || (hearing != Hearing.AGREEMENTS && said.contains(Said.EVEN))
-            || (!upToDate && !said.isEmpty() && waited.compareTo(silence) < 0)
-            || (said.contains(Said.NOT_YET) && waited.compareTo(LONGEST_WAIT) < 0)
-            || (said.contains(Said.GONE) && waited.compareTo(silence) < 0);
+            || responses.contains(CatchUpResponse.NEEDS_RECOVERY)
+            || (connectivity != Connectivity.FOLLOWS_LOG
+                && responses.contains(CatchUpResponse.CAUGHT_UP))
+            || (!upToDate && !responses.isEmpty() && waited.compareTo(silence) < 0)
+            || (responses.contains(CatchUpResponse.NOT_OPEN)
+                && waited.compareTo(STARTUP_TIMEOUT) < 0)
+            || (responses.contains(CatchUpResponse.UNREACHABLE) && waited.compareTo(silence) < 0);
     return open ? Verdict.ASK_AGAIN : Verdict.SERVE;
   }
 }

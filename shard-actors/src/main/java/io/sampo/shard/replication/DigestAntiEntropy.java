@@ -2,8 +2,8 @@ package io.sampo.shard.replication;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.model.Draft;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.UpdateInput;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.port.Scheduler;
 import io.sampo.storage.digest.Digest;
@@ -44,8 +44,8 @@ public final class DigestAntiEntropy {
    */
   private static final int REST = 20;
 
-  private static final Duration LONGEST_DIGEST = Duration.ofMinutes(10);
-  private static final Duration LONGEST_PAGE = Duration.ofSeconds(20);
+  private static final Duration DIGEST_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(20);
   private static final int PAGE = 500;
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
@@ -56,7 +56,7 @@ public final class DigestAntiEntropy {
    * The last repaired difference of each pair. If that repair did not help, repeating it would only
    * fill the WALs.
    */
-  private final Map<Pair, Discrepancy> joined = new HashMap<>();
+  private final Map<Pair, DigestDifference> joined = new HashMap<>();
 
   /** The earliest start of the next comparison. */
   private long restsUntilNanos;
@@ -107,7 +107,7 @@ public final class DigestAntiEntropy {
             PERIOD,
             dependencies.executor(),
             () ->
-                DONE.thenCompose(_ -> look())
+                DONE.thenCompose(_ -> check())
                     .whenComplete(
                         (_, failure) -> {
                           if (failure != null) {
@@ -118,7 +118,7 @@ public final class DigestAntiEntropy {
   }
 
   /** Checks the replicas sequentially, least recently compared first. */
-  private CompletionStage<Void> look() {
+  private CompletionStage<Void> check() {
     var all = dependencies.replicas().all();
     schedules.keySet().retainAll(all.keySet());
     joined.keySet().removeIf(pair -> !others(pair.replica()).contains(pair.other()));
@@ -131,7 +131,7 @@ public final class DigestAntiEntropy {
     for (var entry : complete) {
       var id = entry.getKey();
       done =
-          done.thenComposeAsync(_ -> look(id, entry.getValue()), dependencies.executor())
+          done.thenComposeAsync(_ -> check(id, entry.getValue()), dependencies.executor())
               .exceptionally(
                   failure -> {
                     LOG.debug("{} cannot be compared now: {}", id, failure.toString());
@@ -164,7 +164,7 @@ public final class DigestAntiEntropy {
         : List.of();
   }
 
-  private CompletionStage<Void> look(ReplicaId id, ReplicaHandle replica) {
+  private CompletionStage<Void> check(ReplicaId id, ReplicaHandle replica) {
     var others = others(id);
     if (others.isEmpty() || nanos() - restsUntilNanos < 0) {
       return DONE;
@@ -173,7 +173,7 @@ public final class DigestAntiEntropy {
         .replica()
         .thenComposeAsync(
             now ->
-                schedule(id).look(now.versionVector(), nanos())
+                schedule(id).isDue(now.versionVector(), nanos())
                     ? compare(id, replica, others)
                         .thenAccept(equal -> schedule(id).compared(equal, nanos()))
                     : DONE,
@@ -194,12 +194,12 @@ public final class DigestAntiEntropy {
   }
 
   /** The digests of two replicas, taken at about the same time. */
-  private record Digested(Digest own, Digest other) {}
+  private record DigestPair(Digest own, Digest other) {}
 
   /** The version vectors of two replicas. */
-  private record Logged(VersionVector own, VersionVector other) {
+  private record VersionVectorPair(VersionVector own, VersionVector other) {
     /** Returns true if each replica now has all operations that the other had before. */
-    boolean covers(Logged before) {
+    boolean covers(VersionVectorPair before) {
       return own.covers(before.other()) && other.covers(before.own());
     }
   }
@@ -238,20 +238,23 @@ public final class DigestAntiEntropy {
     }
 
     /** Computes both digests. Scans all local points on the calling thread. */
-    private CompletionStage<Digested> digests() {
-      var theirs = dependencies.digests().of(peer, id, Deadline.in("Digest", LONGEST_DIGEST));
+    private CompletionStage<DigestPair> digests() {
+      var theirs = dependencies.digests().of(peer, id, Deadline.in("Digest", DIGEST_TIMEOUT));
       long begin = nanos();
-      var own = replica.data().readHere(new ShardRead.Sum(), Deadline.in("Digest", LONGEST_DIGEST));
+      var own =
+          replica
+              .data()
+              .readSync(new ShardRead.ComputeDigest(), Deadline.in("Digest", DIGEST_TIMEOUT));
       long end = nanos();
       restsUntilNanos = end + (end - begin) * REST;
-      return theirs.thenApply(other -> new Digested(own, other));
+      return theirs.thenApply(other -> new DigestPair(own, other));
     }
 
     /**
      * Compares again after in-flight writes have had time to arrive. If operations are still
      * missing then, {@link AntiEntropy} handles them.
      */
-    private CompletionStage<Void> again(Digested first) {
+    private CompletionStage<Void> again(DigestPair first) {
       var paused = new CompletableFuture<Void>();
       return logged()
           .thenCompose(
@@ -264,13 +267,13 @@ public final class DigestAntiEntropy {
               dependencies.executor());
     }
 
-    private CompletionStage<Void> judge(Digested first, Digested later) {
+    private CompletionStage<Void> judge(DigestPair first, DigestPair later) {
       if (!replica.isCaughtUp() || !others(id).contains(peer)) {
         return DONE; // one of the replicas is no longer in sync
       }
-      var found = Discrepancy.lasting(first.own(), first.other(), later.own(), later.other());
+      var found = DigestDifference.lasting(first.own(), first.other(), later.own(), later.other());
       var pair = new Pair(id, peer);
-      var fresh = found.since(joined.getOrDefault(pair, Discrepancy.NONE));
+      var fresh = found.since(joined.getOrDefault(pair, DigestDifference.NONE));
       if (fresh.isNone()) {
         return DONE;
       }
@@ -280,20 +283,20 @@ public final class DigestAntiEntropy {
     }
 
     /** Returns both version vectors, after the logged operations are applied. */
-    private CompletionStage<Logged> logged() {
+    private CompletionStage<VersionVectorPair> logged() {
       return dependencies
           .client()
-          .holding(peer, id, LONGEST_PAGE)
+          .version(peer, id, PAGE_TIMEOUT)
           .thenCombine(
               replica.settled().thenCompose(_ -> replica.replica()),
-              (theirs, own) -> new Logged(own.versionVector(), theirs.versionVector()));
+              (theirs, own) -> new VersionVectorPair(own.versionVector(), theirs.versionVector()));
     }
 
     /**
      * Replicates both sides' versions of the differing points, so that the latest write of each
      * value wins. Different values with the same stamp cannot be reconciled.
      */
-    private CompletionStage<Void> join(Discrepancy found) {
+    private CompletionStage<Void> join(DigestDifference found) {
       return share(this::own, null, found).thenCompose(_ -> share(this::theirs, null, found));
     }
 
@@ -302,19 +305,21 @@ public final class DigestAntiEntropy {
           () ->
               replica
                   .data()
-                  .readHere(
-                      new ShardRead.States(after, PAGE), Deadline.in("Transfer", LONGEST_PAGE)),
+                  .readSync(
+                      new ShardRead.ReadPointStates(after, PAGE),
+                      Deadline.in("Transfer", PAGE_TIMEOUT)),
           dependencies.executor());
     }
 
     private CompletionStage<List<PointState>> theirs(@Nullable PointId after) {
       return dependencies
           .client()
-          .page(peer, id, after, PAGE, LONGEST_PAGE)
+          .page(peer, id, after, PAGE, PAGE_TIMEOUT)
           .thenApply(ReplicaClient.Page::points);
     }
 
-    private CompletionStage<Void> share(Pages pages, @Nullable PointId last, Discrepancy found) {
+    private CompletionStage<Void> share(
+        Pages pages, @Nullable PointId last, DigestDifference found) {
       return pages
           .after(last)
           .thenCompose(
@@ -329,7 +334,7 @@ public final class DigestAntiEntropy {
       return touched.isEmpty()
           ? DONE
           : replica
-              .submit(new Draft.Resolved(new UpdateOperation.MergePoints(touched)), true)
+              .submit(new UpdateInput.Resolved(new UpdateOperation.MergePoints(touched)), true)
               .here()
               .applied();
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DigestSchedule {
   /** Maximum postponement, so that a difference is found within a minute. */
-  static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
+  static final Duration MAX_DELAY = Duration.ofSeconds(30);
 
   /** Interval for unchanged replicas, to detect silent corruption. */
   static final Duration UNCHANGED = Duration.ofDays(1);
@@ -32,14 +32,14 @@ final class DigestSchedule {
   }
 
   /** Records the current version vector, and returns true if a comparison is due. */
-  boolean look(VersionVector has, long nowNanos) {
+  boolean isDue(VersionVector has, long nowNanos) {
     boolean isQuiet = has.equals(seen);
     seen = has;
     if (has.equals(equal) && nowNanos - comparedNanos < UNCHANGED.toNanos()) {
       settledNanos = nowNanos;
       return false;
     }
-    return isQuiet || nowNanos - settledNanos >= LONGEST_DELAY.toNanos();
+    return isQuiet || nowNanos - settledNanos >= MAX_DELAY.toNanos();
   }
 
   /** Records a comparison of the state seen at the last check. */

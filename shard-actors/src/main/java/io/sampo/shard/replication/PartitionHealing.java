@@ -15,11 +15,11 @@ import java.util.function.LongSupplier;
  */
 public final class PartitionHealing {
   /** Several attempts, because the first may use a connection that has since closed. */
-  private static final int MOST_ATTEMPTS = 5;
+  private static final int MAX_ATTEMPTS = 5;
 
   private static final Duration PAUSE = Duration.ofMillis(300);
 
-  private static final Duration LONGEST_QUESTION = Duration.ofSeconds(10);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private final ReplicaRegistry replicas;
   private final ReplicaSets sets;
@@ -30,10 +30,10 @@ public final class PartitionHealing {
   private final LongSupplier nanoTime;
   private final Scheduler scheduler;
   private final long begunNanos;
-  private volatile Company company = Company.NOT_YET;
+  private volatile QuorumState quorum = QuorumState.NOT_YET;
 
   /** Whether this peer can reach a quorum. */
-  private enum Company {
+  private enum QuorumState {
     /** The peer has just started, and its replicas are checked before they serve anyway. */
     NOT_YET,
     /** No quorum is reachable, although some replicas may still serve reads. */
@@ -65,40 +65,40 @@ public final class PartitionHealing {
    * Checks for a regained quorum. One thread must call this several times a second; it does not
    * block.
    */
-  public void look() {
-    var before = company;
-    company = next(before);
-    if (before == Company.ALONE && company == Company.MAJORITY) {
-      caughtUp.mayLack();
-      executor.execute(this::give);
+  public void check() {
+    var before = quorum;
+    quorum = next(before);
+    if (before == QuorumState.ALONE && quorum == QuorumState.MAJORITY) {
+      caughtUp.markAllStale();
+      executor.execute(this::requestCatchUp);
     }
   }
 
-  private Company next(Company before) {
-    if (peers.canAgree()) {
-      return Company.MAJORITY;
+  private QuorumState next(QuorumState before) {
+    if (peers.hasQuorum()) {
+      return QuorumState.MAJORITY;
     }
     boolean starts =
-        before == Company.NOT_YET
-            && nanoTime.getAsLong() - begunNanos < CaughtUpRule.LONGEST_SILENCE.toNanos();
-    return starts ? Company.NOT_YET : Company.ALONE;
+        before == QuorumState.NOT_YET
+            && nanoTime.getAsLong() - begunNanos < CaughtUpRule.UNREACHABLE_TIMEOUT.toNanos();
+    return starts ? QuorumState.NOT_YET : QuorumState.ALONE;
   }
 
-  private void give() {
+  private void requestCatchUp() {
     for (var id : replicas.all().keySet()) {
       sets.of(id).states().keySet().stream()
           .filter(peer -> !peer.equals(sets.self()))
-          .forEach(peer -> give(id, peer, MOST_ATTEMPTS));
+          .forEach(peer -> requestCatchUp(id, peer, MAX_ATTEMPTS));
     }
   }
 
-  private void give(ReplicaId id, PeerId to, int attempts) {
+  private void requestCatchUp(ReplicaId id, PeerId to, int attempts) {
     client
-        .bringUp(to, id, LONGEST_QUESTION)
+        .requestCatchUp(to, id, REQUEST_TIMEOUT)
         .whenComplete(
             (_, failure) -> {
-              if (failure != null && attempts > 1 && company == Company.MAJORITY) {
-                scheduler.later(PAUSE, executor, () -> give(id, to, attempts - 1));
+              if (failure != null && attempts > 1 && quorum == QuorumState.MAJORITY) {
+                scheduler.later(PAUSE, executor, () -> requestCatchUp(id, to, attempts - 1));
               }
             });
   }

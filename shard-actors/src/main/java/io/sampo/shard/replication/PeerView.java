@@ -14,7 +14,7 @@ public interface PeerView {
   List<PeerId> alive();
 
   /** Returns the live peers that may receive new replicas, which excludes draining ones. */
-  default List<PeerId> takers() {
+  default List<PeerId> placementCandidates() {
     return alive();
   }
 
@@ -44,7 +44,7 @@ public interface PeerView {
   boolean hasPassed(Instant moment, PeerId onClockOf);
 
   /** Returns true if a quorum of voters has sent recent heartbeats. */
-  boolean canAgree();
+  boolean hasQuorum();
 
   /** Returns true if this peer would receive any metadata change that the cluster commits. */
   boolean isInformed();
@@ -98,7 +98,7 @@ public interface PeerView {
       }
 
       @Override
-      public boolean canAgree() {
+      public boolean hasQuorum() {
         return true;
       }
 

@@ -2,8 +2,8 @@ package io.sampo.shard.replication;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.model.Draft;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.UpdateInput;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -11,8 +11,8 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointStamps;
 import io.sampo.storage.model.PointState;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardRead;
@@ -36,32 +36,33 @@ public final class PointCopy {
   /** Points per page: about a megabyte with typical vectors. */
   private static final int PAGE = 500;
 
-  private static final Duration LONGEST_STEP = Duration.ofSeconds(10);
-  private static final Duration LONGEST_PAGE = Duration.ofSeconds(20);
+  private static final Duration MAX_STEP_TIME = Duration.ofSeconds(10);
+  private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(20);
 
   private final ReplicaRegistry replicas;
   private final ReplicaSets sets;
   private final ReplicaClient client;
   private final LongSupplier nanoTime;
   private final Executor executor;
-  private final Map<Way, Progress> progress = new ConcurrentHashMap<>();
+  private final Map<SourceAndReplica, Progress> progress = new ConcurrentHashMap<>();
 
   /** The last completed transfer of each source and replica pair. */
-  private final Map<Way, Long> done = new ConcurrentHashMap<>();
+  private final Map<SourceAndReplica, Long> done = new ConcurrentHashMap<>();
 
   /**
    * Serializes the steps per replica, because a second copy would empty what the first has filled.
    */
   private final KeyedQueue<ReplicaId> turns = new KeyedQueue<>();
 
-  private record Way(PeerId source, ReplicaId replica) {}
+  private record SourceAndReplica(PeerId source, ReplicaId replica) {}
 
   /**
    * The position of a copy.
    *
    * @param after the last id that was copied
    */
-  private record Progress(long transfer, ReplicaClient.Holding holding, @Nullable PointId after) {}
+  private record Progress(
+      long transfer, ReplicaClient.ReplicaVersion holding, @Nullable PointId after) {}
 
   /**
    * @param executor runs reads of local points
@@ -99,21 +100,21 @@ public final class PointCopy {
    *     metadata, this peer might skip points that now belong to this shard
    */
   public CompletionStage<Boolean> join(PeerId source, ReplicaId id, long transfer) {
-    return sets.awaitAgreement(transfer, LONGEST_STEP)
+    return sets.awaitCommit(transfer, MAX_STEP_TIME)
         .thenCompose(_ -> turns.take(id, () -> step(source, id, transfer, true)));
   }
 
   private CompletionStage<Boolean> step(
       PeerId source, ReplicaId id, long transfer, boolean complete) {
-    var way = new Way(source, id);
+    var way = new SourceAndReplica(source, id);
     if (done.getOrDefault(way, 0L) == transfer) {
       return CompletableFuture.completedFuture(true);
     }
     var local = replicas.find(id).filter(ReplicaHandle::isOpen);
     if (local.isEmpty()) {
-      return refuse("no local replica of shard " + id.shard());
+      return reject("no local replica of shard " + id.shard());
     }
-    long untilNanos = nanoTime.getAsLong() + LONGEST_STEP.toNanos();
+    long untilNanos = nanoTime.getAsLong() + MAX_STEP_TIME.toNanos();
     var step = new Step(source, id, transfer, complete, local.get(), untilNanos);
     var before = progress.get(way);
     return before != null && before.transfer() == transfer
@@ -121,8 +122,8 @@ public final class PointCopy {
         : step.begin().thenCompose(step::pages);
   }
 
-  private static <T> CompletionStage<T> refuse(String why) {
-    return CompletableFuture.failedFuture(new RefusedException(new Refusal.Precondition(why)));
+  private static <T> CompletionStage<T> reject(String why) {
+    return CompletableFuture.failedFuture(new RejectedException(new Rejection.Precondition(why)));
   }
 
   private final class Step {
@@ -150,7 +151,7 @@ public final class PointCopy {
 
     CompletionStage<Progress> begin() {
       return client
-          .holding(source, id, LONGEST_PAGE)
+          .version(source, id, PAGE_TIMEOUT)
           .thenCompose(
               holding ->
                   (complete ? CompletableFuture.completedFuture(null) : empty())
@@ -184,13 +185,13 @@ public final class PointCopy {
      */
     private CompletionStage<Long> apply(UpdateOperation operation) {
       if (!complete && !sets.isFilledBy(id, transfer)) {
-        return refuse("transfer " + transfer + " is over");
+        return reject("transfer " + transfer + " is over");
       }
-      return local.submit(new Draft.Local(operation), true).here().applied();
+      return local.submit(new UpdateInput.Local(operation), true).here().applied();
     }
 
     private Progress remember(Progress now) {
-      progress.put(new Way(source, id), now);
+      progress.put(new SourceAndReplica(source, id), now);
       return now;
     }
 
@@ -200,7 +201,7 @@ public final class PointCopy {
 
     private CompletionStage<List<PointState>> page(Progress now) {
       return client
-          .page(source, id, now.after(), PAGE, LONGEST_PAGE)
+          .page(source, id, now.after(), PAGE, PAGE_TIMEOUT)
           .thenApply(ReplicaClient.Page::points);
     }
 
@@ -235,9 +236,10 @@ public final class PointCopy {
       var here =
           local
               .data()
-              .readHere(
-                  new ShardRead.States(null, points.size(), Filter.must(new Condition.HasId(ids))),
-                  Deadline.in("Transfer", LONGEST_PAGE))
+              .readSync(
+                  new ShardRead.ReadPointStates(
+                      null, points.size(), Filter.must(new Condition.HasId(ids))),
+                  Deadline.in("Transfer", PAGE_TIMEOUT))
               .stream()
               .collect(Collectors.toMap(PointState::id, PointState::stamps));
       var foreign = sets.foreign(id);
@@ -256,8 +258,8 @@ public final class PointCopy {
           .adopt(now.holding().versionVector(), now.holding().latestHlt())
           .thenApply(
               _ -> {
-                progress.remove(new Way(source, id));
-                done.put(new Way(source, id), now.transfer());
+                progress.remove(new SourceAndReplica(source, id));
+                done.put(new SourceAndReplica(source, id), now.transfer());
                 return true;
               });
     }

@@ -1,11 +1,11 @@
 package io.sampo.shard.replication;
 
-import io.sampo.shard.model.Missing;
-import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.shard.port.Copy;
+import io.sampo.shard.model.WalDelta;
+import io.sampo.shard.port.RemoteWrite;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointState;
@@ -22,13 +22,13 @@ public interface ReplicaClient {
    *
    * @param await whether progress is reported until they are applied, or only until they are logged
    * @return for each operation, its progress at each peer; a stage fails with a {@code
-   *     RefusedException} if the replica rejected it, and with another exception if the outcome is
+   *     RejectedException} if the replica rejected it, and with another exception if the outcome is
    *     unknown
    */
-  List<List<Copy>> send(
+  List<List<RemoteWrite>> send(
       List<PeerId> peers,
       ReplicaId replica,
-      List<OperationTaken> operations,
+      List<OperationLogged> operations,
       boolean await,
       Duration limit);
 
@@ -37,27 +37,27 @@ public interface ReplicaClient {
    *
    * @param yours the state of the requesting peer's replica as the responding peer sees it
    */
-  record Offer(Missing missing, Optional<ReplicaState> yours) {}
+  record DeltaResponse(WalDelta missing, Optional<ReplicaState> yours) {}
 
   /** Requests the operations of that peer's replica that are not in {@code known}. */
-  CompletionStage<Offer> missing(
-      PeerId peer, ReplicaId replica, VersionVector known, long mostBytes, Duration limit);
+  CompletionStage<DeltaResponse> missing(
+      PeerId peer, ReplicaId replica, VersionVector known, long maxBytes, Duration limit);
 
   /**
    * A replica's version vector and latest timestamp. Pages requested afterwards include all these
    * operations.
    */
-  record Holding(VersionVector versionVector, long latestHlt) {}
+  record ReplicaVersion(VersionVector versionVector, long latestHlt) {}
 
   /** Requests the replica's version vector. */
-  CompletionStage<Holding> holding(PeerId peer, ReplicaId replica, Duration limit);
+  CompletionStage<ReplicaVersion> version(PeerId peer, ReplicaId replica, Duration limit);
 
   /**
    * Makes that peer's replica catch up from this peer's WAL.
    *
    * @return whether the WAL held all missing operations
    */
-  CompletionStage<Boolean> bringUp(PeerId peer, ReplicaId replica, Duration limit);
+  CompletionStage<Boolean> requestCatchUp(PeerId peer, ReplicaId replica, Duration limit);
 
   /**
    * Makes that peer's in-sync replica run one step of merging this peer's points.

@@ -25,18 +25,18 @@ import java.util.function.Predicate;
  * this peer has disabled after a failure. Thread-safe.
  */
 public final class ReplicaSets {
-  private final AgreedReplicas agreed;
+  private final CommittedReplicas committed;
   private final PeerId self;
   private final Map<ReplicaId, Map<PeerId, ReplicaState>> disabled = new ConcurrentHashMap<>();
-  private final Map<ReplicaId, Known> known = new ConcurrentHashMap<>();
+  private final Map<ReplicaId, CachedSet> known = new ConcurrentHashMap<>();
 
   /** A cached replica set and read fan-out, with the metadata index that they were derived from. */
-  private record Known(long index, ReplicaSet set, ReadSpread spread, Set<PeerId> recovering) {}
+  private record CachedSet(long index, ReplicaSet set, ReadFanOut spread, Set<PeerId> recovering) {}
 
-  public ReplicaSets(AgreedReplicas agreed, PeerId self) {
-    this.agreed = agreed;
+  public ReplicaSets(CommittedReplicas committed, PeerId self) {
+    this.committed = committed;
     this.self = self;
-    agreed.listen(this::changed);
+    committed.listen(this::changed);
   }
 
   public PeerId self() {
@@ -54,7 +54,7 @@ public final class ReplicaSets {
   }
 
   /** Returns the read fan-out of the shard. */
-  public ReadSpread spread(ReplicaId id) {
+  public ReadFanOut spread(ReplicaId id) {
     return known(id).spread();
   }
 
@@ -65,52 +65,52 @@ public final class ReplicaSets {
 
   /** Returns the collection's vectors by name, or none if the shard does not exist. */
   public Map<String, NewVector> vectors(ReplicaId id) {
-    return agreed.shard(id).map(shard -> NewVector.of(shard.params())).orElse(Map.of());
+    return committed.shard(id).map(shard -> NewVector.of(shard.params())).orElse(Map.of());
   }
 
   /** Returns the collection's payload indexes by path. */
   public Map<String, FieldSchema> indexes(ReplicaId id) {
-    return agreed.shard(id).map(AgreedShard::indexes).orElse(Map.of());
+    return committed.shard(id).map(CommittedShard::indexes).orElse(Map.of());
   }
 
   /** Returns true if points of the shard's collection are migrating between shards. */
   public boolean movesPoints(ReplicaId id) {
-    return agreed.shard(id).filter(AgreedShard::movesPoints).isPresent();
+    return committed.shard(id).filter(CommittedShard::movesPoints).isPresent();
   }
 
-  /** See {@link AgreedReplicas#foreign}. */
+  /** See {@link CommittedReplicas#foreign}. */
   Predicate<PointId> foreign(ReplicaId id) {
-    return agreed.foreign(id);
+    return committed.foreign(id);
   }
 
   /**
    * Completes when this peer has applied the metadata up to the index, or fails after {@code
    * limit}.
    */
-  CompletionStage<Void> awaitAgreement(long index, Duration limit) {
-    return agreed.await(() -> agreed.index() >= index, limit);
+  CompletionStage<Void> awaitCommit(long index, Duration limit) {
+    return committed.await(() -> committed.index() >= index, limit);
   }
 
   /** Returns true if this peer's metadata shows the transfer as still running. */
   public boolean isFilledBy(ReplicaId id, long transfer) {
-    return agreed.shard(id).filter(shard -> shard.transfers().contains(transfer)).isPresent();
+    return committed.shard(id).filter(shard -> shard.transfers().contains(transfer)).isPresent();
   }
 
   /** Returns true if a transfer is replacing the local replica with a full copy. */
-  boolean isCopiedAnew(ReplicaId id) {
-    return agreed.shard(id).filter(shard -> shard.copiedAnew().contains(self)).isPresent();
+  boolean isBeingReplaced(ReplicaId id) {
+    return committed.shard(id).filter(shard -> shard.copiedAnew().contains(self)).isPresent();
   }
 
   /** Completes when no transfer is replacing the local replica, or fails after {@code limit}. */
   CompletionStage<Void> awaitCopy(ReplicaId id, Duration limit) {
-    return agreed.await(() -> !isCopiedAnew(id), limit);
+    return committed.await(() -> !isBeingReplaced(id), limit);
   }
 
-  private Known known(ReplicaId id) {
+  private CachedSet known(ReplicaId id) {
     var cached = known.get(id);
-    return cached != null && cached.index() == agreed.index()
+    return cached != null && cached.index() == committed.index()
         ? cached
-        : known.compute(id, (_, _) -> make(agreed.index(), id));
+        : known.compute(id, (_, _) -> make(committed.index(), id));
   }
 
   /**
@@ -119,22 +119,22 @@ public final class ReplicaSets {
    *
    * @param index read before the metadata, so that the entry is rebuilt if the metadata is newer
    */
-  private Known make(long index, ReplicaId id) {
+  private CachedSet make(long index, ReplicaId id) {
     var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
-    var shard = agreed.shard(id);
+    var shard = committed.shard(id);
     shard.ifPresent(found -> states.putAll(found.replicas()));
-    var params = shard.map(AgreedShard::params);
+    var params = shard.map(CommittedShard::params);
     var set =
         new ReplicaSet(
             self,
             states,
             disabled.getOrDefault(id, Map.of()).keySet(),
             params.map(CollectionParams::writeConsistencyFactor).orElse(1));
-    return new Known(
+    return new CachedSet(
         index,
         set,
-        params.map(ReadSpread::of).orElse(ReadSpread.USUAL),
-        agreed.recovering(id.collection()));
+        params.map(ReadFanOut::of).orElse(ReadFanOut.DEFAULT),
+        committed.recovering(id.collection()));
   }
 
   /**
@@ -182,7 +182,7 @@ public final class ReplicaSets {
    */
   private synchronized void changed() {
     for (var id : Set.copyOf(disabled.keySet())) {
-      var replicas = agreed.shard(id).map(AgreedShard::replicas).orElse(Map.of());
+      var replicas = committed.shard(id).map(CommittedShard::replicas).orElse(Map.of());
       var left = new HashMap<>(disabled.getOrDefault(id, Map.of()));
       left.entrySet()
           .removeIf(
@@ -205,9 +205,9 @@ public final class ReplicaSets {
       }
       known.remove(id);
     }
-    known.keySet().removeIf(id -> known.size() > MOST_KNOWN && agreed.shard(id).isEmpty());
+    known.keySet().removeIf(id -> known.size() > MAX_KNOWN && committed.shard(id).isEmpty());
   }
 
   /** Cache size above which the entries of deleted shards are evicted. */
-  private static final int MOST_KNOWN = 10_000;
+  private static final int MAX_KNOWN = 10_000;
 }

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 /** The components that keep this peer's replicas consistent with those of other peers. */
 public record Replication(
     ReplicaSets sets,
-    Deactivation deactivation,
+    ReplicaDeactivator deactivation,
     CatchUp catchUp,
     PointCopy pointCopy,
     CaughtUpCheck caughtUp,
@@ -25,8 +25,8 @@ public record Replication(
    */
   public record Dependencies(
       PeerId self,
-      AgreedReplicas agreed,
-      Deactivation.Declaring declaring,
+      CommittedReplicas agreed,
+      ReplicaDeactivator.DeadProposer declaring,
       PeerView peers,
       ReplicaRegistry replicas,
       ReplicaClient client,
@@ -38,7 +38,7 @@ public record Replication(
   /** Creates the components without starting them. */
   public static Replication of(ReplicaSets sets, Dependencies dependencies) {
     var deactivation =
-        new Deactivation(
+        new ReplicaDeactivator(
             sets,
             dependencies.agreed(),
             dependencies.declaring(),

@@ -2,19 +2,19 @@ package io.sampo.shard.replication;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.core.ReplicaSetRules;
-import io.sampo.shard.model.Draft;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.model.WriteDecision;
 import io.sampo.shard.model.WriteOutcome;
-import io.sampo.shard.model.WriteVerdict;
-import io.sampo.shard.port.Copy;
-import io.sampo.shard.port.OutdatedException;
-import io.sampo.shard.port.Progress;
+import io.sampo.shard.port.RemoteWrite;
 import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.port.StaleLeaderException;
+import io.sampo.shard.port.WriteProgress;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WriteCoordinator {
   private final ReplicaSets sets;
-  private final Deactivation deactivation;
+  private final ReplicaDeactivator deactivation;
   private final Scheduler scheduler;
 
-  public WriteCoordinator(ReplicaSets sets, Deactivation deactivation, Scheduler scheduler) {
+  public WriteCoordinator(ReplicaSets sets, ReplicaDeactivator deactivation, Scheduler scheduler) {
     this.sets = sets;
     this.deactivation = deactivation;
     this.scheduler = scheduler;
@@ -52,7 +52,7 @@ public final class WriteCoordinator {
   public CompletionStage<UpdateResult> write(
       ReplicaId id,
       ReplicaHandle local,
-      Draft draft,
+      UpdateInput draft,
       WriteOptions options,
       BooleanSupplier mayBegin) {
     if (ReplicaSetRules.canReachFactor(sets.of(id))) {
@@ -65,11 +65,11 @@ public final class WriteCoordinator {
             now ->
                 ReplicaSetRules.canReachFactor(now) && local.leads()
                     ? begin(id, local, draft, options, mayBegin)
-                    : refuse(tooFew(id, now)));
+                    : reject(tooFew(id, now)));
   }
 
-  private static Refusal tooFew(ReplicaId id, ReplicaSet set) {
-    return new Refusal.Internal(
+  private static Rejection tooFew(ReplicaId id, ReplicaSet set) {
+    return new Rejection.Internal(
         ("Too few replicas of shard %s can be reached for write consistency factor %d, and the"
                 + " peers cannot agree now that the others are Dead. Please retry.")
             .formatted(id.shard(), set.writeFactor()));
@@ -78,7 +78,7 @@ public final class WriteCoordinator {
   private CompletionStage<UpdateResult> begin(
       ReplicaId id,
       ReplicaHandle local,
-      Draft draft,
+      UpdateInput draft,
       WriteOptions options,
       BooleanSupplier mayBegin) {
     var set = sets.of(id);
@@ -90,18 +90,19 @@ public final class WriteCoordinator {
         .thenCompose(copies -> gather(set, here, copies, options))
         .thenCompose(
             outcomes ->
-                new End(id, local, epoch, set, outcomes, options).conclude(movesPoints(draft)));
+                new Completion(id, local, epoch, set, outcomes, options)
+                    .conclude(movesPoints(draft)));
   }
 
-  private static boolean movesPoints(Draft draft) {
-    return draft instanceof Draft.Resolved(UpdateOperation.MergePoints _);
+  private static boolean movesPoints(UpdateInput draft) {
+    return draft instanceof UpdateInput.Resolved(UpdateOperation.MergePoints _);
   }
 
   /** Collects the outcomes of all replicas, the local one first. */
   private CompletionStage<List<WriteOutcome>> gather(
       ReplicaSet set,
       CompletableFuture<WriteOutcome> here,
-      List<Copy> copies,
+      List<RemoteWrite> copies,
       WriteOptions options) {
     var all = new ArrayList<CompletableFuture<WriteOutcome>>();
     all.add(here);
@@ -116,12 +117,12 @@ public final class WriteCoordinator {
   }
 
   /** Returns the outcome at a Listener replica, which only has to log the write. */
-  private static CompletableFuture<WriteOutcome> listening(Copy copy) {
+  private static CompletableFuture<WriteOutcome> listening(RemoteWrite copy) {
     return logged(copy.peer(), copy.progress(), Status.COMPLETED);
   }
 
   private static CompletableFuture<WriteOutcome> logged(
-      PeerId peer, Progress progress, Status status) {
+      PeerId peer, WriteProgress progress, Status status) {
     return progress
         .logged()
         .<WriteOutcome>handle(
@@ -132,7 +133,7 @@ public final class WriteCoordinator {
 
   /** Returns the outcome at one replica. The future never fails. */
   private CompletableFuture<WriteOutcome> outcome(
-      PeerId peer, Progress progress, WriteOptions options) {
+      PeerId peer, WriteProgress progress, WriteOptions options) {
     var logged = logged(peer, progress, Status.ACKNOWLEDGED);
     if (!options.await()) {
       return logged;
@@ -163,8 +164,8 @@ public final class WriteCoordinator {
               return new WriteOutcome.Done(
                   peer, new UpdateResult(result.operationId(), Status.WAIT_TIMEOUT));
             }
-            return why instanceof RefusedException refused
-                ? new WriteOutcome.Refused(peer, refused.refusal())
+            return why instanceof RejectedException rejected
+                ? new WriteOutcome.Rejected(peer, rejected.rejection())
                 : failed(peer, why);
           });
     }
@@ -176,12 +177,12 @@ public final class WriteCoordinator {
 
   private static WriteOutcome failed(PeerId peer, @Nullable Throwable failure) {
     var why = cause(failure);
-    if (why instanceof OutdatedException outdated) {
-      return new WriteOutcome.Outdated(peer, outdated.refusal());
+    if (why instanceof StaleLeaderException outdated) {
+      return new WriteOutcome.Outdated(peer, outdated.rejection());
     }
-    return why instanceof RefusedException refused
-        ? new WriteOutcome.Failed(peer, refused.refusal())
-        : new WriteOutcome.Failed(peer, new Refusal.Internal(String.valueOf(message(why))));
+    return why instanceof RejectedException rejected
+        ? new WriteOutcome.Failed(peer, rejected.rejection())
+        : new WriteOutcome.Failed(peer, new Rejection.Internal(String.valueOf(message(why))));
   }
 
   private static @Nullable String message(@Nullable Throwable why) {
@@ -193,7 +194,7 @@ public final class WriteCoordinator {
   }
 
   /** The final phase of a write, after all replicas have reported their outcome. */
-  private final class End {
+  private final class Completion {
     private final ReplicaId id;
     private final ReplicaHandle local;
     private final int epoch;
@@ -201,7 +202,7 @@ public final class WriteCoordinator {
     private final List<WriteOutcome> outcomes;
     private final WriteOptions options;
 
-    End(
+    Completion(
         ReplicaId id,
         ReplicaHandle local,
         int epoch,
@@ -228,49 +229,50 @@ public final class WriteCoordinator {
       }
       var verdict = ReplicaSetRules.judge(set, outcomes);
       var deactivated = deactivation.deactivate(id, verdict.failed());
-      if (!options.await() || verdict.refusal().isPresent()) {
-        return answer(verdict);
+      if (!options.await() || verdict.rejection().isPresent()) {
+        return respond(verdict);
       }
       if (verdict.failed().isEmpty() && sets.of(id).disabled().isEmpty()) {
-        return agreed(verdict);
+        return committed(verdict);
       }
       return deactivated
           .thenCompose(_ -> deactivation.pending(id))
           .handle((_, failure) -> failure)
-          .thenCompose(failure -> failure == null ? agreed(verdict) : unagreed(verdict, needsAll));
+          .thenCompose(
+              failure -> failure == null ? committed(verdict) : uncommitted(verdict, needsAll));
     }
 
     /**
      * Responds once all deactivations are committed, provided that every in-sync replica has the
      * write.
      */
-    private CompletionStage<UpdateResult> agreed(WriteVerdict verdict) {
+    private CompletionStage<UpdateResult> committed(WriteDecision verdict) {
       if (local.leadershipEpoch() != epoch) {
         return outdated();
       }
-      var lacking = ReplicaSetRules.lacking(sets.of(id), outcomes);
+      var lacking = ReplicaSetRules.missingWrite(sets.of(id), outcomes);
       return lacking.isEmpty()
-          ? answer(verdict)
-          : refuse(unsure(lacking.getFirst(), "it became complete meanwhile"));
+          ? respond(verdict)
+          : reject(unsure(lacking.getFirst(), "it became complete meanwhile"));
     }
 
     /**
      * Responds when deactivations cannot be committed. The first write that a replica misses fails;
      * later ones succeed if the remaining replicas satisfy the write consistency factor.
      */
-    private CompletionStage<UpdateResult> unagreed(WriteVerdict verdict, boolean needsAll) {
+    private CompletionStage<UpdateResult> uncommitted(WriteDecision verdict, boolean needsAll) {
       if (verdict.failed().isEmpty()) {
         var now = sets.of(id);
         return !needsAll && ReplicaSetRules.reachedFactor(now, outcomes)
-            ? answer(verdict)
-            : refuse(tooFew(id, now));
+            ? respond(verdict)
+            : reject(tooFew(id, now));
       }
       var first = verdict.deactivate().getFirst();
-      return refuse(unsure(first.peer(), first.why().text()));
+      return reject(unsure(first.peer(), first.why().text()));
     }
 
-    private Refusal unsure(PeerId peer, String why) {
-      return new Refusal.Internal(
+    private Rejection unsure(PeerId peer, String why) {
+      return new Rejection.Internal(
           ("Some replica of shard %s failed to apply operation and deactivation timed out."
                   + " Consistency of this update is not guaranteed. Please retry. Failed peer: %s,"
                   + " error: %s")
@@ -279,20 +281,20 @@ public final class WriteCoordinator {
 
     private CompletionStage<UpdateResult> outdated() {
       return CompletableFuture.failedFuture(
-          new OutdatedException(
-              new Refusal.ShardUnavailable(
+          new StaleLeaderException(
+              new Rejection.ShardUnavailable(
                   "the replica of shard " + id.shard() + " was deactivated meanwhile")));
     }
   }
 
-  private static CompletionStage<UpdateResult> answer(WriteVerdict verdict) {
+  private static CompletionStage<UpdateResult> respond(WriteDecision verdict) {
     var result = verdict.result();
     return result != null
         ? CompletableFuture.completedFuture(result)
-        : refuse(verdict.refusal().orElseThrow());
+        : reject(verdict.rejection().orElseThrow());
   }
 
-  private static CompletionStage<UpdateResult> refuse(Refusal why) {
-    return CompletableFuture.failedFuture(new RefusedException(why));
+  private static CompletionStage<UpdateResult> reject(Rejection why) {
+    return CompletableFuture.failedFuture(new RejectedException(why));
   }
 }

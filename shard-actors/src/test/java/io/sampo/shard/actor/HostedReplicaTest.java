@@ -14,20 +14,20 @@ class HostedReplicaTest {
   private final HostedReplica replica = new HostedReplica(wish(ReplicaState.ACTIVE));
 
   @Test
-  void pausesDoubleUpToAnEnd() {
+  void backoffDoublesUpToAMaximum() {
     var pauses = new ArrayList<Long>();
     for (int i = 0; i < 8; i++) {
-      pauses.add(replica.pause().toMillis());
+      pauses.add(replica.nextBackoff().toMillis());
     }
     assertThat(pauses).containsExactly(500L, 1000L, 2000L, 4000L, 8000L, 16000L, 30000L, 30000L);
     for (int i = 0; i < 100; i++) {
-      assertThat(replica.pause()).isEqualTo(Duration.ofSeconds(30));
+      assertThat(replica.nextBackoff()).isEqualTo(Duration.ofSeconds(30));
     }
     assertThat(replica.stage()).isEqualTo(HostedReplica.Stage.WAITING);
   }
 
   @Test
-  void dataAreClearedOnceUntilTheReplicaHasAllAgain() {
+  void dataIsClearedOnlyOnceUntilTheReplicaHasRecovered() {
     assertThat(replica.mayClear()).as("nobody brings it back").isFalse();
     replica.desired(wish(ReplicaState.RECOVERY));
     assertThat(replica.mayClear()).isTrue();
@@ -44,13 +44,13 @@ class HostedReplicaTest {
 
   @ParameterizedTest
   @EnumSource(ReplicaState.class)
-  void onlyWhatOthersFillMayBeginAnew(ReplicaState state) {
+  void onlyAReplicaThatOthersCanRefillMayBeReset(ReplicaState state) {
     boolean filled =
         switch (state) {
           case DEAD, PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, MANUAL_RECOVERY, LISTENER -> true;
           case ACTIVE, INITIALIZING, RESHARDING, RESHARDING_SCALE_DOWN, ACTIVE_READ -> false;
         };
-    assertThat(new HostedReplica(wish(state)).mayBeginAnew()).isEqualTo(filled);
+    assertThat(new HostedReplica(wish(state)).mayRestartEmpty()).isEqualTo(filled);
   }
 
   @Test
@@ -61,10 +61,10 @@ class HostedReplicaTest {
     replica.desireAgain(wish(ReplicaState.PARTIAL));
     assertThat(replica.settled()).isNotSameAs(before);
     assertThat(replica.isWanted()).as("it is removed first").isFalse();
-    assertThat(replica.comeBack()).isTrue();
+    assertThat(replica.isReassigned()).isTrue();
     assertThat(replica.isWanted()).isTrue();
     replica.unwant();
-    assertThat(replica.comeBack()).isFalse();
+    assertThat(replica.isReassigned()).isFalse();
   }
 
   @Test
@@ -72,7 +72,7 @@ class HostedReplicaTest {
     replica.unwant();
     replica.desireAgain(wish(ReplicaState.PARTIAL));
     replica.unwant();
-    assertThat(replica.comeBack()).isFalse();
+    assertThat(replica.isReassigned()).isFalse();
   }
 
   @Test

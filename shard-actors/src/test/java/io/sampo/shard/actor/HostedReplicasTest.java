@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.shard.actor.HostedReplica.Stage;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,7 +65,7 @@ class HostedReplicasTest {
 
     var unknown = new CompletableFuture<Void>();
     replicas.whenSettled(List.of(id(9)), unknown);
-    assertThat(unknown.exceptionNow()).isInstanceOf(RefusedException.class);
+    assertThat(unknown.exceptionNow()).isInstanceOf(RejectedException.class);
   }
 
   private HostedReplica add(long number, String folder) {

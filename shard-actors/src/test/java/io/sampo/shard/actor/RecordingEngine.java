@@ -4,19 +4,19 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.FrozenFiles;
 import io.sampo.storage.shard.LocalView;
 import io.sampo.storage.shard.ShardEngine;
-import io.sampo.storage.shard.ShardFigures;
-import io.sampo.storage.shard.ShardFigures.Optimizations;
-import io.sampo.storage.shard.ShardFigures.Usage;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import io.sampo.storage.shard.ShardStats;
+import io.sampo.storage.shard.ShardStats.Optimizations;
+import io.sampo.storage.shard.ShardStats.Usage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +61,7 @@ final class RecordingEngine implements ShardEngine {
   }
 
   @Override
-  public Optional<Refusal> apply(long operation, Stamp stamp, UpdateOperation update) {
+  public Optional<Rejection> apply(long operation, Stamp stamp, UpdateOperation update) {
     if (operation <= applied) {
       return Optional.empty();
     }
@@ -86,12 +86,12 @@ final class RecordingEngine implements ShardEngine {
         gone.forEach(ids::remove);
         yield Optional.empty();
       }
-      default -> Optional.of(new Refusal.BadInput("not known here"));
+      default -> Optional.of(new Rejection.BadInput("not known here"));
     };
   }
 
   @Override
-  public void forgetDeletions(long hltBelow) {}
+  public void purgeTombstones(long hltBelow) {}
 
   @Override
   public LocalView view() {
@@ -104,8 +104,8 @@ final class RecordingEngine implements ShardEngine {
   }
 
   @Override
-  public ShardFigures figures() {
-    return new ShardFigures(0, Optimizations.NONE, List.of(), Usage.NONE);
+  public ShardStats stats() {
+    return new ShardStats(0, Optimizations.NONE, List.of(), Usage.NONE);
   }
 
   @Override
@@ -123,8 +123,8 @@ final class RecordingEngine implements ShardEngine {
   }
 
   @Override
-  public CompletionStage<FrozenFiles> freeze(Path folder, byte[] replicaState) {
-    return CompletableFuture.completedStage(new FrozenFiles(folder, new TreeMap<>()));
+  public CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState) {
+    return CompletableFuture.completedStage(new ShardSnapshotFiles(folder, new TreeMap<>()));
   }
 
   @Override
@@ -140,9 +140,9 @@ final class RecordingEngine implements ShardEngine {
     }
 
     @Override
-    public <A> A readHere(ShardRead.Direct<A> request, Deadline deadline) {
-      if (request instanceof ShardRead.Matching) {
-        return request.answer(all);
+    public <A> A readSync(ShardRead.SingleThreaded<A> request, Deadline deadline) {
+      if (request instanceof ShardRead.MatchingIds) {
+        return request.respond(all);
       }
       throw new IllegalStateException("not asked for");
     }

@@ -3,8 +3,8 @@ package io.sampo.shard.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.shard.model.Draft;
-import io.sampo.shard.model.Replica;
+import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.model.UpdateInput;
 import io.sampo.storage.model.Stamp;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,21 +15,21 @@ class ReplicaClockTest {
   private Instant now = Instant.parse("2026-01-02T00:00:00Z");
 
   @Test
-  void aLifeIsNumberedByTheTimeSoThatForgottenOnesAreNotUsedAgain() {
+  void incarnationsAreNumberedByTimeSoThatNoneIsReused() {
     var clock = clock(least -> least);
-    clock.begin(Replica.NEW);
-    int first = stamp(clock, Replica.NEW).clock();
+    clock.begin(ReplicaFsmState.NEW);
+    int first = stamp(clock, ReplicaFsmState.NEW).clock();
     assertThat(first).isEqualTo(24 * 60 * 60 * 1000 / 256);
     now = now.plusMillis(256);
-    clock.begin(Replica.NEW);
-    assertThat(stamp(clock, Replica.NEW).clock()).isEqualTo(first + 1);
+    clock.begin(ReplicaFsmState.NEW);
+    assertThat(stamp(clock, ReplicaFsmState.NEW).clock()).isEqualTo(first + 1);
   }
 
   @Test
-  void aLifeComesAfterAllThatAreKnownAlsoWhenTheTimeWasSetBack() {
+  void anIncarnationFollowsAllKnownOnesEvenIfTheClockWentBack() {
     now = Instant.EPOCH;
-    var known = Replica.NEW.versionVector().with(new Stamp(ReplicaFixture.SELF, 41, 1, 1));
-    var state = Replica.NEW.after(1, known, 1, Replica.NEW.coverage());
+    var known = ReplicaFsmState.NEW.versionVector().with(new Stamp(ReplicaFixture.SELF, 41, 1, 1));
+    var state = ReplicaFsmState.NEW.after(1, known, 1, ReplicaFsmState.NEW.coverage());
     var clock = clock(least -> least);
     clock.begin(state);
     assertThat(stamp(clock, state).clock()).isEqualTo(42);
@@ -39,24 +39,24 @@ class ReplicaClockTest {
   void theProcessMayGiveALargerNumber() {
     now = Instant.EPOCH;
     var clock = clock(_ -> 77);
-    clock.begin(Replica.NEW);
-    assertThat(stamp(clock, Replica.NEW).clock()).isEqualTo(77);
+    clock.begin(ReplicaFsmState.NEW);
+    assertThat(stamp(clock, ReplicaFsmState.NEW).clock()).isEqualTo(77);
   }
 
   @Test
-  void onlyWhatBeginsHereMayBeRefusedByTheStateAndTakesATick() {
+  void onlyLocallyOriginatedWritesAreCheckedAgainstTheStateAndTakeATick() {
     var clock = clock(least -> least);
-    clock.begin(Replica.NEW);
-    var fresh = clock.take(Replica.NEW, ReplicaFixture.upsert(1));
+    clock.begin(ReplicaFsmState.NEW);
+    var fresh = clock.take(ReplicaFsmState.NEW, ReplicaFixture.upsert(1));
     assertThat(fresh.forced()).isFalse();
     assertThat(fresh.stamp().tick()).isEqualTo(1);
     assertThat(fresh.stamp().hlt()).isEqualTo(now.toEpochMilli() << 16);
 
-    var copied = (Draft.Copied) ReplicaFixture.copied(3);
-    assertThat(clock.take(Replica.NEW, copied).stamp()).isEqualTo(copied.stamp());
-    assertThat(clock.take(Replica.NEW, copied).forced()).isTrue();
+    var copied = (UpdateInput.Copied) ReplicaFixture.copied(3);
+    assertThat(clock.take(ReplicaFsmState.NEW, copied).stamp()).isEqualTo(copied.stamp());
+    assertThat(clock.take(ReplicaFsmState.NEW, copied).forced()).isTrue();
 
-    var local = clock.take(Replica.NEW, new Draft.Local(ReplicaFixture.operation(1)));
+    var local = clock.take(ReplicaFsmState.NEW, new UpdateInput.Local(ReplicaFixture.operation(1)));
     assertThat(local.stamp().isLocal()).isTrue();
     assertThat(local.forced()).isTrue();
   }
@@ -64,8 +64,8 @@ class ReplicaClockTest {
   @Test
   void nothingIsStampedThatIsNotResolved() {
     var clock = clock(least -> least);
-    var draft = new Draft.Conditional((_, _) -> ReplicaFixture.operation(1));
-    assertThatThrownBy(() -> clock.take(Replica.NEW, draft))
+    var draft = new UpdateInput.Conditional((_, _) -> ReplicaFixture.operation(1));
+    assertThatThrownBy(() -> clock.take(ReplicaFsmState.NEW, draft))
         .isInstanceOf(IllegalStateException.class);
   }
 
@@ -84,7 +84,7 @@ class ReplicaClockTest {
   private Stamp writeAfterRestart(long latestHlt, int writes) {
     var clock = clock(least -> least);
     var stamp = new Stamp(ReplicaFixture.SELF, 1, 1, latestHlt);
-    var state = Replica.NEW;
+    var state = ReplicaFsmState.NEW;
     for (int i = 1; i <= writes; i++) {
       state = state.after(i, state.versionVector(), stamp.hlt(), state.coverage());
       stamp = stamp(clock, state);
@@ -96,7 +96,7 @@ class ReplicaClockTest {
     return new ReplicaClock(ReplicaFixture.SELF, () -> now, next);
   }
 
-  private static Stamp stamp(ReplicaClock clock, Replica state) {
+  private static Stamp stamp(ReplicaClock clock, ReplicaFsmState state) {
     return clock.take(state, ReplicaFixture.upsert(1)).stamp();
   }
 }

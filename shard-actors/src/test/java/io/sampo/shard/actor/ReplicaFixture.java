@@ -1,10 +1,10 @@
 package io.sampo.shard.actor;
 
-import io.sampo.shard.model.Draft;
-import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaEvent;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.UpdateInput;
 import io.sampo.shard.port.OperationHistory;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Payload;
@@ -35,7 +35,7 @@ final class ReplicaFixture {
   static final PeerId SELF = new PeerId(1);
 
   /** An Active replica whose only operation is that state change. */
-  static final Replica ACTIVE = Replica.NEW.after(1, ReplicaState.ACTIVE);
+  static final ReplicaFsmState ACTIVE = ReplicaFsmState.NEW.after(1, ReplicaState.ACTIVE);
 
   final RecordingEngine engine = new RecordingEngine();
   final List<ReplicaId> lacking = new ArrayList<>();
@@ -44,10 +44,10 @@ final class ReplicaFixture {
       new LocalReplica(
           ID,
           engine,
-          new HistoryReader(new NoHistory()),
+          new WalDeltaReader(new NoHistory()),
           Runnable::run,
           new ApplyWorker.Setup(Path.of("shard"), work::add, _ -> {}),
-          new LocalReplica.Surroundings(
+          new LocalReplica.Dependencies(
               _ -> {},
               lacking::add,
               _ -> true,
@@ -61,7 +61,7 @@ final class ReplicaFixture {
     }
   }
 
-  static PendingUpdate update(Draft draft) {
+  static PendingUpdate update(UpdateInput draft) {
     return PendingUpdate.of(draft, false, () -> true);
   }
 
@@ -77,12 +77,12 @@ final class ReplicaFixture {
         new CompletableFuture<>());
   }
 
-  static Draft upsert(long id) {
-    return new Draft.Resolved(operation(id));
+  static UpdateInput upsert(long id) {
+    return new UpdateInput.Resolved(operation(id));
   }
 
-  static Draft copied(int tick) {
-    return new Draft.Copied(new Stamp(new PeerId(2), 5, tick, 9), operation(tick));
+  static UpdateInput copied(int tick) {
+    return new UpdateInput.Copied(new Stamp(new PeerId(2), 5, tick, 9), operation(tick));
   }
 
   static UpdateOperation operation(long id) {
@@ -104,7 +104,7 @@ final class ReplicaFixture {
   /** An operation history that retains nothing. */
   static final class NoHistory implements OperationHistory {
     @Override
-    public long firstKept(String persistenceId) {
+    public long firstRetained(String persistenceId) {
       return Long.MAX_VALUE;
     }
 

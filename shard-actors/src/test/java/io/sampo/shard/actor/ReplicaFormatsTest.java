@@ -2,14 +2,14 @@ package io.sampo.shard.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.shard.model.Coverage;
-import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaEvent;
-import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaEvent.StateChanged;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.Ticks;
+import io.sampo.shard.model.TickSet;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.model.WalCheckpoints;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
@@ -31,9 +31,9 @@ class ReplicaFormatsTest {
   @EnumSource(ReplicaState.class)
   void aReplicaComesBackFromItsBytesInEveryState(ReplicaState state) {
     var known = VersionVector.NONE.with(STAMP).with(new Stamp(new PeerId(7), 1, 1, 1));
-    var coverage = Coverage.NONE.after(256, known).merged(VersionVector.NONE.with(STAMP));
-    var replica = new Replica(state, known, 1L << 60, 300, coverage);
-    assertThat(ReplicaBytes.read(ReplicaBytes.write(replica))).isEqualTo(replica);
+    var coverage = WalCheckpoints.NONE.after(256, known).merged(VersionVector.NONE.with(STAMP));
+    var replica = new ReplicaFsmState(state, known, 1L << 60, 300, coverage);
+    assertThat(ReplicaStateCodec.read(ReplicaStateCodec.write(replica))).isEqualTo(replica);
   }
 
   /** Uses the format of builds whose version vectors could not have gaps. */
@@ -51,8 +51,9 @@ class ReplicaFormatsTest {
             .putInt(0)
             .putLong(8)
             .array();
-    var known = new VersionVector(Map.of(new VersionVector.Clock(new PeerId(5), 0), Ticks.upTo(8)));
-    var replica = ReplicaBytes.read(bytes);
+    var known =
+        new VersionVector(Map.of(new VersionVector.Clock(new PeerId(5), 0), TickSet.upTo(8)));
+    var replica = ReplicaStateCodec.read(bytes);
     assertThat(replica.versionVector()).isEqualTo(known);
     assertThat(replica.lastOperation()).isEqualTo(9);
     assertThat(replica.latestHlt()).isEqualTo(99);
@@ -62,17 +63,17 @@ class ReplicaFormatsTest {
 
   @Test
   void noBytesAreANewReplica() {
-    assertThat(ReplicaBytes.read(new byte[0])).isEqualTo(Replica.NEW);
+    assertThat(ReplicaStateCodec.read(new byte[0])).isEqualTo(ReplicaFsmState.NEW);
   }
 
   @Test
   void eventsComeBackFromArraysAndFromBuffers() {
     List<ReplicaEvent> events =
         List.of(
-            new OperationTaken(
+            new OperationLogged(
                 7, STAMP, new UpdateOperation.DeletePoints(List.of(PointId.num(-1)))),
             new StateChanged(8, ReplicaState.PARTIAL, ReplicaState.ACTIVE),
-            new ReplicaEvent.BegunAnew(77),
+            new ReplicaEvent.RestartedEmpty(77),
             new ReplicaEvent.Adopted(9, VersionVector.NONE.with(STAMP), 12));
     for (var event : events) {
       var manifest = serializer.manifest(event);

@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import io.sampo.shard.model.Coverage;
-import io.sampo.shard.model.Draft;
-import io.sampo.shard.model.Replica;
-import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.model.Ticks;
+import io.sampo.shard.model.TickSet;
+import io.sampo.shard.model.UpdateInput;
 import io.sampo.shard.model.VersionVector;
-import io.sampo.shard.port.Copy;
+import io.sampo.shard.model.WalCheckpoints;
 import io.sampo.shard.port.EngineFactory;
-import io.sampo.shard.port.Progress;
+import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.WriteProgress;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.Filter;
@@ -22,8 +22,8 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -64,20 +64,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ReplicaHostTest {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
-  private static final ShardRead.Matching ALL_IDS = new ShardRead.Matching(Filter.ALL);
+  private static final ShardRead.MatchingIds ALL_IDS = new ShardRead.MatchingIds(Filter.ALL);
   private static final ReplicaId ID = new ReplicaId(new UUID(7, 7), new ShardId(0));
 
   /** A replica that has applied ten operations. */
-  private static final Replica OTHER =
-      Replica.NEW.after(
+  private static final ReplicaFsmState OTHER =
+      ReplicaFsmState.NEW.after(
           10,
-          new VersionVector(Map.of(new VersionVector.Clock(new PeerId(2), 5), Ticks.upTo(10))),
+          new VersionVector(Map.of(new VersionVector.Clock(new PeerId(2), 5), TickSet.upTo(10))),
           77,
-          Coverage.NONE);
+          WalCheckpoints.NONE);
 
   private final List<RecordingEngine> engines = new CopyOnWriteArrayList<>();
   private final ConcurrentLinkedQueue<Long> truncations = new ConcurrentLinkedQueue<>();
-  private final List<OperationTaken> sent = new CopyOnWriteArrayList<>();
+  private final List<OperationLogged> sent = new CopyOnWriteArrayList<>();
   private final List<Path> removed = new CopyOnWriteArrayList<>();
   private final ReplicaRegistry registry = new ReplicaRegistry();
   private final CompletableFuture<CompletableFuture<Long>> meanwhile = new CompletableFuture<>();
@@ -145,7 +145,7 @@ class ReplicaHostTest {
             }
             var engine = engines.getLast();
             assertThat(engine.closed).isTrue();
-            engine.kept = replicaState.apply(engine.kept, ReplicaBytes.write(OTHER));
+            engine.kept = replicaState.apply(engine.kept, ReplicaStateCodec.write(OTHER));
             engine.ids.clear();
             engine.ids.add(PointId.num(1000));
             meanwhile.complete(submit(upsert(2)).here().applied().toCompletableFuture());
@@ -251,7 +251,7 @@ class ReplicaHostTest {
 
     PersistenceTestKit.create(kit.system()).failNextPersisted();
     assertThatThrownBy(() -> await(submit(upsert(2)).here().logged().toCompletableFuture()))
-        .hasRootCauseInstanceOf(RefusedException.class);
+        .hasRootCauseInstanceOf(RejectedException.class);
     assertThat(handle().lastOperation()).isEqualTo(first);
 
     var known = await(handle().replica().toCompletableFuture()).versionVector();
@@ -284,10 +284,10 @@ class ReplicaHostTest {
     }
     var clear =
         submit(
-            new Draft.Conditional(
+            new UpdateInput.Conditional(
                 (view, _) ->
                     new UpdateOperation.DeletePoints(
-                        view.readHere(ALL_IDS, Deadline.in("test", PATIENCE)))));
+                        view.readSync(ALL_IDS, Deadline.in("test", PATIENCE)))));
     var last = submit(upsert(99));
     await(clear.here().applied().toCompletableFuture());
     await(last.here().applied().toCompletableFuture());
@@ -299,7 +299,7 @@ class ReplicaHostTest {
     want(true);
     var bad =
         submit(
-            new Draft.Conditional(
+            new UpdateInput.Conditional(
                 (_, _) -> {
                   throw new IllegalStateException("no");
                 }));
@@ -310,11 +310,11 @@ class ReplicaHostTest {
   }
 
   @Test
-  void anUpdateThatMustNotBeginAnyMoreIsRefusedAndNotLogged() {
+  void anUpdateThatMustNotBeginAnyMoreIsRejectedAndNotLogged() {
     want(true);
     var late = registry.find(ID).orElseThrow().submit(upsert(1), true, () -> false);
     assertThatThrownBy(() -> await(late.here().logged().toCompletableFuture()))
-        .hasRootCauseInstanceOf(RefusedException.class)
+        .hasRootCauseInstanceOf(RejectedException.class)
         .hasMessageContaining("too late");
     assertThat(await(late.copies().toCompletableFuture())).isEmpty();
     await(submit(upsert(2)).here().applied().toCompletableFuture());
@@ -329,7 +329,7 @@ class ReplicaHostTest {
     var lost = submit(upsert(2));
     await(lost.here().logged().toCompletableFuture());
     assertThatThrownBy(() -> await(lost.here().applied().toCompletableFuture()))
-        .hasRootCauseInstanceOf(RefusedException.class);
+        .hasRootCauseInstanceOf(RejectedException.class);
     eventually(() -> engines.size() == 2 && engines.getLast().numbers().equals(List.of(1L, 2L)));
     assertThat(engines.getFirst().closed).isTrue();
     await(submit(upsert(3)).here().applied().toCompletableFuture());
@@ -351,7 +351,7 @@ class ReplicaHostTest {
     want(true);
     engines.getLast().error = new InternalError("a fault occurred in an unsafe memory access");
     assertThatThrownBy(() -> await(submit(upsert(1)).here().applied().toCompletableFuture()))
-        .hasRootCauseInstanceOf(RefusedException.class)
+        .hasRootCauseInstanceOf(RejectedException.class)
         .hasMessageContaining("shard cannot be read or written: a fault occurred");
     eventually(() -> engines.size() == 2 && engines.getLast().numbers().equals(List.of(1L)));
     await(submit(upsert(2)).here().applied().toCompletableFuture());
@@ -386,11 +386,11 @@ class ReplicaHostTest {
   }
 
   @Test
-  void aFullDiskRefusesUpdatesBeforeTheyAreLoggedAndTakesThemAgainLater() {
+  void aFullDiskRejectsUpdatesBeforeTheyAreLoggedAndTakesThemAgainLater() {
     want(true);
     available = 0;
     assertThatThrownBy(() -> await(submit(upsert(1)).here().logged().toCompletableFuture()))
-        .hasRootCauseInstanceOf(RefusedException.class)
+        .hasRootCauseInstanceOf(RejectedException.class)
         .hasMessageContaining("Insufficient storage");
     available = Long.MAX_VALUE;
     await(submit(upsert(2)).here().applied().toCompletableFuture());
@@ -403,7 +403,7 @@ class ReplicaHostTest {
     await(submit(upsert(1)).here().applied().toCompletableFuture());
     PersistenceTestKit.create(kit.system()).failNextPersisted();
     assertThatThrownBy(() -> await(submit(upsert(2)).here().logged().toCompletableFuture()))
-        .hasRootCauseInstanceOf(RefusedException.class);
+        .hasRootCauseInstanceOf(RejectedException.class);
     await(submit(upsert(3)).here().applied().toCompletableFuture());
     assertThat(engines.getLast().numbers()).containsExactly(1L, 3L);
   }
@@ -414,7 +414,7 @@ class ReplicaHostTest {
     await(submit(upsert(1)).here().applied().toCompletableFuture());
     PersistenceTestKit.create(kit.system()).rejectNextPersisted();
     assertThatThrownBy(() -> await(submit(upsert(2)).here().logged().toCompletableFuture()))
-        .hasRootCauseInstanceOf(RefusedException.class);
+        .hasRootCauseInstanceOf(RejectedException.class);
     await(submit(upsert(3)).here().applied().toCompletableFuture());
     assertThat(engines.getLast().numbers()).containsExactly(1L, 3L);
   }
@@ -442,8 +442,10 @@ class ReplicaHostTest {
         new UpdateOperation.Upsert(
             List.of(new Point(PointId.num(2), Map.of(), new Payload(new byte[5000]))));
     assertThatThrownBy(
-            () -> await(submit(new Draft.Resolved(large)).here().logged().toCompletableFuture()))
-        .hasRootCauseInstanceOf(RefusedException.class);
+            () ->
+                await(
+                    submit(new UpdateInput.Resolved(large)).here().logged().toCompletableFuture()))
+        .hasRootCauseInstanceOf(RejectedException.class);
     await(submit(upsert(3)).here().applied().toCompletableFuture());
     assertThat(engines.getLast().numbers()).containsExactly(1L, 3L);
   }
@@ -458,7 +460,7 @@ class ReplicaHostTest {
       eventually(() -> truncations.contains(operation));
       PersistenceTestKit.create(kit.system()).failNextPersisted();
       assertThatThrownBy(() -> await(submit(upsert(2)).here().logged().toCompletableFuture()))
-          .hasRootCauseInstanceOf(RefusedException.class);
+          .hasRootCauseInstanceOf(RejectedException.class);
     }
     long last = await(submit(upsert(4)).here().applied().toCompletableFuture());
     assertThat(engines.getLast().numbers()).containsExactly(1L, 3L, 4L);
@@ -476,7 +478,7 @@ class ReplicaHostTest {
               .mapToObj(id -> submit(upsert(id)).here().logged().toCompletableFuture())
               .toArray(CompletableFuture[]::new);
       assertThatThrownBy(() -> await(CompletableFuture.allOf(logged)))
-          .hasRootCauseInstanceOf(RefusedException.class);
+          .hasRootCauseInstanceOf(RejectedException.class);
     }
 
     for (long id = 0; id < 20; id++) {
@@ -498,14 +500,14 @@ class ReplicaHostTest {
   }
 
   @Test
-  void whoCouldNotLogWhatOthersMayHaveSaysSoFirst() {
+  void aReplicaThatFailedToLogAReplicatedWriteReportsTheGapFirst() {
     var lacking = new CopyOnWriteArrayList<ReplicaId>();
-    registry.onLacking(lacking::add);
+    registry.onMissedWrite(lacking::add);
     want(true);
     available = 0;
     submit(upsert(1)).here().logged().handle((_, _) -> null).toCompletableFuture().join();
     assertThat(lacking).as("others were not asked yet").isEmpty();
-    submit(new Draft.Copied(new Stamp(new PeerId(2), 1, 1, 1), update(1)))
+    submit(new UpdateInput.Copied(new Stamp(new PeerId(2), 1, 1, 1), update(1)))
         .here()
         .logged()
         .handle((_, _) -> assertThat(lacking).hasSize(1))
@@ -533,7 +535,7 @@ class ReplicaHostTest {
   @Test
   void anUnwantedReplicaIsClosedAndItsFolderAndLogAreRemoved() {
     want(true);
-    host.tell(new ReplicaHost.Command.Want(List.of(), new CompletableFuture<>()));
+    host.tell(new ReplicaHost.Command.SetDesired(List.of(), new CompletableFuture<>()));
     eventually(() -> removed.equals(List.of(Path.of("shard"))));
     assertThat(engines.getLast().closed).isTrue();
     assertThat(truncations).contains(Long.MAX_VALUE);
@@ -547,7 +549,7 @@ class ReplicaHostTest {
     eventually(() -> registry.find(ID).orElseThrow().state() == ReplicaState.DEAD);
     assertThat(registry.find(ID).orElseThrow().view()).isEmpty();
     assertThatThrownBy(() -> await(submit(upsert(1)).here().logged().toCompletableFuture()))
-        .hasRootCauseInstanceOf(RefusedException.class);
+        .hasRootCauseInstanceOf(RejectedException.class);
   }
 
   @Test
@@ -570,7 +572,7 @@ class ReplicaHostTest {
     assertThat(sent).hasSize(1);
     var stamp = sent.getFirst().stamp();
     assertThat(stamp.tick()).isEqualTo(1);
-    var copied = new Draft.Copied(new Stamp(new PeerId(2), 5, 1, 9), nothing());
+    var copied = new UpdateInput.Copied(new Stamp(new PeerId(2), 5, 1, 9), nothing());
     await(submit(copied).here().applied().toCompletableFuture());
     var again = submit(copied);
     await(again.here().applied().toCompletableFuture());
@@ -586,7 +588,7 @@ class ReplicaHostTest {
     want(true);
     await(submit(upsert(1)).here().applied().toCompletableFuture());
     await(
-        submit(new Draft.Copied(new Stamp(new PeerId(2), 5, 1, 1L << 62), nothing()))
+        submit(new UpdateInput.Copied(new Stamp(new PeerId(2), 5, 1, 1L << 62), nothing()))
             .here()
             .applied()
             .toCompletableFuture());
@@ -600,7 +602,7 @@ class ReplicaHostTest {
   }
 
   @Test
-  void servesNobodyWhileOthersMayHaveMore() {
+  void doesNotServeWhileOtherReplicasMayBeAhead() {
     await(wantIn(ReplicaState.ACTIVE, false));
     assertThat(handle().view()).isEmpty();
     assertThat(handle().leads()).isFalse();
@@ -627,26 +629,26 @@ class ReplicaHostTest {
   }
 
   @Test
-  void inRecoveryModeNothingIsOpenedAndAllIsRefusedWithItsReason() {
+  void inRecoveryModeNothingIsOpenedAndAllIsRejectedWithItsReason() {
     recoveryMode = Optional.of("low on memory");
     startHost();
     await(wantIn(ReplicaState.ACTIVE));
     assertThat(engines).isEmpty();
     assertThat(handle().view()).isEmpty();
-    assertThatThrownBy(() -> handle().data().readHere(ALL_IDS, Deadline.in("test", PATIENCE)))
+    assertThatThrownBy(() -> handle().data().readSync(ALL_IDS, Deadline.in("test", PATIENCE)))
         .hasMessageContaining("Failed to scroll,  low on memory");
     assertThatThrownBy(() -> await(submit(upsert(1)).here().logged().toCompletableFuture()))
         .hasMessageContaining("Failed to Update Points,  low on memory");
     wantIn(ReplicaState.RECOVERY);
     eventually(() -> handle().state() == ReplicaState.RECOVERY);
     assertThat(removed).isEmpty();
-    host.tell(new ReplicaHost.Command.Want(List.of(), new CompletableFuture<>()));
+    host.tell(new ReplicaHost.Command.SetDesired(List.of(), new CompletableFuture<>()));
     eventually(() -> removed.equals(List.of(Path.of("shard"))));
     assertThat(registry.find(ID)).isEmpty();
   }
 
   @Test
-  void damagedDataAreLeftOutUntilTheReplicaIsBroughtBack() {
+  void damagedDataAreLeftOutUntilTheReplicaIsRecovered() {
     await(wantIn(ReplicaState.ACTIVE));
     long before = await(submit(upsert(1)).here().applied().toCompletableFuture());
     broken = true;
@@ -660,7 +662,7 @@ class ReplicaHostTest {
     eventually(() -> handle().isOpen());
     assertThat(removed).containsExactly(Path.of("shard"));
     assertThat(handle().state()).isEqualTo(ReplicaState.RECOVERY);
-    var copied = new Draft.Copied(new Stamp(new PeerId(2), 5, 1, 9), nothing());
+    var copied = new UpdateInput.Copied(new Stamp(new PeerId(2), 5, 1, 9), nothing());
     assertThat(await(submit(copied).here().applied().toCompletableFuture())).isGreaterThan(before);
     assertThat(engines.getLast().numbers()).isEmpty();
   }
@@ -694,7 +696,7 @@ class ReplicaHostTest {
     var stopped = new CompletableFuture<Void>();
     host.tell(new ReplicaHost.Command.Stop(stopped));
     await(stopped);
-    registry.remove(ID, new Refusal.ShardUnavailable("the process ends"));
+    registry.remove(ID, new Rejection.ShardUnavailable("the process ends"));
 
     startHost();
     await(wantIn(ReplicaState.ACTIVE));
@@ -709,7 +711,7 @@ class ReplicaHostTest {
   void aReplicaThatIsWantedAgainWhileItIsRemovedIsMadeAnew() {
     want(true);
     await(submit(upsert(1)).here().applied().toCompletableFuture());
-    host.tell(new ReplicaHost.Command.Want(List.of(), new CompletableFuture<>()));
+    host.tell(new ReplicaHost.Command.SetDesired(List.of(), new CompletableFuture<>()));
     wantIn(ReplicaState.PARTIAL);
     eventually(() -> removed.size() == 1 && registry.find(ID).isPresent() && handle().isOpen());
     await(submit(upsert(2)).here().applied().toCompletableFuture());
@@ -724,12 +726,13 @@ class ReplicaHostTest {
     return new UpdateOperation.DeletePoints(List.of());
   }
 
-  private List<List<Copy>> send(ReplicaId replica, List<OperationTaken> operations, boolean wait) {
+  private List<List<RemoteWrite>> send(
+      ReplicaId replica, List<OperationLogged> operations, boolean wait) {
     assertThat(replica).isEqualTo(ID);
     sent.addAll(operations);
     var done = CompletableFuture.completedFuture(1L);
     return operations.stream()
-        .map(_ -> List.of(new Copy(new PeerId(2), new Progress(done, done))))
+        .map(_ -> List.of(new RemoteWrite(new PeerId(2), new WriteProgress(done, done))))
         .toList();
   }
 
@@ -747,16 +750,16 @@ class ReplicaHostTest {
   private CompletableFuture<Void> wantIn(ReplicaState state, boolean alone) {
     var outcome = new CompletableFuture<Void>();
     var wish = new DesiredReplica(ID, Path.of("shard"), ReplicaFixture.config(), state, alone);
-    host.tell(new ReplicaHost.Command.Want(List.of(wish), outcome));
+    host.tell(new ReplicaHost.Command.SetDesired(List.of(wish), outcome));
     return outcome;
   }
 
-  private Submission submit(Draft draft) {
+  private Submission submit(UpdateInput draft) {
     return registry.find(ID).orElseThrow().submit(draft, true);
   }
 
-  private static Draft upsert(long id) {
-    return new Draft.Resolved(update(id));
+  private static UpdateInput upsert(long id) {
+    return new UpdateInput.Resolved(update(id));
   }
 
   private static UpdateOperation update(long id) {

@@ -7,15 +7,15 @@ import static io.sampo.shard.actor.ReplicaFixture.update;
 import static io.sampo.shard.actor.ReplicaFixture.upsert;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.shard.model.Draft;
-import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaEvent;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.port.Copy;
-import io.sampo.shard.port.Copying;
-import io.sampo.shard.port.Progress;
+import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.Replicator;
+import io.sampo.shard.port.WriteProgress;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ class UpdateGroupTest {
   }
 
   @Test
-  void whatIsRefusedFailsAtOnceAndTakesNoNumber() {
+  void whatIsRejectedFailsAtOnceAndTakesNoNumber() {
     var late = PendingUpdate.of(copied(2), false, () -> false);
     var dead = ACTIVE.after(2, ReplicaState.DEAD);
     var rejected = update(upsert(2));
@@ -67,7 +67,7 @@ class UpdateGroupTest {
   void onlyNewOperationsAreSentAndEachGetsItsOwnCopies() {
     var sent = new ArrayList<Boolean>();
     var peers = List.of(new PeerId(10), new PeerId(11));
-    Copying copying =
+    Replicator copying =
         (replica, operations, await) -> {
           assertThat(replica).isEqualTo(ID);
           assertThat(operations).hasSize(2);
@@ -76,12 +76,14 @@ class UpdateGroupTest {
         };
     var first = update(upsert(1));
     var copy = update(copied(1));
-    var local = update(new Draft.Local(ReplicaFixture.operation(2)));
+    var local = update(new UpdateInput.Local(ReplicaFixture.operation(2)));
     var last = PendingUpdate.of(upsert(2), true, () -> true);
     decide(ACTIVE, List.of(first, copy, local, last)).send(ID, copying);
     assertThat(sent).as("one of them waits").containsExactly(true);
-    assertThat(first.copies().join()).extracting(Copy::peer).containsExactly(peers.getFirst());
-    assertThat(last.copies().join()).extracting(Copy::peer).containsExactly(peers.getLast());
+    assertThat(first.copies().join())
+        .extracting(RemoteWrite::peer)
+        .containsExactly(peers.getFirst());
+    assertThat(last.copies().join()).extracting(RemoteWrite::peer).containsExactly(peers.getLast());
     assertThat(copy.copies()).isCompletedWithValue(List.of());
     assertThat(local.copies()).isCompletedWithValue(List.of());
   }
@@ -101,17 +103,17 @@ class UpdateGroupTest {
   void aGroupThatCannotBeLoggedFailsWithWhatWasKnown() {
     var taken = update(copied(1));
     var known = update(copied(1));
-    decide(ACTIVE, List.of(taken, known)).fail(new Refusal.Internal("torn"));
+    decide(ACTIVE, List.of(taken, known)).fail(new Rejection.Internal("torn"));
     assertThat(taken.logged()).isCompletedExceptionally();
     assertThat(known.logged()).isCompletedExceptionally();
   }
 
-  private UpdateGroup decide(Replica state, List<PendingUpdate> waiting) {
+  private UpdateGroup decide(ReplicaFsmState state, List<PendingUpdate> waiting) {
     return UpdateGroup.decide(state, waiting, clock);
   }
 
-  private static List<Copy> copyAt(PeerId peer) {
+  private static List<RemoteWrite> copyAt(PeerId peer) {
     var done = CompletableFuture.completedFuture(1L);
-    return List.of(new Copy(peer, new Progress(done, done)));
+    return List.of(new RemoteWrite(peer, new WriteProgress(done, done)));
   }
 }

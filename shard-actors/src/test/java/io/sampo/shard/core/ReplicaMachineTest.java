@@ -3,18 +3,18 @@ package io.sampo.shard.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.shard.model.Coverage;
 import io.sampo.shard.model.Decision;
-import io.sampo.shard.model.Replica;
 import io.sampo.shard.model.ReplicaCommand;
-import io.sampo.shard.model.ReplicaCommand.Become;
-import io.sampo.shard.model.ReplicaCommand.Take;
+import io.sampo.shard.model.ReplicaCommand.Append;
+import io.sampo.shard.model.ReplicaCommand.SetState;
 import io.sampo.shard.model.ReplicaEvent;
-import io.sampo.shard.model.ReplicaEvent.OperationTaken;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaEvent.StateChanged;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
+import io.sampo.shard.model.WalCheckpoints;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointStamps;
@@ -36,7 +36,7 @@ class ReplicaMachineTest {
   @ParameterizedTest
   @EnumSource(ReplicaState.class)
   void takesUnforcedOperationsExactlyWhereItsStateAcceptsThem(ReplicaState state) {
-    var decision = ReplicaMachine.decide(in(state), new Take(stamp(1), NOTHING, false));
+    var decision = ReplicaMachine.decide(in(state), new Append(stamp(1), NOTHING, false));
     if (state.accepts() == ReplicaState.Acceptance.ALWAYS) {
       assertThat(decision).isInstanceOf(Decision.Accepted.class);
     } else {
@@ -47,7 +47,7 @@ class ReplicaMachineTest {
   @ParameterizedTest
   @EnumSource(ReplicaState.class)
   void takesForcedOperationsInEveryState(ReplicaState state) {
-    assertThat(ReplicaMachine.decide(in(state), new Take(stamp(1), NOTHING, true)))
+    assertThat(ReplicaMachine.decide(in(state), new Append(stamp(1), NOTHING, true)))
         .isInstanceOf(Decision.Accepted.class);
   }
 
@@ -60,14 +60,15 @@ class ReplicaMachineTest {
     var clock = new Clock(new PeerId(1), 1);
     var merged =
         ReplicaMachine.evolve(
-            Replica.NEW, new OperationTaken(1, ReplicaMachine.stamp(Replica.NEW, clock, 7), merge));
+            ReplicaFsmState.NEW,
+            new OperationLogged(1, ReplicaMachine.stamp(ReplicaFsmState.NEW, clock, 7), merge));
     assertThat(ReplicaMachine.stamp(merged, clock, 8).isAfter(ahead)).isTrue();
   }
 
   @Test
   void ignoresAnOperationThatItHasAndTakesOneThatCameLate() {
     var once = take(in(ReplicaState.ACTIVE), stamp(7));
-    assertThat(ReplicaMachine.decide(once, new Take(stamp(7), NOTHING, true)))
+    assertThat(ReplicaMachine.decide(once, new Append(stamp(7), NOTHING, true)))
         .isInstanceOf(Decision.Ignored.class);
     var both = take(once, stamp(6));
     assertThat(both.versionVector().has(stamp(6))).isTrue();
@@ -80,7 +81,7 @@ class ReplicaMachineTest {
     var stamp = ReplicaMachine.localStamp(replica, CLOCK, 1000);
     var taken = take(replica, stamp);
     assertThat(taken.versionVector()).isEqualTo(VersionVector.NONE);
-    assertThat(ReplicaMachine.decide(taken, new Take(stamp, NOTHING, true)))
+    assertThat(ReplicaMachine.decide(taken, new Append(stamp, NOTHING, true)))
         .isInstanceOf(Decision.Accepted.class);
   }
 
@@ -96,10 +97,10 @@ class ReplicaMachineTest {
 
   @Test
   void anEmptyReplicaMayGoOnWithTheNumbersOfOneThatWasRemoved() {
-    var anew = ReplicaMachine.evolve(Replica.NEW, new ReplicaEvent.BegunAnew(41));
+    var anew = ReplicaMachine.evolve(ReplicaFsmState.NEW, new ReplicaEvent.RestartedEmpty(41));
     assertThat(anew.lastOperation()).isEqualTo(41);
-    assertThat(anew.versionVector()).isEqualTo(Replica.NEW.versionVector());
-    assertThatThrownBy(() -> ReplicaMachine.evolve(anew, new ReplicaEvent.BegunAnew(42)))
+    assertThat(anew.versionVector()).isEqualTo(ReplicaFsmState.NEW.versionVector());
+    assertThatThrownBy(() -> ReplicaMachine.evolve(anew, new ReplicaEvent.RestartedEmpty(42)))
         .isInstanceOf(IllegalStateException.class);
   }
 
@@ -117,21 +118,22 @@ class ReplicaMachineTest {
 
   @Test
   void ignoresTheStateItHasAlready() {
-    assertThat(ReplicaMachine.decide(in(ReplicaState.DEAD), new Become(ReplicaState.DEAD)))
+    assertThat(ReplicaMachine.decide(in(ReplicaState.DEAD), new SetState(ReplicaState.DEAD)))
         .isInstanceOf(Decision.Ignored.class);
   }
 
   @Test
-  void skipsEventsThatItsKeptStateHasSeenAndRefusesGaps() {
+  void skipsEventsThatItsKeptStateHasSeenAndRejectsGaps() {
     var twice = take(take(in(ReplicaState.ACTIVE), stamp(1)), stamp(2));
-    assertThat(ReplicaMachine.evolve(twice, new OperationTaken(1, stamp(1), NOTHING)))
+    assertThat(ReplicaMachine.evolve(twice, new OperationLogged(1, stamp(1), NOTHING)))
         .isEqualTo(twice);
-    assertThatThrownBy(() -> ReplicaMachine.evolve(twice, new OperationTaken(9, stamp(9), NOTHING)))
+    assertThatThrownBy(
+            () -> ReplicaMachine.evolve(twice, new OperationLogged(9, stamp(9), NOTHING)))
         .isInstanceOf(IllegalStateException.class);
   }
 
   @Test
-  void refusesAStateChangeFromAStateItIsNotIn() {
+  void rejectsAStateChangeFromAStateItIsNotIn() {
     var event = new StateChanged(1, ReplicaState.DEAD, ReplicaState.ACTIVE);
     assertThatThrownBy(() -> ReplicaMachine.evolve(in(ReplicaState.ACTIVE), event))
         .isInstanceOf(IllegalStateException.class);
@@ -141,12 +143,12 @@ class ReplicaMachineTest {
   void randomWalksNumberEventsWithoutGapsAndNeverLowerAClock() {
     for (long seed = 0; seed < 200; seed++) {
       var random = new Random(seed);
-      var replica = Replica.NEW;
+      var replica = ReplicaFsmState.NEW;
       for (int step = 0; step < 50; step++) {
         var command =
             random.nextInt(4) == 0
-                ? new Become(STATES.get(random.nextInt(STATES.size())))
-                : new Take(stamp(1 + random.nextInt(60)), NOTHING, random.nextBoolean());
+                ? new SetState(STATES.get(random.nextInt(STATES.size())))
+                : new Append(stamp(1 + random.nextInt(60)), NOTHING, random.nextBoolean());
         var before = replica;
         if (ReplicaMachine.decide(replica, command) instanceof Decision.Accepted(var event)) {
           replica = ReplicaMachine.evolve(replica, event);
@@ -159,14 +161,14 @@ class ReplicaMachineTest {
     }
   }
 
-  private static Replica take(Replica replica, Stamp stamp) {
-    var decision = ReplicaMachine.decide(replica, new Take(stamp, NOTHING, true));
+  private static ReplicaFsmState take(ReplicaFsmState replica, Stamp stamp) {
+    var decision = ReplicaMachine.decide(replica, new Append(stamp, NOTHING, true));
     ReplicaEvent event = ((Decision.Accepted) decision).event();
     return ReplicaMachine.evolve(replica, event);
   }
 
-  private static Replica in(ReplicaState state) {
-    return new Replica(state, VersionVector.NONE, 0, 0, Coverage.NONE);
+  private static ReplicaFsmState in(ReplicaState state) {
+    return new ReplicaFsmState(state, VersionVector.NONE, 0, 0, WalCheckpoints.NONE);
   }
 
   private static Stamp stamp(long tick) {

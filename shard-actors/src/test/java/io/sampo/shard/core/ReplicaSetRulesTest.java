@@ -7,7 +7,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOutcome;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
 import io.sampo.storage.model.WriteOptions.Ordering;
@@ -22,18 +22,18 @@ class ReplicaSetRulesTest {
   private static final PeerId ONE = new PeerId(1);
   private static final PeerId TWO = new PeerId(2);
   private static final PeerId THREE = new PeerId(3);
-  private static final Refusal BROKEN = new Refusal.Internal("broken");
+  private static final Rejection BROKEN = new Rejection.Internal("broken");
 
   @ParameterizedTest
   @EnumSource(ReplicaState.class)
-  void newOperationsAreSentToWhoGetsWritesAndIsUsed(ReplicaState state) {
+  void newOperationsGoToEnabledReplicasThatAcceptWrites(ReplicaState state) {
     assertThat(ReplicaSetRules.targets(set(1, ReplicaState.ACTIVE, state)))
         .isEqualTo(state.getsWrites() ? List.of(TWO) : List.of());
     assertThat(ReplicaSetRules.targets(without(TWO, set(1, ReplicaState.ACTIVE, state)))).isEmpty();
   }
 
   @Test
-  void aWeakWriteBeginsHereThenAtWhoLives() {
+  void aWeakWritePrefersTheLocalReplicaThenLiveOnes() {
     var set = set(1, ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
     assertThat(ReplicaSetRules.leaders(set, Ordering.WEAK, THREE::equals))
         .containsExactly(ONE, THREE, TWO);
@@ -88,7 +88,7 @@ class ReplicaSetRulesTest {
   }
 
   @Test
-  void whoLacksAWriteIsDeactivatedBeforeTheClientHearsOfSuccess() {
+  void aReplicaThatMissedAWriteIsDeactivatedBeforeTheAcknowledgement() {
     var verdict =
         ReplicaSetRules.judge(
             set(1, ReplicaState.ACTIVE, ReplicaState.ACTIVE),
@@ -103,7 +103,7 @@ class ReplicaSetRulesTest {
         ReplicaSetRules.judge(
             set(2, ReplicaState.ACTIVE, ReplicaState.ACTIVE),
             List.of(done(ONE, 7, Status.COMPLETED), failed(TWO)));
-    assertThat(verdict.refusal()).contains(BROKEN);
+    assertThat(verdict.rejection()).contains(BROKEN);
     assertThat(verdict.failed()).containsExactly(TWO);
   }
 
@@ -124,9 +124,9 @@ class ReplicaSetRulesTest {
     assertThat(ReplicaSetRules.canReachFactor(without(TWO, both))).isFalse();
     assertThat(ReplicaSetRules.reachedFactor(without(TWO, both), alone)).isFalse();
 
-    var agreed = set(2, ReplicaState.ACTIVE, ReplicaState.DEAD);
-    assertThat(ReplicaSetRules.canReachFactor(agreed)).isTrue();
-    assertThat(ReplicaSetRules.reachedFactor(agreed, alone)).isTrue();
+    var committed = set(2, ReplicaState.ACTIVE, ReplicaState.DEAD);
+    assertThat(ReplicaSetRules.canReachFactor(committed)).isTrue();
+    assertThat(ReplicaSetRules.reachedFactor(committed, alone)).isTrue();
   }
 
   @Test
@@ -145,27 +145,27 @@ class ReplicaSetRulesTest {
             List.of(
                 done(ONE, 7, Status.COMPLETED),
                 failed(TWO),
-                new WriteOutcome.Outdated(THREE, new Refusal.ShardUnavailable("no"))));
-    assertThat(verdict.refusal()).contains(new Refusal.ShardUnavailable("no"));
+                new WriteOutcome.Outdated(THREE, new Rejection.ShardUnavailable("no"))));
+    assertThat(verdict.rejection()).contains(new Rejection.ShardUnavailable("no"));
     assertThat(verdict.deactivate()).isEmpty();
   }
 
   @Test
-  void whatTheDataForbidIsTheAnswerOfTheLeader() {
-    var refused = new WriteOutcome.Refused(ONE, Refusal.NotFound.point(PointId.num(5)));
+  void whatTheDataForbidIsTheResponseOfTheLeader() {
+    var rejected = new WriteOutcome.Rejected(ONE, Rejection.NotFound.point(PointId.num(5)));
     var verdict =
         ReplicaSetRules.judge(
             set(1, ReplicaState.ACTIVE, ReplicaState.ACTIVE),
-            List.of(refused, done(TWO, 3, Status.COMPLETED)));
-    assertThat(verdict.refusal()).contains(refused.why());
+            List.of(rejected, done(TWO, 3, Status.COMPLETED)));
+    assertThat(verdict.rejection()).contains(rejected.why());
     assertThat(verdict.deactivate()).isEmpty();
   }
 
   @Test
-  void whoBecameCompleteWithoutTheWriteIsFound() {
+  void aReplicaThatBecameActiveWithoutTheWriteIsDetected() {
     var outcomes = List.<WriteOutcome>of(done(ONE, 1, Status.COMPLETED), failed(TWO));
     assertThat(
-            ReplicaSetRules.lacking(
+            ReplicaSetRules.missingWrite(
                 set(1, ReplicaState.ACTIVE, ReplicaState.DEAD, ReplicaState.ACTIVE), outcomes))
         .containsExactly(THREE);
   }

@@ -36,8 +36,8 @@ class VersionVectorTest {
 
   @Test
   void consecutiveTicksLeaveNothingBeyond() {
-    var ticks = Ticks.NONE.with(2).with(3).with(1);
-    assertThat(ticks).isEqualTo(Ticks.upTo(3));
+    var ticks = TickSet.NONE.with(2).with(3).with(1);
+    assertThat(ticks).isEqualTo(TickSet.upTo(3));
     assertThat(ticks.with(5).last()).isEqualTo(5);
   }
 
@@ -56,7 +56,7 @@ class VersionVectorTest {
 
   @Test
   void theLogIsReadFromTheYoungestMarkThatNeedsNothingBefore() {
-    var coverage = Coverage.NONE;
+    var coverage = WalCheckpoints.NONE;
     var versionVector = VersionVector.NONE;
     for (long operation = 1; operation <= 100_000; operation++) {
       versionVector = versionVector.with(stamp(1, operation));
@@ -92,17 +92,17 @@ class VersionVectorTest {
     return set;
   }
 
-  private static Ticks ticks(Set<Long> set, Random random) {
+  private static TickSet ticks(Set<Long> set, Random random) {
     var order = new ArrayList<>(set);
     Collections.shuffle(order, random);
-    var ticks = Ticks.NONE;
+    var ticks = TickSet.NONE;
     for (long tick : order) {
       ticks = ticks.with(tick).with(tick);
     }
     return ticks;
   }
 
-  private static void assertIs(Ticks ticks, Set<Long> set, long seed) {
+  private static void assertIs(TickSet ticks, Set<Long> set, long seed) {
     for (long tick = 1; tick <= MOST + 1; tick++) {
       assertThat(ticks.has(tick)).as("seed %d, tick %d", seed, tick).isEqualTo(set.contains(tick));
     }

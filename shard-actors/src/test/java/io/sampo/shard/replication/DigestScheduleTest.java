@@ -24,7 +24,7 @@ class DigestScheduleTest {
       if (second <= writingSeconds) {
         has = has.with(new Stamp(new PeerId(1), 1, second + 1, second + 1));
       }
-      if (schedule.look(has, nanos)) {
+      if (schedule.isDue(has, nanos)) {
         schedule.compared(areEqual, nanos);
         compared.add(second);
       }

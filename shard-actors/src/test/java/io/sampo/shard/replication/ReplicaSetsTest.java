@@ -15,34 +15,34 @@ import org.junit.jupiter.api.Test;
 class ReplicaSetsTest {
   private static final long ROUNDS = 5_000;
 
-  private final ThreeReplicas agreed =
+  private final ThreeReplicas committed =
       new ThreeReplicas(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
-  private final ReplicaSets sets = new ReplicaSets(agreed, SELF);
+  private final ReplicaSets sets = new ReplicaSets(committed, SELF);
 
   @Test
   void aReplicaThatFailedIsNotUsedUntilItsStateIsChanged() {
     assertThat(sets.disable(SHARD, OTHER)).isTrue();
-    agreed.agree(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.DEAD);
+    committed.agree(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.DEAD);
     assertThat(sets.of(SHARD).isEnabled(OTHER)).isFalse();
-    agreed.agree(ReplicaState.ACTIVE, ReplicaState.DEAD, ReplicaState.DEAD);
+    committed.agree(ReplicaState.ACTIVE, ReplicaState.DEAD, ReplicaState.DEAD);
     assertThat(sets.of(SHARD).isEnabled(OTHER)).isTrue();
   }
 
   @Test
-  void whoIsDeadItselfAndComesBackUsesAllOthersAgain() {
+  void aRecoveredDeadReplicaReenablesAllOthers() {
     assertThat(sets.disable(SHARD, OTHER)).isTrue();
-    agreed.agree(ReplicaState.DEAD, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
+    committed.agree(ReplicaState.DEAD, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
     assertThat(sets.disabled()).isEmpty();
-    agreed.agree(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
+    committed.agree(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
     assertThat(sets.of(SHARD).isEnabled(OTHER)).isTrue();
   }
 
   @Test
   void aPeerWithoutAReplicaUsesTheLastOneAgain() {
-    var outsider = new ReplicaSets(agreed, new PeerId(9));
+    var outsider = new ReplicaSets(committed, new PeerId(9));
     assertThat(outsider.disable(SHARD, OTHER)).isTrue();
 
-    agreed.agree(ReplicaState.DEAD, ReplicaState.ACTIVE, ReplicaState.DEAD);
+    committed.agree(ReplicaState.DEAD, ReplicaState.ACTIVE, ReplicaState.DEAD);
 
     assertThat(outsider.of(SHARD).isEnabled(OTHER)).isTrue();
   }
@@ -51,7 +51,7 @@ class ReplicaSetsTest {
   void aFailedReplicaStaysDisabledWhenAMigrationStartsOrEnds() {
     sets.disable(SHARD, OTHER);
     for (var state : List.of(ReplicaState.RESHARDING_SCALE_DOWN, ReplicaState.ACTIVE)) {
-      agreed.agree(state, state, state);
+      committed.agree(state, state, state);
       assertThat(sets.of(SHARD).isEnabled(OTHER)).as("%s", state).isFalse();
     }
   }
@@ -74,7 +74,7 @@ class ReplicaSetsTest {
       for (long index = 2; index < ROUNDS; index++) {
         // A state change re-enables the failed replica and rebuilds its set.
         var other = index % 2 == 0 ? ReplicaState.ACTIVE_READ : ReplicaState.ACTIVE;
-        agreed.agree(ReplicaState.ACTIVE, other, ReplicaState.ACTIVE);
+        committed.agree(ReplicaState.ACTIVE, other, ReplicaState.ACTIVE);
         assertThat(sets.disable(SHARD, OTHER)).isTrue();
         long begun = reads.get() + 2; // concurrent reads have finished by then
         while (reads.get() < begun) {
@@ -93,7 +93,7 @@ class ReplicaSetsTest {
     assertThat(sets.treated(SHARD, OTHER)).contains(ReplicaState.ACTIVE);
     sets.disable(SHARD, OTHER);
     assertThat(sets.treated(SHARD, OTHER)).contains(ReplicaState.DEAD);
-    agreed.agree(ReplicaState.ACTIVE, ReplicaState.PARTIAL, ReplicaState.ACTIVE);
+    committed.agree(ReplicaState.ACTIVE, ReplicaState.PARTIAL, ReplicaState.ACTIVE);
     assertThat(sets.treated(SHARD, OTHER)).contains(ReplicaState.PARTIAL);
     assertThat(sets.treated(SHARD, new PeerId(9))).isEmpty();
   }

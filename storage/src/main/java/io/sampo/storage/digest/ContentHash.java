@@ -73,7 +73,7 @@ public final class ContentHash {
       }
       switch (reader.type()) {
         case NULL -> {
-          reader.nothing();
+          reader.readNull();
           open.add(with(NULL, 0));
         }
         case BOOL -> open.add(with(BOOL, reader.bool() ? 1 : 0));

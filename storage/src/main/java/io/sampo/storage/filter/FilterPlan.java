@@ -3,7 +3,7 @@ package io.sampo.storage.filter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.payload.Places;
+import io.sampo.storage.payload.GeoPredicates;
 import io.sampo.storage.shard.Deadline;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,10 +30,10 @@ public final class FilterPlan {
 
   private final SegmentRows rows;
   private final int bound;
-  private final Part part;
+  private final CompiledClause part;
   private final Deadline deadline;
 
-  private FilterPlan(SegmentRows rows, int bound, Part part, Deadline deadline) {
+  private FilterPlan(SegmentRows rows, int bound, CompiledClause part, Deadline deadline) {
     this.deadline = deadline;
     this.rows = rows;
     this.bound = bound;
@@ -81,7 +81,7 @@ public final class FilterPlan {
    *
    * @param payloads loads a row's payload on the calling thread
    */
-  public RowTest newTest(IntFunction<Payload> payloads) {
+  public RowPredicate newTest(IntFunction<Payload> payloads) {
     var current = new CurrentRow(rows, payloads, deadline);
     int cost = part.cost();
     var test = part.test();
@@ -100,26 +100,28 @@ public final class FilterPlan {
   private record Compiler(SegmentRows rows, int bound, FilterLimits limits) {
 
     /** Compiles a filter. Unlike in a nested filter, an empty {@code should} matches everything. */
-    Part filter(Filter filter) {
-      var clauses = new ArrayList<Part>();
+    CompiledClause filter(Filter filter) {
+      var clauses = new ArrayList<CompiledClause>();
       if (filter.must() != null) {
         clauses.addAll(conditions(filter.must()));
       }
       if (filter.should() != null && !filter.should().isEmpty()) {
-        clauses.add(Part.or(conditions(filter.should()), bound));
+        clauses.add(CompiledClause.or(conditions(filter.should()), bound));
       }
       if (filter.mustNot() != null) {
-        clauses.addAll(Part.none(conditions(filter.mustNot()), bound));
+        clauses.addAll(CompiledClause.none(conditions(filter.mustNot()), bound));
       }
       if (filter.minShould() != null) {
         var minShould = filter.minShould();
-        clauses.add(Part.atLeast(conditions(minShould.conditions()), minShould.minCount(), bound));
+        clauses.add(
+            CompiledClause.atLeast(
+                conditions(minShould.conditions()), minShould.minCount(), bound));
       }
-      return Part.and(clauses, bound);
+      return CompiledClause.and(clauses, bound);
     }
 
-    private List<Part> conditions(List<Condition> conditions) {
-      var parts = new ArrayList<Part>(conditions.size());
+    private List<CompiledClause> conditions(List<Condition> conditions) {
+      var parts = new ArrayList<CompiledClause>(conditions.size());
       for (var condition : conditions) {
         limits.addCondition();
         var part = condition(condition);
@@ -131,32 +133,34 @@ public final class FilterPlan {
       return parts;
     }
 
-    private Part condition(Condition condition) {
+    private CompiledClause condition(Condition condition) {
       var unloadedBefore = rows.indexes().unloadedFor(condition);
       var known = rows.indexes().rows(condition, bound);
       if (known != null) {
-        return Part.exactly(known);
+        return CompiledClause.exactly(known);
       }
       // The writer may load or unload the index between these calls.
       var unloaded =
           unloadedBefore.isEmpty() ? rows.indexes().unloadedFor(condition) : unloadedBefore;
       if (!unloaded.isEmpty()) {
-        return Part.tested(
-            row -> OneRow.matches(condition, row, unloaded),
+        return CompiledClause.tested(
+            row -> SingleRowSegment.matches(condition, row, unloaded),
             UNLOADED_COST,
             Cardinality.unknown(bound));
       }
       return switch (condition) {
         case Condition.Field field -> field(field);
         case Condition.IsEmpty isEmpty ->
-            payload(isEmpty, FieldTests.isEmpty(isEmpty), PAYLOAD_COST);
-        case Condition.IsNull isNull -> payload(isNull, FieldTests.isNull(isNull), PAYLOAD_COST);
+            payload(isEmpty, FieldPredicates.isEmpty(isEmpty), PAYLOAD_COST);
+        case Condition.IsNull isNull ->
+            payload(isNull, FieldPredicates.isNull(isNull), PAYLOAD_COST);
         case Condition.Nested nested -> nested(nested);
         case Condition.HasId hasId -> hasId(hasId);
         case Condition.HasVector(var name) ->
-            Part.tested(row -> row.hasVector(name), VECTOR_COST, Cardinality.unknown(bound));
+            CompiledClause.tested(
+                row -> row.hasVector(name), VECTOR_COST, Cardinality.unknown(bound));
         case Condition.Slice(var total, var index) ->
-            Part.tested(
+            CompiledClause.tested(
                 row -> SliceHash.isIn(row.id(), total, index),
                 HASH_COST,
                 new Cardinality(0, Long.divideUnsigned(bound, total), bound));
@@ -169,23 +173,23 @@ public final class FilterPlan {
      * Compiles a field condition. For a large polygon, the geo index prefilters by its bounding
      * box.
      */
-    private Part field(Condition.Field field) {
-      var tested = payload(field, FieldTests.field(field), PAYLOAD_COST);
-      if (field.geoPolygon() == null || !NestedPlan.hasOneClause(field)) {
+    private CompiledClause field(Condition.Field field) {
+      var tested = payload(field, FieldPredicates.field(field), PAYLOAD_COST);
+      if (field.geoPolygon() == null || !NestedFilterPlan.hasOneClause(field)) {
         return tested;
       }
-      var box = Places.bounds(field.geoPolygon());
+      var box = GeoPredicates.bounds(field.geoPolygon());
       var inBox =
           new Condition.Field(field.key(), null, null, null, box, null, null, null, null, null);
       var candidates = rows.indexes().rows(inBox, bound);
       return candidates == null ? tested : tested.among(candidates);
     }
 
-    private Part hashIn(Condition.HashIn ranges) {
+    private CompiledClause hashIn(Condition.HashIn ranges) {
       var known = rows.rowsIn(ranges);
       return known != null
-          ? Part.exactly(known)
-          : Part.tested(
+          ? CompiledClause.exactly(known)
+          : CompiledClause.tested(
               row -> RingHash.isIn(RingHash.of(row.id()), ranges), HASH_COST, sampled(ranges));
     }
 
@@ -202,30 +206,30 @@ public final class FilterPlan {
       return new Cardinality(0, inside * bound / Math.max(1, count), bound);
     }
 
-    private Part nested(Condition.Nested nested) {
-      var known = NestedPlan.of(nested, rows, bound, limits);
-      var looked = payload(nested, new ElementTests(limits).nested(nested), NESTED_COST);
+    private CompiledClause nested(Condition.Nested nested) {
+      var known = NestedFilterPlan.of(nested, rows, bound, limits);
+      var looked = payload(nested, new ElementPredicates(limits).nested(nested), NESTED_COST);
       if (known == null) {
         return looked;
       }
-      return known.exact() ? Part.exactly(known.rows()) : looked.among(known.rows());
+      return known.exact() ? CompiledClause.exactly(known.rows()) : looked.among(known.rows());
     }
 
-    private Part hasId(Condition.HasId hasId) {
+    private CompiledClause hasId(Condition.HasId hasId) {
       var ids = hasId.ids();
       var known = rows.rowsOf(ids);
       if (known != null) {
         known.remove(bound, 1L << 32);
-        return Part.exactly(known);
+        return CompiledClause.exactly(known);
       }
       long expected = Math.min(ids.size(), bound);
-      return Part.tested(
+      return CompiledClause.tested(
           row -> ids.contains(row.id()), ID_COST, new Cardinality(0, expected, bound));
     }
 
-    private Part payload(Condition condition, ObjectTest test, int cost) {
+    private CompiledClause payload(Condition condition, ObjectPredicate test, int cost) {
       long size = ConditionSize.of(condition);
-      return Part.tested(
+      return CompiledClause.tested(
           row -> {
             byte[] payload = row.payload();
             row.addWork(size * payload.length);

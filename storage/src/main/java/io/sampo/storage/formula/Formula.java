@@ -6,7 +6,7 @@ import io.sampo.storage.model.GeoPoint;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.payload.Datetimes;
-import io.sampo.storage.payload.Places;
+import io.sampo.storage.payload.GeoPredicates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
@@ -18,12 +18,12 @@ import java.util.function.DoubleBinaryOperator;
 public final class Formula {
   private static final double MICROS_PER_SECOND = 1e6;
 
-  private final Values values;
+  private final VariableResolver values;
   private final List<Condition> conditions = new ArrayList<>();
-  private final Term term;
+  private final CompiledExpression term;
 
   private Formula(Expression expression, Payload defaults) {
-    values = new Values(defaults);
+    values = new VariableResolver(defaults);
     term = term(expression);
   }
 
@@ -44,15 +44,15 @@ public final class Formula {
   /**
    * Evaluates the formula for a point.
    *
-   * @throws io.sampo.storage.model.RefusedException if a value is missing or has the wrong type, or
-   *     a result is not finite
+   * @throws io.sampo.storage.model.RejectedException if a value is missing or has the wrong type,
+   *     or a result is not finite
    */
   public float score(FormulaPoint point) {
     double value = term.of(point);
-    return (float) Faults.finite((float) value, Faults.shown(value) + " as f32");
+    return (float) FormulaErrors.finite((float) value, FormulaErrors.shown(value) + " as f32");
   }
 
-  private Term term(Expression expression) {
+  private CompiledExpression term(Expression expression) {
     return switch (expression) {
       case Expression.Constant(var value) -> _ -> value;
       case Expression.Variable(var name) -> variable(name);
@@ -67,49 +67,52 @@ public final class Formula {
       case Expression.Min(var operands) ->
           extreme("min", operands, Math::min, Double.POSITIVE_INFINITY);
       case Expression.Div(var left, var right, var byZero) ->
-          Functions.quotient(term(left), term(right), byZero);
-      case Expression.Pow(var base, var exponent) -> Functions.power(term(base), term(exponent));
-      case Expression.Apply(var function, var argument) -> Functions.of(function, term(argument));
+          FormulaFunctions.quotient(term(left), term(right), byZero);
+      case Expression.Pow(var base, var exponent) ->
+          FormulaFunctions.power(term(base), term(exponent));
+      case Expression.Apply(var function, var argument) ->
+          FormulaFunctions.of(function, term(argument));
       case Expression.Decay decay ->
-          Decays.of(decay, term(decay.x()), decay.target() == null ? _ -> 0 : term(decay.target()));
+          DecayFunctions.of(
+              decay, term(decay.x()), decay.target() == null ? _ -> 0 : term(decay.target()));
     };
   }
 
-  private Term[] terms(List<Expression> expressions) {
-    return expressions.stream().map(this::term).toArray(Term[]::new);
+  private CompiledExpression[] terms(List<Expression> expressions) {
+    return expressions.stream().map(this::term).toArray(CompiledExpression[]::new);
   }
 
-  private Term variable(String name) {
-    return name.startsWith("$") ? values.score(name) : values.number(Variables.path(name));
+  private CompiledExpression variable(String name) {
+    return name.startsWith("$") ? values.score(name) : values.number(VariableNames.path(name));
   }
 
-  private Term test(Condition condition) {
+  private CompiledExpression test(Condition condition) {
     int number = conditions.size();
     conditions.add(condition);
     return point -> point.holds(number) ? 1 : 0;
   }
 
-  private Term distance(GeoPoint origin, JsonPath to) {
+  private CompiledExpression distance(GeoPoint origin, JsonPath to) {
     var place = values.place(to);
     return point -> {
       var found = place.of(point);
-      return Places.metres(origin.lon(), origin.lat(), found.lon(), found.lat());
+      return GeoPredicates.metres(origin.lon(), origin.lat(), found.lon(), found.lat());
     };
   }
 
-  private static Term moment(String text) {
+  private static CompiledExpression moment(String text) {
     double seconds =
         Datetimes.parseMicros(text)
                 .orElseThrow(
                     () ->
-                        Faults.invalid(
+                        FormulaErrors.invalid(
                             "failed to parse date-time " + text + ": it is no date and time"))
             / MICROS_PER_SECOND;
     return _ -> seconds;
   }
 
   /** Returns the product of the factors, which short-circuits at zero. */
-  private static Term product(Term[] factors) {
+  private static CompiledExpression product(CompiledExpression[] factors) {
     return point -> {
       double product = 1;
       for (var factor : factors) {
@@ -122,15 +125,16 @@ public final class Formula {
     };
   }
 
-  private Term extreme(
+  private CompiledExpression extreme(
       String name, List<Expression> operands, DoubleBinaryOperator better, double worst) {
     if (operands.isEmpty()) {
-      throw Faults.invalid("`" + name + "` needs at least one operand");
+      throw FormulaErrors.invalid("`" + name + "` needs at least one operand");
     }
     return folded(terms(operands), better, worst);
   }
 
-  private static Term folded(Term[] terms, DoubleBinaryOperator operator, double first) {
+  private static CompiledExpression folded(
+      CompiledExpression[] terms, DoubleBinaryOperator operator, double first) {
     return point -> {
       double result = first;
       for (var term : terms) {

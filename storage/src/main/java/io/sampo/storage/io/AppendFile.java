@@ -49,7 +49,7 @@ public final class AppendFile implements AutoCloseable {
   }
 
   /** Opens a file for appending. Verifies it against {@code extent} and truncates any excess. */
-  public static AppendFile open(Disk disk, Path path, long chunkBytes, Extent extent) {
+  public static AppendFile open(Disk disk, Path path, long chunkBytes, FileExtent extent) {
     var file = disk.open(path);
     try {
       var checksums = Checksums.verify(file, extent);
@@ -66,7 +66,7 @@ public final class AppendFile implements AutoCloseable {
   }
 
   /** Opens a sealed file, with the same verification and truncation. */
-  public static AppendFile openSealed(Disk disk, Path path, long chunkBytes, Extent extent) {
+  public static AppendFile openSealed(Disk disk, Path path, long chunkBytes, FileExtent extent) {
     try (var file = disk.open(path)) {
       var checksums = Checksums.verify(file, extent);
       var length = extent.lengthBytes();
@@ -94,8 +94,8 @@ public final class AppendFile implements AutoCloseable {
   }
 
   /** Returns the current length and checksums. Writer thread only. */
-  public Extent extent() {
-    return new Extent(lengthBytes, checksums.values());
+  public FileExtent extent() {
+    return new FileExtent(lengthBytes, checksums.values());
   }
 
   /** Appends the remaining bytes of the buffer. */

@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 
 /** A buffered output stream to an append-only file. {@link #close} flushes it. */
 public final class AppendOutput extends OutputStream {
-  private static final int PIECE = 1 << 16;
+  private static final int CHUNK = 1 << 16;
 
   private final AppendFile file;
-  private final ByteBuffer buffer = ByteBuffer.allocateDirect(PIECE);
+  private final ByteBuffer buffer = ByteBuffer.allocateDirect(CHUNK);
 
   public AppendOutput(AppendFile file) {
     this.file = file;

@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The running CRC32C checksums of a growing file, one per {@link Extent#BLOCK}. Not thread-safe.
+ * The running CRC32C checksums of a growing file, one per {@link FileExtent#BLOCK}. Not
+ * thread-safe.
  */
 final class Checksums {
   /** Read buffer size, small enough to stay in the CPU cache until it is checksummed. */
-  private static final int PIECE = 256 << 10;
+  private static final int CHUNK = 256 << 10;
 
   /** Read-ahead size, small enough to stay in the page cache until it is read. */
   private static final long FETCHED = 32L << 20;
@@ -21,7 +22,7 @@ final class Checksums {
   private int inLast;
 
   /** Verifies a file against {@code extent} and returns its checksums. */
-  static Checksums verify(DiskFile file, Extent extent) {
+  static Checksums verify(DiskFile file, FileExtent extent) {
     var length = extent.lengthBytes();
     if (file.size() < length) {
       throw new StorageException(
@@ -29,7 +30,7 @@ final class Checksums {
               file.path(), file.size(), "the file should have " + length + " bytes"));
     }
     var checksums = new Checksums();
-    var buffer = ByteBuffer.allocateDirect((int) Math.min(PIECE, Math.max(length, 1)));
+    var buffer = ByteBuffer.allocateDirect((int) Math.min(CHUNK, Math.max(length, 1)));
     for (long at = 0; at < length; at += buffer.limit()) {
       if (at % FETCHED == 0 && length >= LargePages.SIZE) {
         file.fetch(at, Math.min(FETCHED, length - at));
@@ -50,11 +51,11 @@ final class Checksums {
    * Returns the checksums of the leading complete blocks of a partial file that match {@code
    * extent}.
    */
-  static Checksums ofGoodBlocks(DiskFile file, Extent extent) {
+  static Checksums ofGoodBlocks(DiskFile file, FileExtent extent) {
     var checksums = new Checksums();
-    long whole = Math.min(file.size(), extent.lengthBytes()) / Extent.BLOCK * Extent.BLOCK;
-    var buffer = ByteBuffer.allocateDirect((int) Math.min(PIECE, whole));
-    for (long at = 0; at < whole; at += PIECE) {
+    long whole = Math.min(file.size(), extent.lengthBytes()) / FileExtent.BLOCK * FileExtent.BLOCK;
+    var buffer = ByteBuffer.allocateDirect((int) Math.min(CHUNK, whole));
+    for (long at = 0; at < whole; at += CHUNK) {
       file.read(buffer.clear(), at);
       checksums.update(buffer.flip());
       if (!checksums.isLastBlockGood(extent)) {
@@ -66,7 +67,7 @@ final class Checksums {
   }
 
   /** Returns false if a block has just been completed and its checksum does not match. */
-  boolean isLastBlockGood(Extent extent) {
+  boolean isLastBlockGood(FileExtent extent) {
     var block = full.size() - 1;
     return inLast != 0 || block < 0 || full.get(block).equals(extent.blockCrcs().get(block));
   }
@@ -76,7 +77,7 @@ final class Checksums {
     full.removeLast();
   }
 
-  private void checkBlocks(DiskFile file, Extent extent) {
+  private void checkBlocks(DiskFile file, FileExtent extent) {
     if (!isLastBlockGood(extent)) {
       throw damaged(file, full.size() - 1);
     }
@@ -86,7 +87,7 @@ final class Checksums {
     return new StorageException(
         new StorageFailure.Corrupt(
             file.path(),
-            (long) block * Extent.BLOCK,
+            (long) block * FileExtent.BLOCK,
             "checksum mismatch in the block at this offset"));
   }
 
@@ -103,12 +104,12 @@ final class Checksums {
   void update(ByteBuffer bytes) {
     var limit = bytes.limit();
     while (bytes.position() < limit) {
-      var part = Math.min(limit - bytes.position(), Extent.BLOCK - inLast);
+      var part = Math.min(limit - bytes.position(), FileExtent.BLOCK - inLast);
       bytes.limit(bytes.position() + part);
       last.update(bytes);
       bytes.limit(limit);
       inLast += part;
-      if (inLast == Extent.BLOCK) {
+      if (inLast == FileExtent.BLOCK) {
         full.add((int) last.getValue());
         last.reset();
         inLast = 0;
@@ -117,7 +118,7 @@ final class Checksums {
   }
 
   void updateZeros(long count) {
-    var zeros = ByteBuffer.allocate((int) Math.min(count, PIECE));
+    var zeros = ByteBuffer.allocate((int) Math.min(count, CHUNK));
     for (long left = count; left > 0; left -= zeros.capacity()) {
       update(zeros.clear().limit((int) Math.min(zeros.capacity(), left)));
     }

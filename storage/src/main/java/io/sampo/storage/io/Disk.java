@@ -36,7 +36,7 @@ public interface Disk {
    * Atomically replaces a file's content without an fsync, so a machine crash may lose it. For
    * purely informational files.
    */
-  void replaceLoosely(Path file, byte[] content);
+  void replaceWithoutSync(Path file, byte[] content);
 
   /** Durably creates a directory and any missing parents. */
   void createFolder(Path folder);

@@ -93,7 +93,7 @@ public final class LocalDisk implements Disk {
   }
 
   @Override
-  public void replaceLoosely(Path file, byte[] content) {
+  public void replaceWithoutSync(Path file, byte[] content) {
     put(file, content, false);
   }
 

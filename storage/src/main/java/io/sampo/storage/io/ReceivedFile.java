@@ -6,31 +6,31 @@ import java.nio.file.Path;
 
 /**
  * A file that is downloaded sequentially in chunks. It has a temporary name, and can be resumed
- * after a restart, until it is complete and matches its {@link Extent}. Nothing is fsynced, which
- * speeds up many small files; check {@link #isWhole} after a crash. Not thread-safe.
+ * after a restart, until it is complete and matches its {@link FileExtent}. Nothing is fsynced,
+ * which speeds up many small files; check {@link #isComplete} after a crash. Not thread-safe.
  */
 public final class ReceivedFile implements AutoCloseable {
   private static final String UNFINISHED = ".part";
 
   private final Path path;
   private final Path unfinished;
-  private final Extent extent;
+  private final FileExtent extent;
   private final DiskFile file;
   private Checksums checksums;
   private long lengthBytes;
 
   private ReceivedFile(
-      Path path, Path unfinished, Extent extent, DiskFile file, Checksums checksums) {
+      Path path, Path unfinished, FileExtent extent, DiskFile file, Checksums checksums) {
     this.path = path;
     this.unfinished = unfinished;
     this.extent = extent;
     this.file = file;
     this.checksums = checksums;
-    lengthBytes = (long) checksums.values().size() * Extent.BLOCK;
+    lengthBytes = (long) checksums.values().size() * FileExtent.BLOCK;
   }
 
   /** Starts a download, or resumes it after the last complete block with a valid checksum. */
-  public static ReceivedFile open(Disk disk, Path path, Extent extent) {
+  public static ReceivedFile open(Disk disk, Path path, FileExtent extent) {
     var unfinished = path.resolveSibling(path.getFileName() + UNFINISHED);
     var file = disk.exists(unfinished) ? disk.open(unfinished) : disk.create(unfinished);
     try {
@@ -45,7 +45,7 @@ public final class ReceivedFile implements AutoCloseable {
   }
 
   /** Returns true if the file exists and matches {@code extent}. */
-  public static boolean isWhole(Disk disk, Path path, Extent extent) {
+  public static boolean isComplete(Disk disk, Path path, FileExtent extent) {
     if (!disk.exists(path)) {
       return false;
     }
@@ -80,10 +80,10 @@ public final class ReceivedFile implements AutoCloseable {
       throw damaged("more came than the file has");
     }
     while (bytes.hasRemaining()) {
-      long left = Extent.BLOCK - lengthBytes % Extent.BLOCK;
+      long left = FileExtent.BLOCK - lengthBytes % FileExtent.BLOCK;
       var part = bytes.slice(bytes.position(), (int) Math.min(bytes.remaining(), left));
       bytes.position(bytes.position() + part.remaining());
-      if (left == Extent.BLOCK && extent.lengthBytes() >= LargePages.SIZE) {
+      if (left == FileExtent.BLOCK && extent.lengthBytes() >= LargePages.SIZE) {
         file.fetch(lengthBytes, Math.min(left, extent.lengthBytes() - lengthBytes));
       }
       lengthBytes += part.remaining();
@@ -91,7 +91,7 @@ public final class ReceivedFile implements AutoCloseable {
       checksums.update(part);
       if (!checksums.isLastBlockGood(extent)) {
         checksums.dropLastBlock();
-        lengthBytes -= Extent.BLOCK;
+        lengthBytes -= FileExtent.BLOCK;
         throw damaged("checksum mismatch in a received block");
       }
     }
@@ -101,7 +101,7 @@ public final class ReceivedFile implements AutoCloseable {
   private boolean finish() {
     if (!checksums.values().equals(extent.blockCrcs())) {
       checksums = Checksums.ofGoodBlocks(file, extent);
-      lengthBytes = (long) checksums.values().size() * Extent.BLOCK;
+      lengthBytes = (long) checksums.values().size() * FileExtent.BLOCK;
       throw damaged("the checksum of the last block that came differs");
     }
     file.close();

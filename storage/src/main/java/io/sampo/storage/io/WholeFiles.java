@@ -46,7 +46,7 @@ public final class WholeFiles {
   public static InputStream part(InputStream in, Path file, long offsetBytes, long lengthBytes) {
     try {
       in.skipNBytes(offsetBytes);
-      return new FirstBytes(in, lengthBytes);
+      return new LimitedInputStream(in, lengthBytes);
     } catch (IOException e) {
       try {
         in.close();

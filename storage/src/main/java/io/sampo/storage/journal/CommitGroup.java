@@ -7,8 +7,8 @@ import java.util.Map;
 
 /** A group commit: the requests that share one fsync. Commit thread only. */
 final class CommitGroup {
-  final List<Request> members = new ArrayList<>();
-  final List<Runnable> answers = new ArrayList<>();
+  final List<CommitRequest> members = new ArrayList<>();
+  final List<Runnable> responses = new ArrayList<>();
   final List<IndexChange> changes = new ArrayList<>();
 
   /** The highest sequence number that this group adds, per persistence id. */
@@ -24,7 +24,9 @@ final class CommitGroup {
   /** Returns a fresh group for a retry, without the requests that are already completed. */
   static CommitGroup again(CommitGroup failed) {
     var group = new CommitGroup();
-    failed.members.stream().filter(member -> !member.answer().isDone()).forEach(group.members::add);
+    failed.members.stream()
+        .filter(member -> !member.response().isDone())
+        .forEach(group.members::add);
     return group;
   }
 }

@@ -21,14 +21,14 @@ import org.slf4j.LoggerFactory;
 final class CommitLoop implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitLoop.class);
 
-  private final BlockingQueue<Request> queue;
+  private final BlockingQueue<CommitRequest> queue;
   private final LogFiles files;
   private final JournalSettings settings;
   private final JournalListener listener;
   private final LongSupplier nanoTime;
   private final ValueLog log;
   private final IndexHolder indexes;
-  private final Reclaimer reclaimer;
+  private final LogCleaner reclaimer;
   private final GroupAppender appender;
 
   private @Nullable StorageException stopped;
@@ -37,7 +37,7 @@ final class CommitLoop implements Runnable {
   private boolean rollbackIsDue;
 
   /** True while writes are being rejected and the warning has been logged. */
-  private boolean refusing;
+  private boolean rejecting;
 
   private boolean closing;
   private int commitsSinceStep;
@@ -46,7 +46,7 @@ final class CommitLoop implements Runnable {
   private int syncedSegment;
 
   CommitLoop(
-      BlockingQueue<Request> queue,
+      BlockingQueue<CommitRequest> queue,
       LogFiles files,
       JournalSettings settings,
       JournalListener listener,
@@ -60,7 +60,7 @@ final class CommitLoop implements Runnable {
     this.nanoTime = nanoTime;
     this.log = log;
     this.indexes = indexes;
-    this.reclaimer = new Reclaimer(files, settings, log);
+    this.reclaimer = new LogCleaner(files, settings, log);
     this.appender = new GroupAppender(settings, log, indexes);
     this.lastForceNanos = nanoTime.getAsLong();
     this.lookAgainNanos = lastForceNanos;
@@ -74,10 +74,10 @@ final class CommitLoop implements Runnable {
   private static final long RESTORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Interval at which an idle journal with history checks for low disk space. */
-  private static final long LOOK_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long DISK_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** History events evicted per step, which blocks commits for tens of milliseconds. */
-  private static final int GIVEN_UP_AT_ONCE = 16_384;
+  private static final int EVICTION_BATCH = 16_384;
 
   @Override
   public void run() {
@@ -101,7 +101,7 @@ final class CommitLoop implements Runnable {
   }
 
   /** Returns the next request, or {@code null} if background work is due first. */
-  private @Nullable Request next() throws InterruptedException {
+  private @Nullable CommitRequest next() throws InterruptedException {
     if (stopped != null) {
       return queue.take();
     }
@@ -112,15 +112,15 @@ final class CommitLoop implements Runnable {
     if (settings.fsync() == JournalSettings.Fsync.INTERVAL && log.isDirty()) {
       pause = nanosUntilForce();
     }
-    if (!indexIsBroken && reclaimer.historyInTheWay(indexes.current()) != 0) {
-      pause = Math.min(pause, nanosUntilLook());
+    if (!indexIsBroken && reclaimer.oldestEvictableSegment(indexes.current()) != 0) {
+      pause = Math.min(pause, nanosUntilCheck());
     }
     return pause == Long.MAX_VALUE
         ? queue.take()
         : queue.poll(Math.max(0, pause), TimeUnit.NANOSECONDS);
   }
 
-  private long nanosUntilLook() {
+  private long nanosUntilCheck() {
     return lookAgainNanos - nanoTime.getAsLong();
   }
 
@@ -130,7 +130,7 @@ final class CommitLoop implements Runnable {
 
   private void whenIdle() {
     forceWhenDue();
-    boolean looks = !indexIsBroken && nanosUntilLook() <= 0;
+    boolean looks = !indexIsBroken && nanosUntilCheck() <= 0;
     if (stopped != null || !(reclaimer.hasWork() || looks)) {
       return;
     }
@@ -140,9 +140,9 @@ final class CommitLoop implements Runnable {
       if (looks) {
         makeRoom();
       }
-      int segment = reclaimer.historyToGiveUp(indexes.current());
+      int segment = reclaimer.segmentToEvict(indexes.current());
       if (segment != 0) {
-        giveUp(segment);
+        evictHistory(segment);
       } else if (reclaimer.hasWork()) {
         reclaimer.step(indexes.current(), group.changes);
         settle(group, reclaimer.isDropping() || settings.fsync() == JournalSettings.Fsync.ALWAYS);
@@ -157,7 +157,7 @@ final class CommitLoop implements Runnable {
     }
   }
 
-  private void commit(Request first) {
+  private void commit(CommitRequest first) {
     var group = new CommitGroup();
     group.members.add(first);
     try {
@@ -168,8 +168,8 @@ final class CommitLoop implements Runnable {
       while (!log(group)) {
         group = CommitGroup.again(group);
       }
-      listener.historyKept(indexes.current().space().historyBytes());
-      group.answers.forEach(Runnable::run);
+      listener.historyRetained(indexes.current().space().historyBytes());
+      group.responses.forEach(Runnable::run);
       forceWhenDue();
     } catch (IOException e) {
       abandon(group, log.failure(e));
@@ -194,7 +194,7 @@ final class CommitLoop implements Runnable {
       if (stopped == null) {
         group.freeBytes = files.usableBytes();
       }
-      for (Request member : group.members) {
+      for (CommitRequest member : group.members) {
         add(member, group);
       }
       while (log.pendingBytes() < settings.groupBytes() && !closing) {
@@ -215,7 +215,7 @@ final class CommitLoop implements Runnable {
       }
       try {
         log.rollback();
-        if (giveUpOldest()) {
+        if (evictOldestHistory()) {
           return false;
         }
       } catch (IOException stillFull) {
@@ -227,11 +227,11 @@ final class CommitLoop implements Runnable {
 
   /** Evicts history, oldest first, until the disk has room for the reserve and one group. */
   private void makeRoom() throws IOException {
-    lookAgainNanos = nanoTime.getAsLong() + LOOK_PAUSE_NANOS;
+    lookAgainNanos = nanoTime.getAsLong() + DISK_CHECK_INTERVAL_NANOS;
     long needed = settings.reserveBytes() + settings.groupBytes();
-    boolean more = reclaimer.historyInTheWay(indexes.current()) != 0;
+    boolean more = reclaimer.oldestEvictableSegment(indexes.current()) != 0;
     while (more && files.usableBytes() < needed) {
-      more = giveUpOldest();
+      more = evictOldestHistory();
     }
   }
 
@@ -240,8 +240,8 @@ final class CommitLoop implements Runnable {
    *
    * @return false if there was no history to evict
    */
-  private boolean giveUpOldest() throws IOException {
-    int segment = reclaimer.historyInTheWay(indexes.current());
+  private boolean evictOldestHistory() throws IOException {
+    int segment = reclaimer.oldestEvictableSegment(indexes.current());
     if (segment == 0) {
       return false;
     }
@@ -250,7 +250,7 @@ final class CommitLoop implements Runnable {
         files.path(segment),
         indexes.current().space().history(segment));
     while (indexes.current().space().history(segment) > 0) {
-      giveUp(segment);
+      evictHistory(segment);
     }
     var group = new CommitGroup();
     try {
@@ -265,10 +265,10 @@ final class CommitLoop implements Runnable {
     return true;
   }
 
-  private void giveUp(int segment) {
+  private void evictHistory(int segment) {
     var index = indexes.current();
-    changingIndex(() -> index.giveUp(segment, GIVEN_UP_AT_ONCE));
-    listener.historyKept(index.space().historyBytes());
+    changingIndex(() -> index.evictHistory(segment, EVICTION_BATCH));
+    listener.historyRetained(index.space().historyBytes());
     reclaimer.wake();
   }
 
@@ -282,29 +282,29 @@ final class CommitLoop implements Runnable {
     }
   }
 
-  private void add(Request request, CommitGroup group) throws IOException {
+  private void add(CommitRequest request, CommitGroup group) throws IOException {
     if (stopped != null) {
-      refuse(request, stopped);
+      reject(request, stopped);
       return;
     }
     switch (request) {
-      case Request.Append append -> append(append, group);
-      case Request.Delete delete -> appender.delete(delete, group);
-      case Request.Highest(var pid, var answer) ->
-          group.answers.add(() -> answer.complete(indexes.current().highest(pid)));
-      case Request.Close(var answer) -> {
+      case CommitRequest.Append append -> append(append, group);
+      case CommitRequest.Delete delete -> appender.delete(delete, group);
+      case CommitRequest.Highest(var pid, var response) ->
+          group.responses.add(() -> response.complete(indexes.current().highest(pid)));
+      case CommitRequest.Close(var reply) -> {
         closing = true;
-        group.answers.add(() -> answer.complete(null));
+        group.responses.add(() -> reply.complete(null));
       }
     }
   }
 
-  private void append(Request.Append request, CommitGroup group) throws IOException {
+  private void append(CommitRequest.Append request, CommitGroup group) throws IOException {
     long free = group.freeBytes - log.pendingBytes();
     if (free < settings.reserveBytes()) {
       var failure = diskFull(free);
       warnOnce(failure);
-      refuse(request, failure);
+      reject(request, failure);
       return;
     }
     appender.append(request, group);
@@ -333,8 +333,8 @@ final class CommitLoop implements Runnable {
     }
     if (group.writes > 0) {
       listener.committed(group.writes, group.events, bytes);
-      if (refusing) {
-        refusing = false;
+      if (rejecting) {
+        rejecting = false;
         LOG.info("the WAL accepts writes again");
       }
     }
@@ -373,12 +373,13 @@ final class CommitLoop implements Runnable {
     } else {
       stop(failure);
     }
-    for (Request request : group.members) {
+    for (CommitRequest request : group.members) {
       switch (request) {
-        case Request.Highest(var pid, var answer) when !indexIsBroken ->
-            answer.complete(indexes.current().highest(pid));
-        case Request.Close(var answer) -> answer.complete(null);
-        case Request.Append _, Request.Delete _, Request.Highest _ -> refuse(request, failure);
+        case CommitRequest.Highest(var pid, var response) when !indexIsBroken ->
+            response.complete(indexes.current().highest(pid));
+        case CommitRequest.Close(var reply) -> reply.complete(null);
+        case CommitRequest.Append _, CommitRequest.Delete _, CommitRequest.Highest _ ->
+            reject(request, failure);
       }
     }
   }
@@ -404,8 +405,8 @@ final class CommitLoop implements Runnable {
 
   /** Logs a warning for the first rejected write only. */
   private void warnOnce(StorageException failure) {
-    if (!refusing) {
-      refusing = true;
+    if (!rejecting) {
+      rejecting = true;
       LOG.warn("the WAL is temporarily rejecting writes: {}", failure.getMessage());
     }
   }
@@ -417,16 +418,16 @@ final class CommitLoop implements Runnable {
     }
   }
 
-  private void refuse(Request request, StorageException failure) {
+  private void reject(CommitRequest request, StorageException failure) {
     switch (request) {
-      case Request.Close(var answer) -> {
+      case CommitRequest.Close(var response) -> {
         closing = true;
-        answer.complete(null);
+        response.complete(null);
       }
-      case Request.Highest(var pid, var answer) when !indexIsBroken ->
-          answer.complete(indexes.current().highest(pid));
-      case Request.Append _, Request.Delete _, Request.Highest _ ->
-          request.answer().completeExceptionally(failure);
+      case CommitRequest.Highest(var pid, var reply) when !indexIsBroken ->
+          reply.complete(indexes.current().highest(pid));
+      case CommitRequest.Append _, CommitRequest.Delete _, CommitRequest.Highest _ ->
+          request.response().completeExceptionally(failure);
     }
   }
 

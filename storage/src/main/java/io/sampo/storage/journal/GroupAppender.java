@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Appends a commit group's requests to the WAL, after checking them against its current state. */
 final class GroupAppender {
   /** The deletion bound that removes a persistence id entirely, including its history. */
-  private static final long FOR_GOOD = Long.MAX_VALUE;
+  private static final long DELETE_ALL = Long.MAX_VALUE;
 
   private final JournalSettings settings;
   private final ValueLog log;
@@ -21,10 +21,10 @@ final class GroupAppender {
   }
 
   /** Appends the request's atomic writes, rejecting those that cannot be written. */
-  void append(Request.Append request, CommitGroup group) throws IOException {
+  void append(CommitRequest.Append request, CommitGroup group) throws IOException {
     var conflict = conflict(request, group);
     if (conflict != null) {
-      request.answer().completeExceptionally(conflict);
+      request.response().completeExceptionally(conflict);
       return;
     }
     var outcomes = new ArrayList<Optional<Exception>>(request.atomicWrites().size());
@@ -39,14 +39,15 @@ final class GroupAppender {
         outcomes.add(Optional.of(e));
       }
     }
-    group.answers.add(() -> request.answer().complete(outcomes));
+    group.responses.add(() -> request.response().complete(outcomes));
   }
 
   /**
    * Returns an error if sequence numbers do not strictly ascend, as that would overwrite an
    * acknowledged event.
    */
-  private @Nullable IllegalStateException conflict(Request.Append request, CommitGroup group) {
+  private @Nullable IllegalStateException conflict(
+      CommitRequest.Append request, CommitGroup group) {
     for (var events : request.atomicWrites()) {
       if (events.isEmpty()) {
         return new IllegalStateException("an atomic write without events");
@@ -72,12 +73,12 @@ final class GroupAppender {
   }
 
   /** Appends a deletion record, unless it would change nothing. */
-  void delete(Request.Delete request, CommitGroup group) throws IOException {
+  void delete(CommitRequest.Delete request, CommitGroup group) throws IOException {
     String pid = request.persistenceId();
     long highest = highest(pid, group);
     long upTo = Math.min(request.upTo(), highest);
     var before = deletion(pid, group);
-    boolean keeps = settings.historyBytes() > 0 && request.upTo() != FOR_GOOD;
+    boolean keeps = settings.historyBytes() > 0 && request.upTo() != DELETE_ALL;
     long keptFrom = keeps ? before.keptFrom() : upTo + 1;
     if (upTo > before.upTo() || (upTo == before.upTo() && keptFrom > before.keptFrom())) {
       try {
@@ -85,11 +86,11 @@ final class GroupAppender {
         group.changes.add(deletion);
         group.deletions.put(pid, deletion);
       } catch (RejectedWriteException e) {
-        request.answer().completeExceptionally(e);
+        request.response().completeExceptionally(e);
         return;
       }
     }
-    group.answers.add(() -> request.answer().complete(null));
+    group.responses.add(() -> request.response().complete(null));
   }
 
   /** Returns the latest deletion of a persistence id, including those in this group. */

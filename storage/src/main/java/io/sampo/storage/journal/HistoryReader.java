@@ -45,7 +45,7 @@ final class HistoryReader {
 
   /** A copy of an immutable range of a segment. */
   private record Window(int segment, int offset, ByteBuffer bytes) {
-    boolean holds(Location location) {
+    boolean holds(RecordLocation location) {
       return location.segment() == segment
           && location.offset() >= offset
           && location.offset() + location.length() <= offset + bytes.limit();
@@ -57,14 +57,14 @@ final class HistoryReader {
    *
    * @throws StorageException if an event is corrupt or the log is closed
    */
-  HistoryRead run(long from, long to, Sink sink) throws Exception {
+  HistoryReadResult run(long from, long to, Sink sink) throws Exception {
     long next = Math.max(1, from);
     while (next <= to) {
       var index = indexes.current();
       var chunk = index.kept(persistenceId, next, to, CHUNK);
-      long firstKept = index.firstKept(persistenceId);
+      long firstKept = index.firstRetained(persistenceId);
       if (next < firstKept) {
-        return new HistoryRead.NoLongerKept(firstKept);
+        return new HistoryReadResult.NotRetained(firstKept);
       }
       if (chunk.isEmpty()) {
         break;
@@ -73,15 +73,15 @@ final class HistoryReader {
         long number = chunk.get(i).sequenceNumber();
         var record = read(chunk, i);
         if (record == null) {
-          return new HistoryRead.NoLongerKept(indexes.current().firstKept(persistenceId));
+          return new HistoryReadResult.NotRetained(indexes.current().firstRetained(persistenceId));
         }
         if (!sink.event(number, record.meta(), record.body())) {
-          return new HistoryRead.Stopped(number);
+          return new HistoryReadResult.Stopped(number);
         }
         next = number + 1;
       }
     }
-    return new HistoryRead.Complete(next - 1);
+    return new HistoryReadResult.Complete(next - 1);
   }
 
   /** Reads an event, or returns {@code null} if it has been evicted meanwhile. */
@@ -95,7 +95,7 @@ final class HistoryReader {
       } catch (NoSuchFileException gone) {
         var index = indexes.current();
         var now = index.kept(persistenceId, entry.sequenceNumber(), entry.sequenceNumber(), 1);
-        if (entry.sequenceNumber() < index.firstKept(persistenceId)) {
+        if (entry.sequenceNumber() < index.firstRetained(persistenceId)) {
           return null;
         }
         if (now.isEmpty() || now.getFirst().location().equals(location)) {
@@ -129,7 +129,8 @@ final class HistoryReader {
     return end - first.offset();
   }
 
-  private LogRecord read(long sequenceNumber, Location location, int length) throws IOException {
+  private LogRecord read(long sequenceNumber, RecordLocation location, int length)
+      throws IOException {
     var from = window;
     String problem;
     try {

@@ -12,7 +12,7 @@ import org.iq80.leveldb.WriteOptions;
 final class IndexBatch implements AutoCloseable {
   private final DB db;
   private final Runnable force;
-  private final Set<PidState> touched = new LinkedHashSet<>();
+  private final Set<PersistenceIdState> touched = new LinkedHashSet<>();
   private WriteBatch batch;
   private boolean empty = true;
 
@@ -38,7 +38,7 @@ final class IndexBatch implements AutoCloseable {
   }
 
   /** Marks a persistence id's state to be written when the batch finishes. */
-  void touch(PidState state) {
+  void touch(PersistenceIdState state) {
     touched.add(state);
   }
 
@@ -55,7 +55,7 @@ final class IndexBatch implements AutoCloseable {
   }
 
   void finish(boolean sync) {
-    for (PidState state : touched) {
+    for (PersistenceIdState state : touched) {
       put(IndexCodec.pidKey(IndexCodec.STATE, state.number), IndexCodec.bytesOf(state));
     }
     if (sync) {

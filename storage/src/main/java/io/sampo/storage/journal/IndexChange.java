@@ -5,10 +5,11 @@ sealed interface IndexChange {
   String persistenceId();
 
   /** An event was appended at {@code location}. */
-  record Put(String persistenceId, long sequenceNumber, Location location) implements IndexChange {}
+  record Put(String persistenceId, long sequenceNumber, RecordLocation location)
+      implements IndexChange {}
 
   /** An event was copied to a new location by compaction. */
-  record Move(String persistenceId, long sequenceNumber, Location from, Location to)
+  record Move(String persistenceId, long sequenceNumber, RecordLocation from, RecordLocation to)
       implements IndexChange {}
 
   /**

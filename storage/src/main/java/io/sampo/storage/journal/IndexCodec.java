@@ -23,7 +23,7 @@ final class IndexCodec {
         .array();
   }
 
-  static byte[] bytesOf(Location location) {
+  static byte[] bytesOf(RecordLocation location) {
     return ByteBuffer.allocate(12)
         .putInt(location.segment())
         .putInt(location.offset())
@@ -31,9 +31,9 @@ final class IndexCodec {
         .array();
   }
 
-  static Location location(byte[] value) {
+  static RecordLocation location(byte[] value) {
     var in = ByteBuffer.wrap(value);
-    return new Location(in.getInt(), in.getInt(), in.getInt());
+    return new RecordLocation(in.getInt(), in.getInt(), in.getInt());
   }
 
   static byte[] bytesOf(Checkpoint checkpoint) {
@@ -62,7 +62,7 @@ final class IndexCodec {
     return out.array();
   }
 
-  static byte[] bytesOf(PidState state) {
+  static byte[] bytesOf(PersistenceIdState state) {
     return ByteBuffer.allocate(28)
         .putLong(state.highest)
         .putLong(state.deletedTo)
@@ -72,8 +72,8 @@ final class IndexCodec {
   }
 
   /** Decodes the stored state of a persistence id. */
-  static PidState state(int number, byte[] saved) {
-    var state = new PidState(number);
+  static PersistenceIdState state(int number, byte[] saved) {
+    var state = new PersistenceIdState(number);
     var fields = ByteBuffer.wrap(saved);
     state.highest = fields.getLong();
     state.deletedTo = fields.getLong();

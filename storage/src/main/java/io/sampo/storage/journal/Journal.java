@@ -22,7 +22,7 @@ final class Journal implements AutoCloseable {
   private final LogFiles files;
   private final ValueLog log;
   private final IndexHolder indexes;
-  private final BlockingQueue<Request> queue;
+  private final BlockingQueue<CommitRequest> queue;
   private final Thread thread;
   private volatile boolean ended;
 
@@ -48,7 +48,7 @@ final class Journal implements AutoCloseable {
                     loop.run();
                   } finally {
                     ended = true;
-                    refuseWaiting();
+                    rejectWaiting();
                   }
                 });
   }
@@ -86,7 +86,7 @@ final class Journal implements AutoCloseable {
                 files, settings, listener, nanoTime, recovered.closedSegments(), end.indexed());
         recovered.index().apply(List.of(), end, true);
         var journal = new Journal(files, settings, listener, nanoTime, log, indexes);
-        listener.historyKept(recovered.index().space().historyBytes());
+        listener.historyRetained(recovered.index().space().historyBytes());
         journal.thread.start();
         return journal;
       } catch (IOException | RuntimeException e) {
@@ -104,13 +104,13 @@ final class Journal implements AutoCloseable {
    * @return the error, if any, of each atomic write; completes once they are as durable as
    *     configured
    */
-  CompletableFuture<List<Optional<Exception>>> append(List<List<Storable>> atomicWrites) {
+  CompletableFuture<List<Optional<Exception>>> append(List<List<LoggableEvent>> atomicWrites) {
     if (atomicWrites.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
-    var answer = new CompletableFuture<List<Optional<Exception>>>();
-    submit(new Request.Append(atomicWrites, answer));
-    return answer;
+    var response = new CompletableFuture<List<Optional<Exception>>>();
+    submit(new CommitRequest.Append(atomicWrites, response));
+    return response;
   }
 
   /**
@@ -118,16 +118,16 @@ final class Journal implements AutoCloseable {
    * {@link #history} while space allows, unless {@code upTo} is {@link Long#MAX_VALUE}.
    */
   CompletableFuture<Void> deleteTo(String persistenceId, long upTo) {
-    var answer = new CompletableFuture<Void>();
-    submit(new Request.Delete(persistenceId, upTo, answer));
-    return answer;
+    var response = new CompletableFuture<Void>();
+    submit(new CommitRequest.Delete(persistenceId, upTo, response));
+    return response;
   }
 
   /** Returns the highest sequence number ever logged, or 0, after all earlier requests complete. */
   CompletableFuture<Long> highest(String persistenceId) {
-    var answer = new CompletableFuture<Long>();
-    submit(new Request.Highest(persistenceId, answer));
-    return answer;
+    var response = new CompletableFuture<Long>();
+    submit(new CommitRequest.Highest(persistenceId, response));
+    return response;
   }
 
   /** Reads events on the calling thread; see {@link Replay#run}. */
@@ -136,35 +136,35 @@ final class Journal implements AutoCloseable {
   }
 
   /** Reads retained events on the calling thread; see {@link HistoryReader#run}. */
-  HistoryRead history(String persistenceId, long from, long to, HistoryReader.Sink sink)
+  HistoryReadResult history(String persistenceId, long from, long to, HistoryReader.Sink sink)
       throws Exception {
     return new HistoryReader(indexes, files, persistenceId).run(from, to, sink);
   }
 
   /** Returns the first sequence number from which the log is gap-free. */
-  long firstKept(String persistenceId) {
-    return indexes.current().firstKept(persistenceId);
+  long firstRetained(String persistenceId) {
+    return indexes.current().firstRetained(persistenceId);
   }
 
-  private void submit(Request request) {
+  private void submit(CommitRequest request) {
     try {
       queue.put(request);
       if (ended) {
-        refuseWaiting();
+        rejectWaiting();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      request.answer().completeExceptionally(e);
+      request.response().completeExceptionally(e);
     }
   }
 
-  private void refuseWaiting() {
+  private void rejectWaiting() {
     for (var request = queue.poll(); request != null; request = queue.poll()) {
       switch (request) {
-        case Request.Close(var answer) -> answer.complete(null);
-        case Request.Append _, Request.Delete _, Request.Highest _ ->
+        case CommitRequest.Close(var response) -> response.complete(null);
+        case CommitRequest.Append _, CommitRequest.Delete _, CommitRequest.Highest _ ->
             request
-                .answer()
+                .response()
                 .completeExceptionally(new IllegalStateException("the replica log is closed"));
       }
     }
@@ -173,7 +173,7 @@ final class Journal implements AutoCloseable {
   /** Commits queued requests, syncs the log and releases the files. */
   @Override
   public void close() {
-    submit(new Request.Close(new CompletableFuture<>()));
+    submit(new CommitRequest.Close(new CompletableFuture<>()));
     try {
       thread.join();
     } catch (InterruptedException e) {

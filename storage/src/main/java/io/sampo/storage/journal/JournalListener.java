@@ -9,5 +9,5 @@ public interface JournalListener {
   void committed(int writes, int events, long bytes);
 
   /** Reports the current size of the deleted events retained as history. */
-  void historyKept(long bytes);
+  void historyRetained(long bytes);
 }

@@ -22,7 +22,7 @@ final class JournalListeners implements JournalListener {
   }
 
   @Override
-  public void historyKept(long bytes) {
-    all.forEach(listener -> listener.historyKept(bytes));
+  public void historyRetained(long bytes) {
+    all.forEach(listener -> listener.historyRetained(bytes));
   }
 }

@@ -61,7 +61,7 @@ public final class JournalMetrics implements JournalListener {
   }
 
   @Override
-  public void historyKept(long bytes) {
+  public void historyRetained(long bytes) {
     history.update((double) bytes);
   }
 }

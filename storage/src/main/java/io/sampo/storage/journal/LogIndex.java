@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Only writes that advance {@code d} are synced, after all earlier ones. A machine crash may lose
  * any later batches, so recovery rescans the log from {@code d}. Changes are idempotent.
  *
- * <p>{@link #entries}, {@link #find}, {@link #kept} and {@link #firstKept} are thread-safe; all
+ * <p>{@link #entries}, {@link #find}, {@link #kept} and {@link #firstRetained} are thread-safe; all
  * other methods are for the commit thread.
  */
 final class LogIndex implements AutoCloseable {
@@ -56,8 +56,8 @@ final class LogIndex implements AutoCloseable {
   private final DB db;
   private final Runnable force;
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
-  private final Map<String, PidState> pids = new ConcurrentHashMap<>();
-  private final Map<Integer, PidState> byNumber = new HashMap<>();
+  private final Map<String, PersistenceIdState> pids = new ConcurrentHashMap<>();
+  private final Map<Integer, PersistenceIdState> byNumber = new HashMap<>();
   private final LogSpace space = new LogSpace();
   private int lastNumber;
   private boolean closed;
@@ -122,7 +122,8 @@ final class LogIndex implements AutoCloseable {
         (key, value) -> {
           int number = ByteBuffer.wrap(key).getInt(1);
           byte[] saved = db.get(IndexCodec.pidKey(IndexCodec.STATE, number));
-          var state = saved == null ? new PidState(number) : IndexCodec.state(number, saved);
+          var state =
+              saved == null ? new PersistenceIdState(number) : IndexCodec.state(number, saved);
           byNumber.put(number, state);
           pids.put(new String(value, StandardCharsets.UTF_8), state);
           lastNumber = Math.max(lastNumber, number);
@@ -145,7 +146,7 @@ final class LogIndex implements AutoCloseable {
   }
 
   /** Returns the state of a persistence id, or {@code null} if it has never written. */
-  @Nullable PidState state(String persistenceId) {
+  @Nullable PersistenceIdState state(String persistenceId) {
     return pids.get(persistenceId);
   }
 
@@ -154,12 +155,12 @@ final class LogIndex implements AutoCloseable {
     return state == null ? 0 : state.highest;
   }
 
-  Map<String, PidState> states() {
+  Map<String, PersistenceIdState> states() {
     return pids;
   }
 
   /** Returns the first sequence number from which the log is gap-free. */
-  long firstKept(String persistenceId) {
+  long firstRetained(String persistenceId) {
     var state = pids.get(persistenceId);
     return state == null ? 1 : state.keptFrom;
   }
@@ -181,10 +182,10 @@ final class LogIndex implements AutoCloseable {
         () -> {
           space.clear();
           try (var pending = new IndexBatch(db, force)) {
-            var count = new SpaceCount(Set.copyOf(segments), pending, space, byNumber);
+            var count = new LogSpaceScanner(Set.copyOf(segments), pending, space, byNumber);
             scan(IndexCodec.EVENT, count::read);
             for (var state : byNumber.values()) {
-              giveUpBelow(pending, state, count.keptFrom(state), Integer.MAX_VALUE);
+              evictBelow(pending, state, count.retainedFrom(state), Integer.MAX_VALUE);
             }
             pending.finish(false);
           }
@@ -220,12 +221,12 @@ final class LogIndex implements AutoCloseable {
         });
   }
 
-  private PidState stateFor(IndexBatch pending, String persistenceId) {
+  private PersistenceIdState stateFor(IndexBatch pending, String persistenceId) {
     var known = pids.get(persistenceId);
     if (known != null) {
       return known;
     }
-    var state = new PidState(++lastNumber);
+    var state = new PersistenceIdState(++lastNumber);
     byNumber.put(state.number, state);
     pids.put(persistenceId, state);
     pending.put(
@@ -274,7 +275,7 @@ final class LogIndex implements AutoCloseable {
       }
       from = chunk.getLast().sequenceNumber() + 1;
     }
-    giveUpBelow(pending, state, Math.min(delete.keptFrom(), delete.upTo() + 1), Integer.MAX_VALUE);
+    evictBelow(pending, state, Math.min(delete.keptFrom(), delete.upTo() + 1), Integer.MAX_VALUE);
     state.deletedTo = Math.max(state.deletedTo, delete.upTo());
     state.highest = Math.max(state.highest, Math.max(delete.highest(), delete.upTo()));
     state.deletionSegment = delete.segment();
@@ -287,7 +288,7 @@ final class LogIndex implements AutoCloseable {
    * @param maxEvents approximate limit per call; {@link LogSpace#history} shows whether more
    *     remains
    */
-  void giveUp(int segment, int maxEvents) {
+  void evictHistory(int segment, int maxEvents) {
     run(
         () -> {
           try (var pending = new IndexBatch(db, force)) {
@@ -297,7 +298,7 @@ final class LogIndex implements AutoCloseable {
                 break;
               }
               var state = requireNonNull(byNumber.get(part.pidNumber()));
-              left -= giveUpBelow(pending, state, part.last() + 1, left);
+              left -= evictBelow(pending, state, part.last() + 1, left);
             }
             pending.finish(false);
           }
@@ -308,7 +309,8 @@ final class LogIndex implements AutoCloseable {
    * Evicts events below {@code keptFrom}. The new start is published first, so a reader that checks
    * it after reading entries detects any gap.
    */
-  private int giveUpBelow(IndexBatch pending, PidState state, long keptFrom, int maxEvents) {
+  private int evictBelow(
+      IndexBatch pending, PersistenceIdState state, long keptFrom, int maxEvents) {
     if (keptFrom > state.keptFrom) {
       state.keptFrom = keptFrom;
       pending.touch(state);
@@ -333,7 +335,7 @@ final class LogIndex implements AutoCloseable {
   }
 
   /** An event's sequence number and location. */
-  record Entry(long sequenceNumber, Location location) {}
+  record Entry(long sequenceNumber, RecordLocation location) {}
 
   /** Returns the first {@code max} live events of an inclusive range. */
   List<Entry> entries(String persistenceId, long from, long to, int max) {
@@ -348,7 +350,7 @@ final class LogIndex implements AutoCloseable {
 
   /**
    * Returns the first {@code max} retained events of a range, including history. Some may be
-   * missing if {@link #firstKept} exceeds {@code from} afterwards.
+   * missing if {@link #firstRetained} exceeds {@code from} afterwards.
    */
   List<Entry> kept(String persistenceId, long from, long to, int max) {
     return guarded(
@@ -359,7 +361,7 @@ final class LogIndex implements AutoCloseable {
   }
 
   /** Returns the location of a live event. */
-  Optional<Location> find(String persistenceId, long sequenceNumber) {
+  Optional<RecordLocation> find(String persistenceId, long sequenceNumber) {
     return entries(persistenceId, sequenceNumber, sequenceNumber, 1).stream()
         .findFirst()
         .map(Entry::location);

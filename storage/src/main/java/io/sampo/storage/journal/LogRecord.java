@@ -130,7 +130,7 @@ final class LogRecord {
   }
 
   /** Returns the first sequence number that this deletion record retains as history. */
-  long keptFrom() {
+  long retainedFrom() {
     var body = body();
     return body.remaining() < Long.BYTES ? sequenceNumber() + 1 : body.getLong(0);
   }

@@ -33,15 +33,15 @@ final class LogSpace {
     historyBytes = 0;
   }
 
-  void addLive(Location at) {
+  void addLive(RecordLocation at) {
     add(live, at.segment(), at.length());
   }
 
-  void removeLive(Location at) {
+  void removeLive(RecordLocation at) {
     add(live, at.segment(), -at.length());
   }
 
-  void addHistory(int pidNumber, long sequenceNumber, Location at) {
+  void addHistory(int pidNumber, long sequenceNumber, RecordLocation at) {
     history
         .computeIfAbsent(at.segment(), _ -> new HashMap<>())
         .merge(
@@ -52,7 +52,7 @@ final class LogSpace {
     historyBytes += at.length();
   }
 
-  void removeHistory(int pidNumber, Location at) {
+  void removeHistory(int pidNumber, RecordLocation at) {
     var parts = history.get(at.segment());
     if (parts == null) {
       return;
@@ -106,12 +106,12 @@ final class LogSpace {
    *
    * @param last its highest sequence number there
    */
-  record Last(int pidNumber, long last) {}
+  record HistoryEnd(int pidNumber, long last) {}
 
   /** Returns the last history event of each persistence id in a segment. */
-  List<Last> lastOf(int segment) {
+  List<HistoryEnd> lastOf(int segment) {
     return history.getOrDefault(segment, Map.of()).entrySet().stream()
-        .map(part -> new Last(part.getKey(), part.getValue().last))
+        .map(part -> new HistoryEnd(part.getKey(), part.getValue().last))
         .toList();
   }
 }

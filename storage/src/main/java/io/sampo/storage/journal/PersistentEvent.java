@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A persistent actor's event, queued for the WAL. The commit thread serializes it later, directly
  * into its buffer if possible, so events must be immutable.
  */
-final class PersistentEvent implements Storable {
+final class PersistentEvent implements LoggableEvent {
   private final ExtendedActorSystem system;
   private final Serialization serialization;
   private final PersistentRepr event;

@@ -22,10 +22,10 @@ final class RecordWriter {
    * @param bufferOffset segment offset of the buffer's first byte
    * @param forcedOffset segment offset below which the log is durable
    */
-  record Place(int segment, int bufferOffset, int forcedOffset) {}
+  record RecordDestination(int segment, int bufferOffset, int forcedOffset) {}
 
-  static Location event(ByteBuffer out, Place place, Storable event, boolean more)
-      throws Exception {
+  static RecordLocation event(
+      ByteBuffer out, RecordDestination place, LoggableEvent event, boolean more) throws Exception {
     var meta = event.meta();
     int start = begin(out);
     texts(
@@ -50,8 +50,13 @@ final class RecordWriter {
    * Writes a record that deletes events up to {@code upTo}, retains history from {@code keptFrom},
    * and remembers the {@code highest} sequence number.
    */
-  static Location deletion(
-      ByteBuffer out, Place place, String persistenceId, long upTo, long highest, long keptFrom) {
+  static RecordLocation deletion(
+      ByteBuffer out,
+      RecordDestination place,
+      String persistenceId,
+      long upTo,
+      long highest,
+      long keptFrom) {
     int start = begin(out);
     texts(out, start, persistenceId, "", "", "");
     out.putLong(keptFrom);
@@ -64,7 +69,7 @@ final class RecordWriter {
   }
 
   /** Copies an intact record, as an atomic write of its own. */
-  static Location copy(ByteBuffer out, Place place, LogRecord original) {
+  static RecordLocation copy(ByteBuffer out, RecordDestination place, LogRecord original) {
     int start = out.position();
     out.put(original.bytes());
     out.put(start + LogRecord.AT_FLAGS, (byte) 0);
@@ -92,7 +97,7 @@ final class RecordWriter {
     }
   }
 
-  private static Location seal(ByteBuffer out, Place place, int start) {
+  private static RecordLocation seal(ByteBuffer out, RecordDestination place, int start) {
     int length = out.position() - start;
     int offset = place.bufferOffset() + start;
     out.putInt(start + LogRecord.AT_MAGIC, LogRecord.MAGIC);
@@ -102,6 +107,6 @@ final class RecordWriter {
     out.putInt(start + LogRecord.AT_OFFSET, offset);
     out.putInt(start + LogRecord.AT_FORCED, place.forcedOffset());
     out.putInt(start + LogRecord.AT_CRC, LogRecord.checksum(out, start, length));
-    return new Location(place.segment(), offset, length);
+    return new RecordLocation(place.segment(), offset, length);
   }
 }

@@ -198,7 +198,7 @@ final class Recovery {
       var start = index.durable().orElse(first);
       var proven = before.map(Checkpoint::forced).orElse(first);
 
-      var follower = new LogFollower(files, index, proven);
+      var follower = new LogRecoveryScanner(files, index, proven);
       var end = follower.follow(segments, existing(start, segments));
       if (before.isPresent() && before.get().indexed().compareTo(end.indexed()) > 0) {
         throw new UnusableIndexException(beyondTheEnd(before.get()));
@@ -230,7 +230,7 @@ final class Recovery {
         .orElse(LogPosition.startOf(segments.getLast()));
   }
 
-  private void warnOfTail(LogFollower.@Nullable Tail tail, LogPosition proven) {
+  private void warnOfTail(LogRecoveryScanner.@Nullable TornTail tail, LogPosition proven) {
     if (tail == null) {
       return;
     }

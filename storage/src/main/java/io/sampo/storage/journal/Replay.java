@@ -73,7 +73,7 @@ final class Replay {
     }
   }
 
-  private LogRecord read(long sequenceNumber, Location location) throws IOException {
+  private LogRecord read(long sequenceNumber, RecordLocation location) throws IOException {
     var file = mapped(location);
     String problem = LogRecord.problem(file, location.segment(), location.offset());
     if (problem == null) {
@@ -87,7 +87,7 @@ final class Replay {
         new StorageFailure.Corrupt(files.path(location.segment()), location.offset(), problem));
   }
 
-  private ByteBuffer mapped(Location location) throws IOException {
+  private ByteBuffer mapped(RecordLocation location) throws IOException {
     var file = mapped;
     if (file == null
         || mappedSegment != location.segment()

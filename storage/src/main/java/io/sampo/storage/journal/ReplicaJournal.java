@@ -105,11 +105,11 @@ public final class ReplicaJournal extends AsyncWriteJournal {
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
     long now = System.currentTimeMillis();
-    var atomicWrites = new ArrayList<List<Storable>>();
+    var atomicWrites = new ArrayList<List<LoggableEvent>>();
     for (AtomicWrite message : messages) {
       atomicWrites.add(
           CollectionConverters.asJava(message.payload()).stream()
-              .<Storable>map(event -> new PersistentEvent(system, serialization, event, now))
+              .<LoggableEvent>map(event -> new PersistentEvent(system, serialization, event, now))
               .toList());
     }
     return with(

@@ -72,7 +72,7 @@ public final class ReplicaLog implements Extension {
    * @throws java.io.IOException if a segment cannot be read
    * @throws Exception if the sink throws
    */
-  public HistoryRead history(
+  public HistoryReadResult history(
       String persistenceId, long fromSequenceNumber, long toSequenceNumber, HistorySink sink)
       throws Exception {
     var serialization = SerializationExtension.get(system);
@@ -103,8 +103,8 @@ public final class ReplicaLog implements Extension {
    * @throws StorageException if the log failed to start
    * @throws IllegalStateException if the log has not started yet
    */
-  public long firstKept(String persistenceId) {
-    return journal().firstKept(persistenceId);
+  public long firstRetained(String persistenceId) {
+    return journal().firstRetained(persistenceId);
   }
 
   private Journal journal() {

@@ -83,7 +83,7 @@ final class ValueLog implements AutoCloseable {
    * @throws RejectedWriteException if they cannot be encoded; the log is unchanged
    * @throws IOException on a disk error
    */
-  void append(List<? extends Storable> events, List<IndexChange> changes)
+  void append(List<? extends LoggableEvent> events, List<IndexChange> changes)
       throws IOException, RejectedWriteException {
     rollWhenFull();
     while (true) {
@@ -102,7 +102,7 @@ final class ValueLog implements AutoCloseable {
     }
   }
 
-  private List<IndexChange> encode(List<? extends Storable> events) throws Exception {
+  private List<IndexChange> encode(List<? extends LoggableEvent> events) throws Exception {
     var changes = new ArrayList<IndexChange>(events.size());
     for (int i = 0; i < events.size(); i++) {
       var event = events.get(i);
@@ -126,15 +126,15 @@ final class ValueLog implements AutoCloseable {
   }
 
   /** Appends a copy of a record. */
-  Location appendCopy(LogRecord original) throws IOException, RejectedWriteException {
+  RecordLocation appendCopy(LogRecord original) throws IOException, RejectedWriteException {
     return appendSmall(() -> RecordWriter.copy(buffer, place(), original));
   }
 
   private interface Encoder {
-    Location encode();
+    RecordLocation encode();
   }
 
-  private Location appendSmall(Encoder encoder) throws IOException, RejectedWriteException {
+  private RecordLocation appendSmall(Encoder encoder) throws IOException, RejectedWriteException {
     rollWhenFull();
     while (true) {
       int start = buffer.position();
@@ -147,8 +147,8 @@ final class ValueLog implements AutoCloseable {
     }
   }
 
-  private RecordWriter.Place place() {
-    return new RecordWriter.Place(segment, writtenOffset, forcedOffset);
+  private RecordWriter.RecordDestination place() {
+    return new RecordWriter.RecordDestination(segment, writtenOffset, forcedOffset);
   }
 
   /** Flushes the buffer, or grows it if it is already empty. */

@@ -20,7 +20,7 @@ public interface KeyValueStore extends AutoCloseable {
    * @param sync true to make this and all earlier writes survive a power failure; otherwise they
    *     survive only a process crash
    */
-  void write(Changes changes, boolean sync);
+  void write(KeyValueBatch changes, boolean sync);
 
   @Override
   void close();

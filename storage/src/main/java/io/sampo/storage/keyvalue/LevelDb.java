@@ -77,7 +77,7 @@ public final class LevelDb {
     boolean any = false;
     for (var name : disk.list(folder)) {
       boolean isLog = LOG_NAME.matcher(name).matches() || MANIFEST_NAME.matcher(name).matches();
-      if (isLog && TornLog.mend(disk, folder.resolve(name))) {
+      if (isLog && TornLogRepair.repair(disk, folder.resolve(name))) {
         LOG.info("{}: the last batch was not written to its end, it is left out", name);
         any = true;
       }

@@ -1,7 +1,7 @@
 package io.sampo.storage.memory;
 
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ public final class MemoryBudget {
   private record Waiter(Share share, long bytes, boolean blocks, CompletableFuture<Void> result) {}
 
   /** A dequeued waiter and its error, which is {@code null} if the bytes were granted. */
-  private record Outcome(Waiter waiter, @Nullable Refusal error) {}
+  private record Outcome(Waiter waiter, @Nullable Rejection error) {}
 
   private final long limitBytes;
   private final Duration maxWait;
@@ -210,21 +210,21 @@ public final class MemoryBudget {
         : null;
   }
 
-  private @Nullable Refusal permanentError(Share share, long bytes) {
+  private @Nullable Rejection permanentError(Share share, long bytes) {
     if (share.closed) {
-      return new Refusal.Overloaded(share.use.subject + " has already ended");
+      return new Rejection.Overloaded(share.use.subject + " has already ended");
     }
     long capacity = ledger.capacity(share.use, share.heldBytes);
     if (bytes <= capacity - share.heldBytes) {
       return null;
     }
-    return new Refusal.TooLarge(
+    return new Rejection.TooLarge(
         "%s needs more than the %d MiB that it can get of this node's memory budget of %d MiB; %s"
             .formatted(share.use.subject, capacity >> 20, limitBytes >> 20, REMEDY));
   }
 
-  private Refusal overloaded(Share share) {
-    return new Refusal.Overloaded(
+  private Rejection overloaded(Share share) {
+    return new Rejection.Overloaded(
         "this node's memory budget of %d MiB has no room for %s now; retry later"
             .formatted(limitBytes >> 20, share.use.subject));
   }
@@ -234,7 +234,7 @@ public final class MemoryBudget {
       outcome.waiter.result.complete(null);
     } else {
       rejections.incrementAndGet();
-      outcome.waiter.result.completeExceptionally(new RefusedException(outcome.error));
+      outcome.waiter.result.completeExceptionally(new RejectedException(outcome.error));
     }
   }
 
@@ -263,7 +263,7 @@ public final class MemoryBudget {
       try {
         pending.join();
       } catch (CompletionException e) {
-        throw e.getCause() instanceof RefusedException rejected ? rejected : e;
+        throw e.getCause() instanceof RejectedException rejected ? rejected : e;
       }
     }
 

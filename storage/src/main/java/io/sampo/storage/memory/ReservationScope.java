@@ -1,7 +1,7 @@
 package io.sampo.storage.memory;
 
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import java.util.concurrent.CompletableFuture;
 
@@ -62,7 +62,7 @@ public final class ReservationScope implements Reservation {
       if (takeSpare(bytes)) {
         return CompletableFuture.completedFuture(null);
       }
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       return CompletableFuture.failedFuture(e);
     }
     var loan = borrow(bytes);
@@ -84,7 +84,7 @@ public final class ReservationScope implements Reservation {
 
   private synchronized boolean takeSpare(long bytes) {
     if (isClosed) {
-      throw new RefusedException(new Refusal.Overloaded("the read has already ended"));
+      throw new RejectedException(new Rejection.Overloaded("the read has already ended"));
     }
     boolean suffices = bytes <= spareBytes;
     if (suffices) {

@@ -54,8 +54,8 @@ public record ReadOptions(
   /** Rejects a lookup in a collection that the client may not read. */
   public void checkLookup(String collection) {
     if (readable != null && !readable.contains(collection)) {
-      throw new RefusedException(
-          new Refusal.Forbidden("Access to collection " + collection + " is required"));
+      throw new RejectedException(
+          new Rejection.Forbidden("Access to collection " + collection + " is required"));
     }
   }
 

@@ -13,8 +13,8 @@ public interface Reservation extends AutoCloseable {
   /**
    * Reserves more bytes, and may block briefly until other owners release them.
    *
-   * @throws RefusedException with {@link Refusal.TooLarge} if the bytes can never fit, or with
-   *     {@link Refusal.Overloaded} if they do not fit now or this reservation is closed
+   * @throws RejectedException with {@link Rejection.TooLarge} if the bytes can never fit, or with
+   *     {@link Rejection.Overloaded} if they do not fit now or this reservation is closed
    */
   void grow(long bytes);
 

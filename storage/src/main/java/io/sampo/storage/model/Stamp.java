@@ -15,7 +15,7 @@ public record Stamp(PeerId peer, int clock, long tick, long hlt) {
   public static final Stamp BEGINNING = new Stamp(new PeerId(0), 0, 0, Long.MIN_VALUE);
 
   /** The pseudo-peer of move markers, which wins every tie against a real peer. */
-  private static final PeerId NOBODY = new PeerId(Long.MAX_VALUE);
+  private static final PeerId MOVE_MARKER_PEER = new PeerId(Long.MAX_VALUE);
 
   /** Returns true if this stamp wins over {@code other}: by time, then by peer id. */
   public boolean isAfter(Stamp other) {
@@ -34,11 +34,11 @@ public record Stamp(PeerId peer, int clock, long tick, long hlt) {
 
   /** Returns a stamp just after this one, which marks a point as moved to another shard. */
   public Stamp mark() {
-    return new Stamp(NOBODY, 0, 0, hlt);
+    return new Stamp(MOVE_MARKER_PEER, 0, 0, hlt);
   }
 
   /** Returns true if this is a {@link #mark} rather than a client's write. */
   public boolean marksMove() {
-    return peer.equals(NOBODY);
+    return peer.equals(MOVE_MARKER_PEER);
   }
 }

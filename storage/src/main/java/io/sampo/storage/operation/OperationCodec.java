@@ -19,7 +19,7 @@ public final class OperationCodec {
   /** Buffer headroom above the size estimate: one eighth of it, plus a fixed minimum. */
   private static final int SPARE_SHARE = 8;
 
-  private static final int LEAST_SPARE_BYTES = 256;
+  private static final int MIN_SPARE_BYTES = 256;
 
   private OperationCodec() {}
 
@@ -47,7 +47,7 @@ public final class OperationCodec {
    * @param guess the estimated size
    */
   public static byte[] bytes(long guess, Consumer<ByteBuffer> write) {
-    int size = Math.toIntExact(guess + guess / SPARE_SHARE + LEAST_SPARE_BYTES);
+    int size = Math.toIntExact(guess + guess / SPARE_SHARE + MIN_SPARE_BYTES);
     while (true) {
       var buffer = ByteBuffer.allocate(size);
       try {

@@ -66,7 +66,7 @@ public final class CborReader {
     return enter();
   }
 
-  public void nothing() {
+  public void readNull() {
     at++;
   }
 
@@ -113,7 +113,7 @@ public final class CborReader {
   public @Nullable Object value() {
     return switch (type()) {
       case NULL -> {
-        nothing();
+        readNull();
         yield null;
       }
       case BOOL -> bool();

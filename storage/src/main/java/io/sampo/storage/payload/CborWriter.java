@@ -96,7 +96,7 @@ public final class CborWriter {
     text(name);
   }
 
-  public void nothing() {
+  public void writeNull() {
     count();
     put(NULL);
   }
@@ -173,7 +173,7 @@ public final class CborWriter {
   /** Writes a Java object as a JSON value; see {@link Payloads}. */
   public void value(@Nullable Object value) {
     switch (value) {
-      case null -> nothing();
+      case null -> writeNull();
       case String text -> string(text);
       case Long number -> integer(number);
       case Integer number -> integer(number);

@@ -20,7 +20,7 @@ public final class Datetimes {
 
   /** Returns epoch microseconds, truncating finer digits, or empty if the text is invalid. */
   public static OptionalLong parseMicros(String text) {
-    return new Scanner(text).moment();
+    return new Scanner(text).parse();
   }
 
   /** A single-pass parser. Any unreadable field sets {@link #failed} permanently. */
@@ -33,7 +33,7 @@ public final class Datetimes {
       this.text = text;
     }
 
-    OptionalLong moment() {
+    OptionalLong parse() {
       int year = year();
       expect('-');
       int month = number(12);

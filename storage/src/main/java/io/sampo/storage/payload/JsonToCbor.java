@@ -82,7 +82,7 @@ final class JsonToCbor {
       case VALUE_NUMBER_FLOAT -> writer.real(finite(parser, parser.getDoubleValue()));
       case VALUE_TRUE -> writer.bool(true);
       case VALUE_FALSE -> writer.bool(false);
-      case VALUE_NULL -> writer.nothing();
+      case VALUE_NULL -> writer.writeNull();
       case START_OBJECT -> object(top);
       case START_ARRAY -> {
         writer.beginArray();

@@ -2,8 +2,8 @@ package io.sampo.storage.payload;
 
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +34,8 @@ public final class PayloadEdit {
   public static void checkDepth(Payload changes, JsonPath key) {
     int depth = key.steps().size() + depth(new CborReader(changes));
     if (depth > Payloads.MAX_DEPTH) {
-      throw new RefusedException(
-          new Refusal.BadInput(
+      throw new RejectedException(
+          new Rejection.BadInput(
               "The key and the payload together are nested %d levels deep; the limit is %d"
                   .formatted(depth, Payloads.MAX_DEPTH)));
     }

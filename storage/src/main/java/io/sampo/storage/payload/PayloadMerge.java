@@ -2,8 +2,8 @@ package io.sampo.storage.payload;
 
 import io.sampo.storage.model.JsonPath.Step;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +50,8 @@ final class PayloadMerge {
    */
   private void write(int at, int step) {
     if (writer.size() > maxBytes) {
-      throw new RefusedException(
-          new Refusal.BadInput(
+      throw new RejectedException(
+          new Rejection.BadInput(
               "Setting this payload in every array element would add more than %d bytes to a point"
                   .formatted(MAX_REPEATED_BYTES)));
     }

@@ -228,7 +228,7 @@ public final class Payloads {
   private static int copyHead(CborReader from, JsonGenerator to, boolean utf8) throws IOException {
     switch (from.type()) {
       case NULL -> {
-        from.nothing();
+        from.readNull();
         to.writeNull();
       }
       case BOOL -> to.writeBoolean(from.bool());

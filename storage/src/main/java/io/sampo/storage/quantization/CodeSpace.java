@@ -15,13 +15,13 @@ public final class CodeSpace {
 
   private final Rotation rotation;
   private final Distance distance;
-  private final float[] middle;
+  private final float[] centroid;
   private final double middleSquared;
   private final boolean isCentred;
   private final float maxLength;
 
   /** The centroid in this space: all zeros if the space is centred. */
-  private final float[] encodedMiddle;
+  private final float[] encodedCentroid;
 
   /** The centroid, rotated but not shifted. */
   private final float[] rotatedMiddle;
@@ -32,24 +32,24 @@ public final class CodeSpace {
    * @param distance the metric; Manhattan is estimated as Euclid
    * @param maxLength length of the longest vector, used only for dot products
    */
-  public CodeSpace(Distance distance, float[] middle, boolean isCentred, float maxLength) {
+  public CodeSpace(Distance distance, float[] centroid, boolean isCentred, float maxLength) {
     this.distance = distance == Distance.MANHATTAN ? Distance.EUCLID : distance;
-    this.middle = middle;
+    this.centroid = centroid;
     this.isCentred = isCentred;
     this.maxLength = maxLength;
-    middleSquared = VectorSample.squaredLength(middle);
-    rotation = new Rotation(middle.length);
+    middleSquared = VectorSample.squaredLength(centroid);
+    rotation = new Rotation(centroid.length);
     rotatedMiddle = new float[rotation.size()];
-    rotation.apply(middle, rotatedMiddle, new float[rotation.size()]);
-    encodedMiddle = isCentred ? new float[rotation.size()] : rotatedMiddle;
+    rotation.apply(centroid, rotatedMiddle, new float[rotation.size()]);
+    encodedCentroid = isCentred ? new float[rotation.size()] : rotatedMiddle;
   }
 
   /** Fits a space to a sample of the vectors. */
   public static CodeSpace fitting(Distance distance, VectorSample sample, float maxLength) {
-    var middle = sample.middle();
+    var centroid = sample.centroid();
     boolean isFar =
-        Math.sqrt(VectorSample.squaredLength(middle)) > MAX_OFFSET * sample.radius(middle);
-    return new CodeSpace(distance, middle, isFar, maxLength);
+        Math.sqrt(VectorSample.squaredLength(centroid)) > MAX_OFFSET * sample.radius(centroid);
+    return new CodeSpace(distance, centroid, isFar, maxLength);
   }
 
   /** Returns the padded dimension of vectors in this space. */
@@ -61,12 +61,12 @@ public final class CodeSpace {
     return distance;
   }
 
-  public float[] middle() {
-    return middle;
+  public float[] centroid() {
+    return centroid;
   }
 
-  public float[] encodedMiddle() {
-    return encodedMiddle;
+  public float[] encodedCentroid() {
+    return encodedCentroid;
   }
 
   public boolean isCentred() {
@@ -100,8 +100,8 @@ public final class CodeSpace {
       rotation.apply(vector, encoded, spare);
       return;
     }
-    for (int i = 0; i < middle.length; i++) {
-      spare[i] = vector[i] - weight * middle[i];
+    for (int i = 0; i < centroid.length; i++) {
+      spare[i] = vector[i] - weight * centroid[i];
     }
     rotation.apply(spare, encoded, spare);
   }

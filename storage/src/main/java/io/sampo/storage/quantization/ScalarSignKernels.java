@@ -11,7 +11,7 @@ public final class ScalarSignKernels implements SignKernels {
 
   @Override
   public int estimate(
-      SignQuery query, MemorySegment block, long offset, float middle, float floor) {
+      SignCodeQuery query, MemorySegment block, long offset, float middle, float floor) {
     // Before JIT compilation, an array is many times faster to read than a memory segment.
     var tables = query.tables;
     var signs = query.signs();
@@ -39,7 +39,7 @@ public final class ScalarSignKernels implements SignKernels {
 
   @Override
   public float bound(
-      SignQuery query, MemorySegment errors, long offset, float slack, float[] bounds, int to) {
+      SignCodeQuery query, MemorySegment errors, long offset, float slack, float[] bounds, int to) {
     float highest = Float.NEGATIVE_INFINITY;
     for (int place = 0; place < SignCodes.BLOCK; place++) {
       var error = errors.get(FLOAT, offset + 4L * place);

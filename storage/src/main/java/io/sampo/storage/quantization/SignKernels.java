@@ -6,12 +6,13 @@ import java.lang.foreign.MemorySegment;
 /** The hot loops for encoding and scoring {@link SignCodes}. Stateless and thread-safe. */
 public interface SignKernels {
   /**
-   * Estimates a query's similarity to the 32 vectors of a block, into {@link SignQuery#estimates}.
+   * Estimates a query's similarity to the 32 vectors of a block, into {@link
+   * SignCodeQuery#estimates}.
    *
    * @param middle the query's similarity to the block's base vector
    * @return a bit mask of the estimates above {@code floor}
    */
-  int estimate(SignQuery query, MemorySegment block, long offset, float middle, float floor);
+  int estimate(SignCodeQuery query, MemorySegment block, long offset, float middle, float floor);
 
   /**
    * Writes each of the last estimates plus {@code slack} times its standard error into {@code
@@ -20,7 +21,7 @@ public interface SignKernels {
    * @return the highest bound
    */
   float bound(
-      SignQuery query, MemorySegment errors, long offset, float slack, float[] bounds, int to);
+      SignCodeQuery query, MemorySegment errors, long offset, float slack, float[] bounds, int to);
 
   /**
    * Writes the signs of the residual {@code vector - middle} into a slot of the block whose signs

@@ -27,7 +27,7 @@ public final class VectorApiSignKernels implements SignKernels {
           : FloatVector.SPECIES_PREFERRED;
 
   /** Maximum table bytes whose sums fit in 16 bits: 2,048 dimensions. */
-  private static final int MOST_TABLES = 8192;
+  private static final int MAX_TABLES = 8192;
 
   private static final int LANES = FLOATS.length();
   private static final VectorSpecies<Integer> INTS =
@@ -37,8 +37,8 @@ public final class VectorApiSignKernels implements SignKernels {
 
   @Override
   public int estimate(
-      SignQuery query, MemorySegment block, long offset, float middle, float floor) {
-    var isLong = query.tables.length > MOST_TABLES;
+      SignCodeQuery query, MemorySegment block, long offset, float middle, float floor) {
+    var isLong = query.tables.length > MAX_TABLES;
     if (isLong) {
       sumLong(query, block, offset + SignCodes.BITS);
     } else {
@@ -69,7 +69,7 @@ public final class VectorApiSignKernels implements SignKernels {
 
   @Override
   public float bound(
-      SignQuery query, MemorySegment errors, long offset, float slack, float[] bounds, int to) {
+      SignCodeQuery query, MemorySegment errors, long offset, float slack, float[] bounds, int to) {
     var highest = IntVector.broadcast(INTS, Integer.MIN_VALUE);
     for (int place = 0; place != SignCodes.BLOCK; place += LANES) {
       var bound =
@@ -94,10 +94,10 @@ public final class VectorApiSignKernels implements SignKernels {
   }
 
   /** Sums in several passes, for dimensions that would overflow 16 bits. */
-  private static void sumLong(SignQuery query, MemorySegment block, long offset) {
+  private static void sumLong(SignCodeQuery query, MemorySegment block, long offset) {
     Arrays.fill(query.longSums, 0);
-    for (int from = 0; from < query.tables.length; from += MOST_TABLES) {
-      int to = Math.min(from + MOST_TABLES, query.tables.length);
+    for (int from = 0; from < query.tables.length; from += MAX_TABLES) {
+      int to = Math.min(from + MAX_TABLES, query.tables.length);
       sum(query.tables, from, to, block, offset + from, query.sums);
       for (int place = 0; place < SignCodes.BLOCK; place++) {
         query.longSums[place] += query.sums[place];

@@ -27,10 +27,10 @@ public record VectorSample(List<float[]> vectors) {
    * Returns the mean. If outliers, such as zero vectors among sensor readings, pull the mean away
    * from most vectors, returns the mean of the nearer half instead.
    */
-  public float[] middle() {
-    var middle = mean(vectors);
+  public float[] centroid() {
+    var centroid = mean(vectors);
     for (int round = 0; round < MAX_TRIMMINGS; round++) {
-      var distances = distances(middle);
+      var distances = distances(centroid);
       double median = median(distances);
       var trimmed =
           mean(
@@ -38,12 +38,12 @@ public record VectorSample(List<float[]> vectors) {
                   .filter(i -> !(distances[i] > median))
                   .mapToObj(vectors::get)
                   .toList());
-      if (!(distance(middle, trimmed) > radius(trimmed))) {
+      if (!(distance(centroid, trimmed) > radius(trimmed))) {
         break;
       }
-      middle = trimmed;
+      centroid = trimmed;
     }
-    return middle;
+    return centroid;
   }
 
   /** Returns the median distance of the sample from {@code centre}. */

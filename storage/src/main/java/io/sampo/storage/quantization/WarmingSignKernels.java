@@ -13,8 +13,8 @@ final class WarmingSignKernels implements SignKernels {
   static final int BLOCKS_PER_PROBE = 32;
 
   // Compiled kernels stay well below these limits, and interpreted ones far above.
-  private static final long MOST_NANOS_OF_BLOCK = 700;
-  private static final long MOST_NANOS_OF_DIMENSION = 6;
+  private static final long MAX_NANOS_PER_BLOCK = 700;
+  private static final long MAX_NANOS_PER_DIMENSION = 6;
 
   private final SignKernels simd;
   private final SignKernels plain = new ScalarSignKernels();
@@ -39,8 +39,8 @@ final class WarmingSignKernels implements SignKernels {
     }
 
     /** Records a probe. One fast probe is enough, so a busy machine only delays the switch. */
-    void note(long startNanos, long mostNanos) {
-      if (!isFast && nanoTime.getAsLong() - startNanos < mostNanos) {
+    void note(long startNanos, long maxNanos) {
+      if (!isFast && nanoTime.getAsLong() - startNanos < maxNanos) {
         isFast = true;
       }
     }
@@ -58,25 +58,25 @@ final class WarmingSignKernels implements SignKernels {
 
   @Override
   public int estimate(
-      SignQuery query, MemorySegment block, long offset, float middle, float floor) {
+      SignCodeQuery query, MemorySegment block, long offset, float middle, float floor) {
     if (estimates.isSpared()) {
       return plain.estimate(query, block, offset, middle, floor);
     }
     long start = nanoTime.getAsLong();
     int above = simd.estimate(query, block, offset, middle, floor);
-    estimates.note(start, MOST_NANOS_OF_BLOCK + MOST_NANOS_OF_DIMENSION * query.rotated.length);
+    estimates.note(start, MAX_NANOS_PER_BLOCK + MAX_NANOS_PER_DIMENSION * query.rotated.length);
     return above;
   }
 
   @Override
   public float bound(
-      SignQuery query, MemorySegment errors, long offset, float slack, float[] into, int to) {
+      SignCodeQuery query, MemorySegment errors, long offset, float slack, float[] into, int to) {
     if (bounds.isSpared()) {
       return plain.bound(query, errors, offset, slack, into, to);
     }
     long start = nanoTime.getAsLong();
     float highest = simd.bound(query, errors, offset, slack, into, to);
-    bounds.note(start, MOST_NANOS_OF_BLOCK);
+    bounds.note(start, MAX_NANOS_PER_BLOCK);
     return highest;
   }
 

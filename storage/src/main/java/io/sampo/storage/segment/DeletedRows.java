@@ -2,7 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.Extent;
+import io.sampo.storage.io.FileExtent;
 import io.sampo.storage.io.WriteBuffer;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -15,14 +15,14 @@ import java.nio.file.Path;
  *
  * <p>One writer thread, any number of readers.
  */
-final class DeletedRows {
+public final class DeletedRows {
   private static final long CHUNK = 1L << 20;
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final int RECORD = 16;
 
   private final AppendFile log;
-  private final LongColumn endedBy = new LongColumn();
+  private final LongColumn deletedBy = new LongColumn();
   private final WriteBuffer batch = new WriteBuffer(RECORD * 64);
   private int count;
 
@@ -37,11 +37,11 @@ final class DeletedRows {
     return new DeletedRows(AppendFile.create(disk, path, CHUNK));
   }
 
-  static DeletedRows open(Disk disk, Path path, Extent extent, int rows) {
+  static DeletedRows open(Disk disk, Path path, FileExtent extent, int rows) {
     var opened = new DeletedRows(AppendFile.open(disk, path, CHUNK, extent));
-    opened.endedBy.grow(rows);
+    opened.deletedBy.grow(rows);
     for (int index = 0; index < extent.lengthBytes() / RECORD; index++) {
-      opened.endedBy.set(opened.endedRow(index), opened.endedRowBy(index));
+      opened.deletedBy.set(opened.deletedRow(index), opened.deletingOperation(index));
       opened.count++;
     }
     opened.written = opened.count;
@@ -54,30 +54,30 @@ final class DeletedRows {
 
   /** Extends the table to {@code rows} rows; new rows are live. */
   void grow(int rows) {
-    endedBy.grow(rows);
+    deletedBy.grow(rows);
   }
 
   /** Returns the operation that deleted the row, or 0 if the row is live. */
-  long endedBy(int row) {
-    return endedBy.get(row);
+  public long deletedBy(int row) {
+    return deletedBy.get(row);
   }
 
   /** Returns true if the row was not yet deleted as of {@code operation}. */
-  boolean isAlive(int row, long operation) {
-    var end = endedBy.get(row);
+  public boolean isAlive(int row, long operation) {
+    var end = deletedBy.get(row);
     return end == 0 || end > operation;
   }
 
   /** Deletes a live row, effective for views at or after {@code operation}. */
-  void end(int row, long operation) {
-    endedBy.set(row, operation);
+  public void end(int row, long operation) {
+    deletedBy.set(row, operation);
     batch.putLong(row);
     batch.putLong(operation);
     count++;
   }
 
   /** Appends the buffered deletions to the log. */
-  void write() {
+  public void write() {
     if (!batch.isEmpty()) {
       log.append(batch.content());
       batch.clear();
@@ -86,18 +86,18 @@ final class DeletedRows {
   }
 
   /** Returns the number of deletions in the log. Thread-safe. */
-  int written() {
+  public int written() {
     return written;
   }
 
   /** Returns the row of the log record at {@code index}. */
-  int endedRow(int index) {
+  public int deletedRow(int index) {
     var at = (long) index * RECORD;
     return (int) log.chunk((int) (at / CHUNK)).get(LONG, at % CHUNK);
   }
 
   /** Returns the deleting operation of the log record at {@code index}. */
-  long endedRowBy(int index) {
+  public long deletingOperation(int index) {
     var at = (long) index * RECORD;
     return log.chunk((int) (at / CHUNK)).get(LONG, at % CHUNK + Long.BYTES);
   }

@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
  * @param vectorChunkBytes size of one memory mapping of a vector file
  * @param sealBytes size of vectors, payloads and rows at which the appendable segment is sealed
  * @param clock wall clock, used only for statistics
- * @param holdsRewrites returns true while merges should pause to free the CPU; polled often
+ * @param mergesPaused returns true while merges should pause to free the CPU; polled often
  * @param memory the node's budget, from which indexes and merges reserve their heap
  */
 public record EngineSettings(
@@ -35,7 +35,7 @@ public record EngineSettings(
     long vectorChunkBytes,
     long sealBytes,
     InstantSource clock,
-    BooleanSupplier holdsRewrites,
+    BooleanSupplier mergesPaused,
     MemoryBudget memory) {
 
   /** Default mapping size: few mappings for large shards, little waste for small ones. */
@@ -62,7 +62,7 @@ public record EngineSettings(
       long vectorChunkBytes,
       long sealBytes,
       InstantSource clock,
-      BooleanSupplier holdsRewrites) {
+      BooleanSupplier mergesPaused) {
     this(
         disk,
         search,
@@ -74,7 +74,7 @@ public record EngineSettings(
         vectorChunkBytes,
         sealBytes,
         clock,
-        holdsRewrites,
+        mergesPaused,
         MemoryBudget.unlimited());
   }
 
@@ -91,7 +91,7 @@ public record EngineSettings(
         vectorChunkBytes,
         sealBytes,
         clock,
-        holdsRewrites,
+        mergesPaused,
         budget);
   }
 
@@ -104,7 +104,7 @@ public record EngineSettings(
       Executor helpers,
       int buildThreads,
       InstantSource clock,
-      BooleanSupplier holdsRewrites) {
+      BooleanSupplier mergesPaused) {
     return new EngineSettings(
         LocalDisk.INSTANCE,
         search,
@@ -116,6 +116,6 @@ public record EngineSettings(
         DEFAULT_VECTOR_CHUNK_BYTES,
         DEFAULT_SEAL_BYTES,
         clock,
-        holdsRewrites);
+        mergesPaused);
   }
 }

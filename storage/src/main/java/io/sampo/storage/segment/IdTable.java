@@ -14,9 +14,9 @@ import java.lang.invoke.VarHandle;
  * <p>One writer thread, any number of readers. A reader finds at least the rows that were added
  * before its view was published.
  */
-final class IdTable {
+public final class IdTable {
   private static final VarHandle PLACE = ValueLayout.JAVA_LONG.arrayElementVarHandle();
-  private static final int SMALLEST = 1 << 8;
+  private static final int MIN_CAPACITY = 1 << 8;
 
   private final RowFile rows;
   private final IntColumn older = new IntColumn();
@@ -25,7 +25,7 @@ final class IdTable {
 
   IdTable(RowFile rows, int expectedRows) {
     this.rows = rows;
-    var size = SMALLEST;
+    var size = MIN_CAPACITY;
     while (size / 3 * 2 < expectedRows) {
       size *= 2;
     }
@@ -69,7 +69,7 @@ final class IdTable {
   }
 
   /** Adds a row that is already in the row file. Returns the row that it supersedes, or -1. */
-  int put(int row) {
+  public int put(int row) {
     if (used >= size(places) / 3 * 2) {
       places = twice(places);
     }

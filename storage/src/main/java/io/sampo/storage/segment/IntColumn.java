@@ -9,7 +9,7 @@ import java.util.Arrays;
  * An off-heap int per row, initially zero. One writer thread; readers see at least the values set
  * before their view was published.
  */
-final class IntColumn {
+public final class IntColumn {
   private static final int SHIFT = 12;
   private static final int CHUNK = 1 << SHIFT;
   private static final int MASK = CHUNK - 1;
@@ -17,17 +17,17 @@ final class IntColumn {
   private volatile MemorySegment[] chunks = {};
   private int chunkCount;
 
-  int get(int row) {
+  public int get(int row) {
     return chunks[row >>> SHIFT].getAtIndex(ValueLayout.JAVA_INT, row & MASK);
   }
 
-  void set(int row, int value) {
+  public void set(int row, int value) {
     grow(row + 1);
     chunks[row >>> SHIFT].setAtIndex(ValueLayout.JAVA_INT, row & MASK, value);
   }
 
   /** Makes rows below {@code rows} readable. */
-  void grow(int rows) {
+  public void grow(int rows) {
     var needed = (rows + CHUNK - 1) >>> SHIFT;
     if (needed <= chunkCount) {
       return;

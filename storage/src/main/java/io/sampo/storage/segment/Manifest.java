@@ -16,7 +16,7 @@ import java.util.List;
  * @param segments the point segments, oldest first; the last is appendable
  * @param tombstones the tombstone segments in the same order; empty if nothing was ever deleted
  */
-record Manifest(
+public record Manifest(
     long operation,
     long shift,
     byte[] replicaState,
@@ -25,27 +25,27 @@ record Manifest(
     List<LoggedOperation> indexes,
     List<SegmentEntry> segments,
     List<SegmentEntry> tombstones) {
-  static final String NAME = "manifest.json";
+  public static final String NAME = "manifest.json";
 
-  Manifest {
+  public Manifest {
     indexes = List.copyOf(indexes);
     segments = List.copyOf(segments);
     tombstones = List.copyOf(tombstones);
   }
 
   /** Returns the position of {@link #operation} in the replica's WAL. */
-  long logged() {
+  public long logged() {
     return operation - shift;
   }
 
   /** Returns a copy without the WAL offset, for files that are exported from the replica. */
-  Manifest frozen() {
+  public Manifest frozen() {
     return new Manifest(
         operation, 0, replicaState, nextSegment, schema, indexes, segments, tombstones);
   }
 
   /** Returns the point segments followed by the tombstone segments. */
-  List<SegmentEntry> allSegments() {
+  public List<SegmentEntry> allSegments() {
     var all = new ArrayList<>(segments);
     all.addAll(tombstones);
     return all;
@@ -57,9 +57,9 @@ record Manifest(
    * @param sorted true if the rows are sorted by id
    * @param vectors the vector fields in slot order
    */
-  record SegmentEntry(
+  public record SegmentEntry(
       int number, boolean sealed, boolean sorted, List<VectorField> vectors, SegmentFiles files) {
-    SegmentEntry {
+    public SegmentEntry {
       vectors = List.copyOf(vectors);
     }
   }

@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.storage.io.Extent;
+import io.sampo.storage.io.FileExtent;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.operation.LoggedOperation;
@@ -28,7 +28,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a {@link Manifest} as JSON, wrapped in an object with its CRC32C. */
-final class ManifestCodec {
+public final class ManifestCodec {
   /** The current format version. Increment it when older releases cannot read the output. */
   private static final long FORMAT = 3;
 
@@ -47,7 +47,7 @@ final class ManifestCodec {
 
   private ManifestCodec() {}
 
-  static byte[] encode(Manifest manifest) {
+  public static byte[] encode(Manifest manifest) {
     var body = new ByteArrayOutputStream();
     try (var json = Payloads.JSON.createGenerator(body)) {
       write(manifest, json);
@@ -160,7 +160,7 @@ final class ManifestCodec {
    *
    * @param file the path to name in errors
    */
-  static Manifest decode(Path file, byte[] content) {
+  public static Manifest decode(Path file, byte[] content) {
     var end = content.length - AFTER_BODY.length();
     if (end < BODY_AT) {
       throw corrupt(file, content.length, "it ends early");
@@ -178,7 +178,7 @@ final class ManifestCodec {
   }
 
   /** Reads a manifest that was written elsewhere, and enforces the {@link ManifestRules}. */
-  static Manifest decodeCopy(Path file, byte[] content) {
+  public static Manifest decodeCopy(Path file, byte[] content) {
     var manifest = decode(file, content);
     try {
       ManifestRules.check(manifest);
@@ -222,13 +222,13 @@ final class ManifestCodec {
   }
 
   private static SegmentEntry segment(Members members) {
-    var extents = new HashMap<String, Extent>();
+    var extents = new HashMap<String, FileExtent>();
     var files = Members.of(members.values.get("files"));
     for (var entry : files.values.entrySet()) {
       var file = Members.of(entry.getValue());
       extents.put(
           (String) entry.getKey(),
-          new Extent(
+          new FileExtent(
               file.number("length"),
               file.list("crc32c").stream().map(crc -> ((Number) crc).intValue()).toList()));
     }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * The rules for a manifest that was written elsewhere, as far as they can be checked without the
  * files that it lists. A violation is an {@link IllegalArgumentException}.
  */
-final class ManifestRules {
+public final class ManifestRules {
   /** One path element, valid on every file system and in every locale. */
   private static final Pattern FILE_NAME = Pattern.compile("[a-z][a-z0-9-]{0,63}");
 
@@ -23,7 +23,7 @@ final class ManifestRules {
     require(
         manifest.operation() >= 0 && manifest.operation() <= MAX_OPERATION,
         "the operation number is out of range");
-    manifest.indexes().forEach(IndexBuild::creation);
+    manifest.indexes().forEach(PayloadIndexBuilder::creation);
     var schema = manifest.schema();
     checkVectors(schema.fields(), schema);
     require(
@@ -69,11 +69,11 @@ final class ManifestRules {
   }
 
   /** Returns true if both have the same file layout. Sparse vectors do, whatever their settings. */
-  static boolean isStoredAlike(NewVector one, NewVector other) {
+  public static boolean isStoredAlike(NewVector one, NewVector other) {
     return one instanceof NewVector.Sparse ? other instanceof NewVector.Sparse : one.equals(other);
   }
 
-  static void require(boolean condition, String violation) {
+  public static void require(boolean condition, String violation) {
     if (!condition) {
       throw new IllegalArgumentException(violation);
     }

@@ -2,7 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.Extent;
+import io.sampo.storage.io.FileExtent;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.WriteBuffer;
@@ -15,10 +15,10 @@ import java.util.zip.CRC32C;
 
 /**
  * A segment's payload file. Each record holds a 4-byte length, a 4-byte CRC32C, the CBOR payload
- * and optional {@link RowCells}. An empty record takes no space. One writer thread, any number of
- * readers.
+ * and optional {@link RowFieldStamps}. An empty record takes no space. One writer thread, any
+ * number of readers.
  */
-record PayloadFile(AppendFile file) {
+public record PayloadFile(AppendFile file) {
   private static final int HEADER = 8;
   private static final long CHUNK = 16L << 20;
   private static final ValueLayout.OfLong LONG =
@@ -28,7 +28,7 @@ record PayloadFile(AppendFile file) {
     return new PayloadFile(AppendFile.create(disk, path, CHUNK));
   }
 
-  static PayloadFile open(Disk disk, Path path, Extent extent, boolean growing) {
+  static PayloadFile open(Disk disk, Path path, FileExtent extent, boolean growing) {
     return new PayloadFile(
         growing
             ? AppendFile.open(disk, path, CHUNK, extent)
@@ -68,7 +68,7 @@ record PayloadFile(AppendFile file) {
   }
 
   /** Reads the record at {@code offsetBytes} and verifies its checksum. */
-  byte[] read(long offsetBytes, int length) {
+  public byte[] read(long offsetBytes, int length) {
     var bytes = new byte[length];
     file.read(offsetBytes + HEADER, bytes);
     var crc = new CRC32C();

@@ -5,28 +5,30 @@ import io.sampo.storage.model.PointStamps;
 import io.sampo.storage.model.PointState;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.PayloadEdit;
-import io.sampo.storage.segment.UsageMeter.Tally;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Reads rows as replicated point states and merges two states (last writer wins per field). */
-final class PointStates {
+public final class PointStates {
   private PointStates() {}
 
   /** Reads the write stamps of a row. */
-  static PointStamps stamps(Segment segment, int row, VectorSchema schema, Tally tally) {
+  public static PointStamps stamps(
+      Segment segment, int row, VectorSchema schema, UsageCounter tally) {
     var alive = !segment.layout().tombstones();
     var existence = segment.rows().stamp(row);
     return segment.rows().hasCells(row)
-        ? RowCells.decode(existence, alive, segment.content(row, tally).cells(), schema).stamps()
+        ? RowFieldStamps.decode(existence, alive, segment.content(row, tally).cells(), schema)
+            .stamps()
         : new PointStamps(existence, alive, null, Map.of(), Map.of());
   }
 
   /** Reads the full state of a row: stamps, payload and vectors. */
-  static PointState read(Segment segment, int row, VectorSchema schema, Tally tally) {
+  public static PointState read(Segment segment, int row, VectorSchema schema, UsageCounter tally) {
     var content = segment.content(row, tally);
     var alive = !segment.layout().tombstones();
-    var cells = RowCells.decode(segment.rows().stamp(row), alive, content.cells(), schema);
+    var cells = RowFieldStamps.decode(segment.rows().stamp(row), alive, content.cells(), schema);
     return new PointState(
         segment.rows().id(row),
         cells.stamps(),
@@ -35,8 +37,8 @@ final class PointStates {
   }
 
   /** Reads all vectors of a row that is not a tombstone. */
-  static Map<String, VectorValue> vectors(
-      Segment segment, int row, VectorSchema schema, Tally tally) {
+  public static Map<String, VectorValue> vectors(
+      Segment segment, int row, VectorSchema schema, UsageCounter tally) {
     // Upserts use the same map class, which keeps the write path monomorphic for the JIT.
     if (schema.fields().size() == 1) {
       var field = schema.fields().getFirst();
@@ -60,7 +62,7 @@ final class PointStates {
    *
    * @param stamps the merged stamps of both states
    */
-  static PointState joined(PointState known, PointState incoming, PointStamps stamps) {
+  public static PointState joined(PointState known, PointState incoming, PointStamps stamps) {
     var vectors = new LinkedHashMap<>(known.vectors());
     vectors.keySet().removeIf(name -> takesVector(known.stamps(), incoming.stamps(), name));
     incoming
@@ -76,7 +78,7 @@ final class PointStates {
   }
 
   /** Merges two payloads, taking the later write of each key. */
-  static Payload payload(Payload known, PointStamps stamps, PointState incoming) {
+  public static Payload payload(Payload known, PointStamps stamps, PointState incoming) {
     if (known.isEmpty() && incoming.payload().isEmpty()) {
       return known;
     }
@@ -87,7 +89,7 @@ final class PointStates {
   }
 
   /** Returns true if the incoming state has the later write of the named vector. */
-  static boolean takesVector(PointStamps known, PointStamps incoming, String name) {
+  public static boolean takesVector(PointStamps known, PointStamps incoming, String name) {
     return incoming.ofVector(name).isAfter(known.ofVector(name));
   }
 }

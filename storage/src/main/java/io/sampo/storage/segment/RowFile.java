@@ -2,7 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.Extent;
+import io.sampo.storage.io.FileExtent;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
@@ -20,10 +20,10 @@ import java.nio.file.Path;
 /// | 0, 8 | high and low half of the id (the high half of a numeric id is 0) |
 /// | 16 | number of the operation that wrote the row |
 /// | 24, 32, 40 | the point's existence stamp: hybrid logical time, tick, peer |
-/// | 48, 56 | payload offset and length (0 if empty); top bit set if it has {@link RowCells} |
+/// | 48, 56 | payload offset and length (0 if empty); top bit set if it has {@link RowFieldStamps} |
 /// | 60 | the stamp's clock |
 /// | 64.. | 64-bit flag words: bit 0 = the id is a UUID, bit 1 + s = the row has vector slot s |
-final class RowFile {
+public final class RowFile {
   private static final int SHIFT = 14;
   private static final int ROWS_PER_CHUNK = 1 << SHIFT;
   private static final int MASK = ROWS_PER_CHUNK - 1;
@@ -48,7 +48,7 @@ final class RowFile {
     return new RowFile(AppendFile.create(disk, path, chunkBytes(slots)), slots);
   }
 
-  static RowFile open(Disk disk, Path path, int slots, Extent extent, boolean growing) {
+  static RowFile open(Disk disk, Path path, int slots, FileExtent extent, boolean growing) {
     var chunk = chunkBytes(slots);
     return new RowFile(
         growing
@@ -62,7 +62,7 @@ final class RowFile {
   }
 
   /** Returns the record size for a segment with this many vector slots. */
-  static int strideBytes(int slots) {
+  public static int strideBytes(int slots) {
     return FLAGS + flagWords(slots) * Long.BYTES;
   }
 
@@ -146,15 +146,15 @@ final class RowFile {
     return (chunk(row).get(LONG, at(row) + FLAGS) & 1) != 0;
   }
 
-  PointId id(int row) {
+  public PointId id(int row) {
     return isUuid(row) ? new PointId.Uuid(high(row), low(row)) : new PointId.Num(low(row));
   }
 
-  long operation(int row) {
+  public long operation(int row) {
     return chunk(row).get(LONG, at(row) + 16);
   }
 
-  Stamp stamp(int row) {
+  public Stamp stamp(int row) {
     var chunk = chunk(row);
     var at = at(row);
     return new Stamp(
@@ -164,25 +164,25 @@ final class RowFile {
         chunk.get(LONG, at + 24));
   }
 
-  long payloadOffset(int row) {
+  public long payloadOffset(int row) {
     return chunk(row).get(LONG, at(row) + 48);
   }
 
-  int payloadLength(int row) {
+  public int payloadLength(int row) {
     return chunk(row).get(INT, at(row) + 56) & ~HAS_CELLS;
   }
 
-  /** Returns true if {@link RowCells} follow the row's payload. */
-  boolean hasCells(int row) {
+  /** Returns true if {@link RowFieldStamps} follow the row's payload. */
+  public boolean hasCells(int row) {
     return chunk(row).get(INT, at(row) + 56) < 0;
   }
 
   /** Returns the hybrid logical time of the row's stamp. */
-  long hlt(int row) {
+  public long hlt(int row) {
     return chunk(row).get(LONG, at(row) + 24);
   }
 
-  boolean hasVector(int row, int slot) {
+  public boolean hasVector(int row, int slot) {
     var word = chunk(row).get(LONG, at(row) + FLAGS + (long) ((slot + 1) >>> 6) * Long.BYTES);
     return (word >>> (slot + 1) & 1) != 0;
   }
@@ -192,7 +192,7 @@ final class RowFile {
   }
 
   /** Compares the ids of two rows, consistently with {@link PointId#compareTo}. */
-  int compareIds(int row, RowFile other, int otherRow) {
+  public int compareIds(int row, RowFile other, int otherRow) {
     return compareIds(
         isUuid(row),
         high(row),
@@ -203,7 +203,7 @@ final class RowFile {
   }
 
   /** Compares a row's id with {@code id}. */
-  int compareId(int row, PointId id) {
+  public int compareId(int row, PointId id) {
     return switch (id) {
       case PointId.Num(var value) -> compareIds(isUuid(row), high(row), low(row), false, 0, value);
       case PointId.Uuid(var high, var low) ->

@@ -3,7 +3,7 @@ package io.sampo.storage.segment;
 import io.sampo.storage.model.VectorValue;
 
 /** Scores single rows of one segment against one query vector. Not thread-safe. */
-interface RowScorer {
+public interface RowScorer {
   /**
    * Returns the internal score (higher is better) of a row that has the vector. Sparse vectors
    * without a common dimension score 0.
@@ -13,10 +13,9 @@ interface RowScorer {
   /**
    * Creates a scorer for the rows of a vector slot.
    *
-   * @param value the validated query, already {@linkplain InverseFrequency IDF-weighted} if the
-   *     field requires it
+   * @param value the validated query, already IDF-weighted if the field requires it
    */
   static RowScorer of(SegmentView view, int slot, VectorField field, VectorValue value) {
-    return view.segment().vectors(slot).scorer(field.compared(value));
+    return view.segment().vectors(slot).scorer(field.toQuery(value));
   }
 }

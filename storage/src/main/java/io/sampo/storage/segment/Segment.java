@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.index.field.FieldIndexes;
-import io.sampo.storage.index.graph.Inheritance;
-import io.sampo.storage.index.graph.Workers;
+import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.ReusableGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
@@ -12,8 +12,8 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.SegmentFiles.Layout;
-import io.sampo.storage.segment.SegmentFiles.Place;
-import io.sampo.storage.segment.UsageMeter.Tally;
+import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -31,22 +31,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One writer thread. Any thread may read the rows below the bound of its view.
  */
-final class Segment {
+public final class Segment {
   private final int number;
-  private final Place place;
+  private final SegmentIo place;
   private final Layout layout;
   private final RowFile rows;
   private final PayloadFile payloads;
   private final List<VectorSlot> vectors;
   private final DeletedRows deleted;
   private final IdTable ids;
-  private final RowOrder order;
-  private final RangeRows ranges;
+  private final RowsById order;
+  private final HashRangeCache ranges;
   private volatile FieldIndexes indexes;
-  private volatile @Nullable IndexFile indexFile;
+  private volatile @Nullable PayloadIndexFile indexFile;
   private volatile boolean namesForced;
-  private final SeenRows seen = new SeenRows();
-  private final DeadBytes deadBytes = new DeadBytes();
+  private final RowVisibility seen = new RowVisibility();
+  private final DeletedBytesCounter deadBytes = new DeletedBytesCounter();
   private volatile boolean sealed;
   private volatile Reservation memory = Reservation.UNLIMITED;
   private final AtomicLong footprintBytes = new AtomicLong();
@@ -54,7 +54,7 @@ final class Segment {
 
   private Segment(
       int number,
-      Place place,
+      SegmentIo place,
       Layout layout,
       RowFile rows,
       PayloadFile payloads,
@@ -74,12 +74,12 @@ final class Segment {
     this.sealed = sealed;
     rowCount = rows.rows();
     ids = new IdTable(rows, rowCount);
-    order = new RowOrder(rows, sorted);
-    ranges = new RangeRows(rows::id);
+    order = new RowsById(rows, sorted);
+    ranges = new HashRangeCache(rows::id);
   }
 
   /** Creates an empty appendable segment. */
-  static Segment create(int number, Place place, Layout layout, FieldIndexes indexes) {
+  public static Segment create(int number, SegmentIo place, Layout layout, FieldIndexes indexes) {
     var disk = place.disk();
     disk.createFolder(place.folder());
     return new Segment(
@@ -96,8 +96,11 @@ final class Segment {
   }
 
   /** Opens a segment and loads its stored payload indexes, without a memory budget. */
-  static Segment open(
-      Place place, Manifest.SegmentEntry entry, Layout layout, Map<JsonPath, FieldSchema> wanted) {
+  public static Segment open(
+      SegmentIo place,
+      Manifest.SegmentEntry entry,
+      Layout layout,
+      Map<JsonPath, FieldSchema> wanted) {
     var opened = open(place, entry, layout);
     try (var tally = place.usage().tally()) {
       opened.readIndexes(wanted, tally);
@@ -106,7 +109,7 @@ final class Segment {
   }
 
   /** Opens the segment of a manifest entry and verifies its checksums. Loads no payload indexes. */
-  static Segment open(Place place, Manifest.SegmentEntry entry, Layout layout) {
+  public static Segment open(SegmentIo place, Manifest.SegmentEntry entry, Layout layout) {
     var disk = place.disk();
     var files = entry.files();
     var growing = !entry.sealed();
@@ -119,7 +122,7 @@ final class Segment {
             growing);
     var indexFile =
         files.extents().containsKey(SegmentFiles.INDEXES)
-            ? IndexFile.open(
+            ? PayloadIndexFile.open(
                 disk, place.file(SegmentFiles.INDEXES), files.extent(SegmentFiles.INDEXES))
             : null;
     var opened =
@@ -161,12 +164,12 @@ final class Segment {
   }
 
   /** Charges the segment's heap to the shard's reservation. Call before first use. */
-  Segment reserving(Reservation reservation) {
+  public Segment reserving(Reservation reservation) {
     memory = reservation;
     footprintBytes.set(ShardFootprint.ofSegment(layout.slots()));
     reservation.force(footprintBytes.get());
     for (var slot : vectors) {
-      if (slot instanceof SparseSlot sparse) {
+      if (slot instanceof SparseVectorSlot sparse) {
         sparse.reserveFrom(reservation);
       }
     }
@@ -174,7 +177,7 @@ final class Segment {
   }
 
   /** Loads those of the wanted payload indexes that the segment has on disk. */
-  void readIndexes(Map<JsonPath, FieldSchema> wanted, Tally tally) {
+  public void readIndexes(Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
     var file = indexFile;
     indexes = FieldIndexes.empty(memory);
     if (file != null && !wanted.isEmpty()) {
@@ -183,39 +186,39 @@ final class Segment {
     }
   }
 
-  int number() {
+  public int number() {
     return number;
   }
 
-  Place place() {
+  public SegmentIo place() {
     return place;
   }
 
-  Layout layout() {
+  public Layout layout() {
     return layout;
   }
 
-  RowFile rows() {
+  public RowFile rows() {
     return rows;
   }
 
-  DeletedRows deleted() {
+  public DeletedRows deleted() {
     return deleted;
   }
 
-  IdTable ids() {
+  public IdTable ids() {
     return ids;
   }
 
-  RowOrder order() {
+  public RowsById order() {
     return order;
   }
 
-  RangeRows ranges() {
+  HashRangeCache ranges() {
     return ranges;
   }
 
-  FieldIndexes indexes() {
+  public FieldIndexes indexes() {
     return indexes;
   }
 
@@ -223,11 +226,11 @@ final class Segment {
     indexes = replacement;
   }
 
-  PayloadFile payloads() {
+  public PayloadFile payloads() {
     return payloads;
   }
 
-  VectorSlot vectors(int slot) {
+  public VectorSlot vectors(int slot) {
     return vectors.get(slot);
   }
 
@@ -237,8 +240,10 @@ final class Segment {
    * @param known returns the source segments' graphs for a field, whose links may be reused
    * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
-  void indexVectors(
-      VectorIndexing indexing, Function<VectorField, List<Inheritance>> known, Workers workers) {
+  public void indexVectors(
+      VectorIndexPolicy indexing,
+      Function<VectorField, List<ReusableGraph>> known,
+      BuildWorkers workers) {
     for (int i = 0; i < vectors.size(); i++) {
       int slot = i;
       var with = IntStream.range(0, rowCount).filter(row -> rows.hasVector(row, slot)).toArray();
@@ -248,7 +253,7 @@ final class Segment {
   }
 
   /** Returns the number of fully written rows. Writer thread only. */
-  int rowCount() {
+  public int rowCount() {
     return rowCount;
   }
 
@@ -256,49 +261,49 @@ final class Segment {
     rowCount = rows;
   }
 
-  boolean isSealed() {
+  public boolean isSealed() {
     return sealed;
   }
 
   /** Returns the state of which rows are visible to clients. Writer thread only. */
-  SeenRows seen() {
+  public RowVisibility seen() {
     return seen;
   }
 
   /** Writes the payload indexes to disk. No rows may be added afterwards. */
-  void writeIndexes(Tally tally) {
+  public void writeIndexes(UsageCounter tally) {
     if (!indexes.schemas().isEmpty()) {
-      var written = IndexFile.write(place.disk(), place.file(SegmentFiles.INDEXES), indexes);
+      var written = PayloadIndexFile.write(place.disk(), place.file(SegmentFiles.INDEXES), indexes);
       tally.indexesWritten(written.file().lengthBytes());
       indexFile = written;
     }
   }
 
   /** Seals the segment against further appends. */
-  void seal() {
+  public void seal() {
     sealed = true;
     growingFiles().forEach(AppendFile::seal);
   }
 
   /** Returns the number of live rows. Writer thread only. */
-  int liveCount() {
+  public int liveCount() {
     return rowCount - deleted.count();
   }
 
   /** Returns the total size of rows, payloads and vectors. Writer thread only. */
-  long bytes() {
+  public long bytes() {
     return rows.file().lengthBytes()
         + payloads.file().lengthBytes()
         + vectors.stream().mapToLong(slot -> lengthBytes(slot.rowFiles())).sum();
   }
 
   /** Returns the part of {@link #bytes} that belongs to deleted rows. Thread-safe. */
-  long deadBytes() {
+  public long deadBytes() {
     return deadBytes.of(this);
   }
 
   /** Returns the size of all files. Thread-safe. */
-  long diskBytes() {
+  public long diskBytes() {
     return lengthBytes(files());
   }
 
@@ -306,23 +311,23 @@ final class Segment {
     return files.values().stream().mapToLong(AppendFile::lengthBytes).sum();
   }
 
-  Payload payload(int row, Tally tally) {
+  public Payload payload(int row, UsageCounter tally) {
     return content(row, tally).payload();
   }
 
   /** Returns a copy of the row's vector, which must exist. */
-  VectorValue vector(int slot, int row, Tally tally) {
+  public VectorValue vector(int slot, int row, UsageCounter tally) {
     tally.vectorsRead(vectors.get(slot).memory(row).byteSize());
     return vectors.get(slot).get(row);
   }
 
-  /** A row's payload and its encoded {@link RowCells}, which may be empty. */
-  record Content(Payload payload, byte[] cells) {
+  /** A row's payload and its encoded {@link RowFieldStamps}, which may be empty. */
+  public record Content(Payload payload, byte[] cells) {
     private static final byte[] NO_CELLS = {};
     private static final Content EMPTY = new Content(Payload.EMPTY, NO_CELLS);
   }
 
-  Content content(int row, Tally tally) {
+  public Content content(int row, UsageCounter tally) {
     var length = rows.payloadLength(row);
     tally.payloadsRead(PayloadFile.storedBytes(length));
     if (length == 0) {
@@ -356,7 +361,7 @@ final class Segment {
   }
 
   /** Returns all files of the segment by name. */
-  Map<String, AppendFile> files() {
+  public Map<String, AppendFile> files() {
     var files = new LinkedHashMap<String, AppendFile>();
     files.put(SegmentFiles.ROWS, rows.file());
     files.put(SegmentFiles.PAYLOADS, payloads.file());
@@ -371,7 +376,7 @@ final class Segment {
   }
 
   /** Fsyncs the segment directory, on the first call only. Runs on the flush executor. */
-  void forceNames() {
+  public void forceNames() {
     if (!namesForced) {
       place.disk().forceFolder(place.folder());
       namesForced = true;
@@ -379,18 +384,18 @@ final class Segment {
   }
 
   /** Returns the segment's heap to the budget. Running reads are unaffected. Idempotent. */
-  void releaseMemory() {
+  public void releaseMemory() {
     memory.shrink(footprintBytes.getAndSet(0));
     indexes.release();
     for (var slot : vectors) {
-      if (slot instanceof SparseSlot sparse) {
+      if (slot instanceof SparseVectorSlot sparse) {
         sparse.releaseMemory();
       }
     }
   }
 
   /** Closes the files for writing. Running reads are unaffected. */
-  void close() {
+  public void close() {
     releaseMemory();
     files().values().forEach(AppendFile::close);
   }

@@ -5,7 +5,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.segment.UsageMeter.Tally;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,12 +16,12 @@ import java.util.function.IntConsumer;
  * Appends rows to a segment in batches. Rows are buffered in memory until {@link #write} issues one
  * write per file and indexes them. Not thread-safe.
  */
-final class SegmentAppender {
+public final class SegmentAppender {
   /** Batch size limit, large enough to amortize the cost of a write call. */
   private static final long BATCH_BYTES = 4L << 20;
 
   private final Segment segment;
-  private final Tally tally;
+  private final UsageCounter tally;
   private final WriteBuffer rows = new WriteBuffer(4 << 10);
   private final WriteBuffer payloads = new WriteBuffer(4 << 10);
   private final VectorBatch[] vectors;
@@ -33,7 +33,7 @@ final class SegmentAppender {
    *
    * @param tally counts written bytes and copied vectors
    */
-  SegmentAppender(Segment segment, Tally tally) {
+  public SegmentAppender(Segment segment, UsageCounter tally) {
     this.segment = segment;
     this.tally = tally;
     flags = segment.rows().newFlags();
@@ -43,12 +43,12 @@ final class SegmentAppender {
     }
   }
 
-  Segment segment() {
+  public Segment segment() {
     return segment;
   }
 
   /** Returns true if the batch is large enough for a {@link #write}. */
-  boolean isFull() {
+  public boolean isFull() {
     var bytes = rows.position() + payloads.position();
     for (var vector : vectors) {
       bytes += vector.bytes();
@@ -61,13 +61,13 @@ final class SegmentAppender {
   }
 
   /** Sets a vector, in stored representation, of the row that the next {@link #add} completes. */
-  void vector(int slot, VectorValue kept) {
+  public void vector(int slot, VectorValue kept) {
     vectors[slot].put(kept);
     RowFile.setVector(flags, slot);
   }
 
   /** Copies a row's vectors from any segment into the current row, except those in {@code but}. */
-  void copyVectors(Segment from, int row, Set<VectorField> but) {
+  public void copyVectors(Segment from, int row, Set<VectorField> but) {
     for (int slot = 0; slot < vectors.length; slot++) {
       var field = segment.layout().slots().get(slot);
       var fromSlot = from.layout().slot(field);
@@ -83,7 +83,7 @@ final class SegmentAppender {
    *
    * @param cells the encoded per-field stamps; empty if the row's stamp covers all fields
    */
-  void add(PointId id, long operation, Stamp stamp, Payload payload, byte[] cells) {
+  public void add(PointId id, long operation, Stamp stamp, Payload payload, byte[] cells) {
     var offset = segment.payloads().file().lengthBytes() + payloads.position();
     PayloadFile.put(payloads, payload, cells);
     segment
@@ -109,7 +109,7 @@ final class SegmentAppender {
    *
    * @param added called for each row before the next one is indexed
    */
-  void write(IntConsumer added) {
+  public void write(IntConsumer added) {
     if (pending.isEmpty()) {
       return;
     }

@@ -3,8 +3,8 @@ package io.sampo.storage.segment;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.Extent;
-import io.sampo.storage.vector.VariableRows;
+import io.sampo.storage.io.FileExtent;
+import io.sampo.storage.vector.VariableLengthRows;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,77 +12,77 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The files of a segment by name, each with its valid length and checksums. */
-record SegmentFiles(Map<String, Extent> extents) {
-  static final String ROWS = "rows";
-  static final String PAYLOADS = "payloads";
-  static final String DELETED = "deleted";
+public record SegmentFiles(Map<String, FileExtent> extents) {
+  public static final String ROWS = "rows";
+  public static final String PAYLOADS = "payloads";
+  public static final String DELETED = "deleted";
   static final String INDEXES = "indexes";
 
   private static final String FOLDER = "segment-";
 
-  SegmentFiles {
+  public SegmentFiles {
     extents = Map.copyOf(extents);
   }
 
-  static String vectors(VectorField field) {
+  public static String vectors(VectorField field) {
     return "vectors-" + field.number();
   }
 
   /** Returns the name of the file with the end offsets of variable-length vectors. */
-  static String ends(VectorField field) {
+  public static String ends(VectorField field) {
     return "ends-" + field.number();
   }
 
   /** Returns the name of a sparse vector's inverted index file. */
-  static String postings(VectorField field) {
+  public static String postings(VectorField field) {
     return "postings-" + field.number();
   }
 
   /**
    * Returns the name of the file with a multivector's per-row means, on which its graph is built.
    */
-  static String means(VectorField field) {
+  public static String means(VectorField field) {
     return "means-" + field.number();
   }
 
-  static String graph(VectorField field) {
+  public static String graph(VectorField field) {
     return "graph-" + field.number();
   }
 
   /** Returns the name of the per-group graph file that complements the main graph. */
-  static String groups(VectorField field) {
+  public static String groups(VectorField field) {
     return "groups-" + field.number();
   }
 
   /** Returns a segment's directory within the shard directory. */
-  static Path folder(Path shard, int number) {
+  public static Path folder(Path shard, int number) {
     return shard.resolve(FOLDER + number);
   }
 
   /** Returns true if an entry of the shard directory is named like a segment. */
-  static boolean isSegment(String name) {
+  public static boolean isSegment(String name) {
     return name.startsWith(FOLDER);
   }
 
   /** Captures the current lengths and checksums of the files. Writer thread only. */
-  static SegmentFiles of(Map<String, AppendFile> files) {
-    var extents = new LinkedHashMap<String, Extent>();
+  public static SegmentFiles of(Map<String, AppendFile> files) {
+    var extents = new LinkedHashMap<String, FileExtent>();
     files.forEach((name, file) -> extents.put(name, file.extent()));
     return new SegmentFiles(extents);
   }
 
   /** Finds the file of the named graph, whose name may carry a format suffix. */
-  Optional<String> graphFile(String name) {
+  public Optional<String> graphFile(String name) {
     return GraphIndex.fileNames(name).stream().filter(extents::containsKey).findFirst();
   }
 
-  Extent extent(String name) {
-    return extents.getOrDefault(name, Extent.EMPTY);
+  public FileExtent extent(String name) {
+    return extents.getOrDefault(name, FileExtent.EMPTY);
   }
 
   /** Creates empty storage for a variable-length vector field. */
-  static VariableRows newVariableRows(Place place, VectorField field) {
-    return VariableRows.create(
+  static VariableLengthRows newVariableRows(SegmentIo place, VectorField field) {
+    return VariableLengthRows.create(
         place.disk(),
         place.file(vectors(field)),
         place.file(ends(field)),
@@ -90,23 +90,23 @@ record SegmentFiles(Map<String, Extent> extents) {
   }
 
   /** Returns the data file and the offsets file of a variable-length vector field. */
-  static Map<String, AppendFile> of(VectorField field, VariableRows rows) {
+  static Map<String, AppendFile> of(VectorField field, VariableLengthRows rows) {
     return Map.of(vectors(field), rows.content(), ends(field), rows.ends());
   }
 
   /** Opens the storage of a variable-length vector field, for appending if {@code growing}. */
-  VariableRows variableRows(Place place, VectorField field, boolean growing) {
+  VariableLengthRows variableRows(SegmentIo place, VectorField field, boolean growing) {
     var content = vectors(field);
     var ends = ends(field);
     return growing
-        ? VariableRows.open(
+        ? VariableLengthRows.open(
             place.disk(),
             place.file(content),
             extent(content),
             place.file(ends),
             extent(ends),
             place.vectorChunkBytes())
-        : VariableRows.openSealed(
+        : VariableLengthRows.openSealed(
             place.disk(),
             place.file(content),
             extent(content),
@@ -116,7 +116,7 @@ record SegmentFiles(Map<String, Extent> extents) {
   }
 
   /** The I/O context of a segment: its disk, directory, mapping size and usage meter. */
-  record Place(Disk disk, Path folder, long vectorChunkBytes, UsageMeter usage) {
+  public record SegmentIo(Disk disk, Path folder, long vectorChunkBytes, UsageMeter usage) {
     Path file(String name) {
       return folder.resolve(name);
     }
@@ -129,24 +129,24 @@ record SegmentFiles(Map<String, Extent> extents) {
    * @param tombstones true if its rows are tombstones: deleted points, and updates that arrived
    *     before their point
    */
-  record Layout(List<VectorField> slots, boolean tombstones) {
-    static final Layout TOMBSTONES = new Layout(List.of(), true);
+  public record Layout(List<VectorField> slots, boolean tombstones) {
+    public static final Layout TOMBSTONES = new Layout(List.of(), true);
 
-    Layout {
+    public Layout {
       slots = List.copyOf(slots);
     }
 
-    static Layout points(List<VectorField> slots) {
+    public static Layout points(List<VectorField> slots) {
       return new Layout(slots, false);
     }
 
     /** Returns true if the layout has a slot for each of the fields. */
-    boolean holds(List<VectorField> vectors) {
+    public boolean holds(List<VectorField> vectors) {
       return vectors.stream().allMatch(field -> slot(field) >= 0);
     }
 
     /** Returns the slot of a vector field, or -1. */
-    int slot(VectorField field) {
+    public int slot(VectorField field) {
       for (int i = 0; i < slots.size(); i++) {
         if (slots.get(i).number() == field.number()) {
           return i;

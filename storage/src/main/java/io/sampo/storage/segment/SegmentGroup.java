@@ -3,7 +3,7 @@ package io.sampo.storage.segment;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
-import io.sampo.storage.segment.UsageMeter.Tally;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
  * Sealed segments plus one appendable segment, which together hold at most one live row per id. A
  * shard has one group for points and one for tombstones. Not thread-safe.
  */
-final class SegmentGroup {
+public final class SegmentGroup {
   private final Supplier<Segment> fresh;
   private final long sealBytes;
-  private final Tally tally;
+  private final UsageCounter tally;
   private final List<Segment> sealed = new ArrayList<>();
   private @Nullable SegmentAppender appender;
 
-  private final Deferral deferral = new Deferral();
+  private final DeferredPoints deferral = new DeferredPoints();
 
   /** For each buffered row, the row that it will supersede. */
   private final List<@Nullable Location> replaced = new ArrayList<>();
@@ -31,14 +31,14 @@ final class SegmentGroup {
    * @param fresh creates the next appendable segment
    * @param tally counts written bytes
    */
-  SegmentGroup(Supplier<Segment> fresh, long sealBytes, Tally tally) {
+  public SegmentGroup(Supplier<Segment> fresh, long sealBytes, UsageCounter tally) {
     this.fresh = fresh;
     this.sealBytes = sealBytes;
     this.tally = tally;
   }
 
   /** The address of a row: its segment and row number. */
-  record Location(Segment segment, int row) {
+  public record Location(Segment segment, int row) {
     PointId id() {
       return segment.rows().id(row);
     }
@@ -55,12 +55,12 @@ final class SegmentGroup {
   }
 
   /** Returns the tracker of rows that are hidden until their segment is indexed. */
-  Deferral deferral() {
+  public DeferredPoints deferral() {
     return deferral;
   }
 
   /** Adds existing segments, oldest first and the appendable one last. */
-  void restore(List<Segment> segments) {
+  public void restore(List<Segment> segments) {
     for (var segment : segments) {
       if (segment.isSealed()) {
         sealed.add(segment);
@@ -71,7 +71,7 @@ final class SegmentGroup {
   }
 
   /** Returns all segments, oldest first and the appendable one last. */
-  List<Segment> segments() {
+  public List<Segment> segments() {
     var all = new ArrayList<>(sealed);
     if (appender != null) {
       all.add(appender.segment());
@@ -80,7 +80,7 @@ final class SegmentGroup {
   }
 
   /** Returns the appender, creating a segment if needed. Call {@link #write} after adding rows. */
-  SegmentAppender appender() {
+  public SegmentAppender appender() {
     var open = appender;
     if (open == null) {
       open = new SegmentAppender(fresh.get(), tally);
@@ -90,7 +90,7 @@ final class SegmentGroup {
   }
 
   /** Returns true if the group has no live rows, ignoring buffered ones. */
-  boolean isEmpty() {
+  public boolean isEmpty() {
     for (var segment : sealed) {
       if (segment.liveCount() > 0) {
         return false;
@@ -100,7 +100,7 @@ final class SegmentGroup {
   }
 
   /** Returns the id's live row, or {@code null}. Ignores buffered rows. */
-  @Nullable Location find(PointId id) {
+  public @Nullable Location find(PointId id) {
     return switch (id) {
       case PointId.Num(var value) -> find(0, value, false);
       case PointId.Uuid(var high, var low) -> find(high, low, true);
@@ -125,7 +125,7 @@ final class SegmentGroup {
 
   private static int living(Segment segment, long high, long low, boolean uuid) {
     var row = segment.ids().newest(high, low, uuid);
-    return row >= 0 && segment.deleted().endedBy(row) == 0 ? row : -1;
+    return row >= 0 && segment.deleted().deletedBy(row) == 0 ? row : -1;
   }
 
   /**
@@ -140,7 +140,7 @@ final class SegmentGroup {
         // An operation may write an id several times, and its rows then supersede each other.
         var isEarlier =
             segment.rows().operation(old) < began || (segment == row.segment() && old < row.row());
-        if (isEarlier && segment.deleted().endedBy(old) == began) {
+        if (isEarlier && segment.deleted().deletedBy(old) == began) {
           return new Location(segment, old);
         }
       }
@@ -149,7 +149,7 @@ final class SegmentGroup {
   }
 
   /** Deletes a live row. */
-  void end(Location location, long operation) {
+  public void end(Location location, long operation) {
     location.segment().deleted().end(location.row(), operation);
     deferral.ended(location);
   }
@@ -159,7 +159,7 @@ final class SegmentGroup {
    *
    * @param old the id's live row, or {@code null}
    */
-  void add(
+  public void add(
       PointId id,
       long operation,
       Stamp existence,
@@ -174,7 +174,7 @@ final class SegmentGroup {
   }
 
   /** Writes the buffered rows and deletes the rows that they supersede. */
-  void write(long operation) {
+  public void write(long operation) {
     if (replaced.isEmpty() || appender == null) {
       return;
     }
@@ -199,7 +199,7 @@ final class SegmentGroup {
   }
 
   private static boolean endIfAlive(Location row, long operation) {
-    var isAlive = row.row() >= 0 && row.segment().deleted().endedBy(row.row()) == 0;
+    var isAlive = row.row() >= 0 && row.segment().deleted().deletedBy(row.row()) == 0;
     if (isAlive) {
       row.segment().deleted().end(row.row(), operation);
     }
@@ -207,7 +207,7 @@ final class SegmentGroup {
   }
 
   /** Writes the deletion logs. This is the last step of an operation. */
-  void writeEnds() {
+  public void writeDeletions() {
     for (var segment : sealed) {
       segment.deleted().write();
     }
@@ -217,21 +217,21 @@ final class SegmentGroup {
   }
 
   /** Frees the batch buffers, which have grown to the largest batch. Call between operations. */
-  void releaseBuffers() {
+  public void releaseBuffers() {
     if (appender != null && appender.isEmpty()) {
       appender = new SegmentAppender(appender.segment(), tally);
     }
   }
 
   /** Rolls to a new appendable segment if the current one has reached the seal threshold. */
-  void sealWhenLarge() {
+  public void sealWhenLarge() {
     if (appender != null && appender.segment().bytes() >= sealBytes) {
       roll();
     }
   }
 
   /** Seals the appendable segment and starts a new one. */
-  void roll() {
+  public void roll() {
     var open = appender;
     if (open != null) {
       var next = fresh.get();
@@ -242,7 +242,7 @@ final class SegmentGroup {
   }
 
   /** Returns the segments with these numbers, first sealing the appendable one if it is listed. */
-  List<Segment> sealed(List<Integer> numbers) {
+  public List<Segment> sealed(List<Integer> numbers) {
     if (appender != null && numbers.contains(appender.segment().number())) {
       roll();
     }
@@ -250,7 +250,7 @@ final class SegmentGroup {
   }
 
   /** Returns true if all the given segments are sealed members of this group. */
-  boolean contains(List<Segment> segments) {
+  public boolean contains(List<Segment> segments) {
     return sealed.containsAll(segments);
   }
 
@@ -259,7 +259,7 @@ final class SegmentGroup {
    *
    * @return false if the output has no visible rows and was dropped
    */
-  boolean replace(List<Segment> old, Segment rewritten) {
+  public boolean replace(List<Segment> old, Segment rewritten) {
     sealed.removeAll(old);
     sealed.add(rewritten);
     deferral.replaced(old, rewritten, this);
@@ -271,7 +271,7 @@ final class SegmentGroup {
   }
 
   /** Removes all segments from the group and returns them. */
-  List<Segment> clear() {
+  public List<Segment> clear() {
     var all = segments();
     sealed.clear();
     appender = null;

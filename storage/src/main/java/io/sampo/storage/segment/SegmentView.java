@@ -16,10 +16,10 @@ import org.roaringbitmap.RoaringBitmap;
  * @param former superseded rows that stay visible while their replacements are deferred, or {@code
  *     null}
  */
-record SegmentView(
+public record SegmentView(
     Segment segment,
     VectorSchema schema,
-    VectorIndexing indexing,
+    VectorIndexPolicy indexing,
     int bound,
     int live,
     long operation,
@@ -27,18 +27,18 @@ record SegmentView(
     implements SegmentRows {
 
   /** Returns true if the row, which must be below the bound, is visible. */
-  boolean isAlive(int row) {
+  public boolean isAlive(int row) {
     return segment.deleted().isAlive(row, operation) || (former != null && former.contains(row));
   }
 
   /** Returns the visible row of this id, or -1. */
-  int find(PointId id) {
+  public int find(PointId id) {
     var row = segment.find(id, bound);
     return row >= 0 && isAlive(row) ? row : -1;
   }
 
   /** Returns the segment's slot for a vector field, or -1. */
-  int slot(VectorField field) {
+  public int slot(VectorField field) {
     return segment.layout().slot(field);
   }
 
@@ -46,10 +46,10 @@ record SegmentView(
    * Returns true if an {@code indexed_only} search skips this segment: it has no graph and too many
    * matching rows to scan.
    */
-  boolean isLeftOut(VectorField field, int slot, long matching) {
-    return segment.vectors(slot) instanceof GraphSlot vectors
+  public boolean isLeftOut(VectorField field, int slot, long matching) {
+    return segment.vectors(slot) instanceof GraphIndexedSlot vectors
         && vectors.graph() == null
-        && matching * vectors.bytesOfOne() > indexing.smallScanBytes(field);
+        && matching * vectors.averageBytes() > indexing.smallScanBytes(field);
   }
 
   @Override

@@ -7,7 +7,7 @@ import java.util.List;
 /** The fixed heap overhead of shards and segments, rounded up from heap histograms. */
 public final class ShardFootprint {
   /** Overhead of the engine and of the replica actor with its queues. */
-  static final long SHARD_BYTES = 16 << 10;
+  public static final long SHARD_BYTES = 16 << 10;
 
   private static final long SEGMENT_BYTES = 6 << 10;
   private static final long DENSE_VECTOR_BYTES = 2 << 10;

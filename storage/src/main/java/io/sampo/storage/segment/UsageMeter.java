@@ -2,7 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.model.UsageAccount;
 import io.sampo.storage.model.UsageAccount.Counter;
-import io.sampo.storage.shard.ShardFigures;
+import io.sampo.storage.shard.ShardStats;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Totals the bytes that a shard reads and writes. Thread-safe; each thread counts in its own {@link
- * Tally}.
+ * UsageCounter}.
  */
-final class UsageMeter {
+public final class UsageMeter {
   private final Map<Counter, LongAdder> sums;
   private final @Nullable UsageAccount account;
 
-  UsageMeter() {
+  public UsageMeter() {
     this(new EnumMap<>(Counter.class), null);
     for (var counter : Counter.values()) {
       sums.put(counter, new LongAdder());
@@ -30,13 +30,13 @@ final class UsageMeter {
   }
 
   /** Returns a view of this meter that also charges a request's account. */
-  UsageMeter charging(UsageAccount request) {
+  public UsageMeter charging(UsageAccount request) {
     return new UsageMeter(sums, request);
   }
 
   /** Returns the totals published so far. */
-  ShardFigures.Usage usage() {
-    return new ShardFigures.Usage(
+  public ShardStats.Usage usage() {
+    return new ShardStats.Usage(
         of(Counter.VECTOR_IO_READ).sum(),
         of(Counter.VECTOR_IO_WRITE).sum(),
         of(Counter.PAYLOAD_IO_READ).sum(),
@@ -51,15 +51,15 @@ final class UsageMeter {
   }
 
   /** Creates a counter for one thread. */
-  Tally tally() {
-    return new Tally(this);
+  public UsageCounter tally() {
+    return new UsageCounter(this);
   }
 
   /**
    * Single-thread byte counters for one task or operation. They batch updates, as updating the
    * shared meter for each row would be too slow.
    */
-  static final class Tally implements AutoCloseable {
+  public static final class UsageCounter implements AutoCloseable {
     private final UsageMeter meter;
     private long vectorsRead;
     private long vectorsWritten;
@@ -69,7 +69,7 @@ final class UsageMeter {
     private long indexesWritten;
     private long vectorsCompared;
 
-    private Tally(UsageMeter meter) {
+    private UsageCounter(UsageMeter meter) {
       this.meter = meter;
     }
 
@@ -97,12 +97,12 @@ final class UsageMeter {
       indexesWritten += bytes;
     }
 
-    void vectorsCompared(long bytes) {
+    public void vectorsCompared(long bytes) {
       vectorsCompared += bytes;
     }
 
     /** Adds the counts to the meter and resets them. */
-    void publish() {
+    public void publish() {
       vectorsRead = add(vectorsRead, Counter.VECTOR_IO_READ);
       vectorsWritten = add(vectorsWritten, Counter.VECTOR_IO_WRITE);
       payloadsRead = add(payloadsRead, Counter.PAYLOAD_IO_READ);

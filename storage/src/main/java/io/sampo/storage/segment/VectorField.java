@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.Distance;
@@ -19,10 +19,10 @@ import java.util.function.UnaryOperator;
  *
  * @param number a unique id that distinguishes it from a dropped vector of the same name
  */
-record VectorField(int number, String name, NewVector definition) {
+public record VectorField(int number, String name, NewVector definition) {
 
   /** Returns the vector fields of a new collection. */
-  static List<VectorField> of(CollectionParams params) {
+  public static List<VectorField> of(CollectionParams params) {
     var fields = new ArrayList<VectorField>();
     NewVector.of(params)
         .forEach((name, vector) -> fields.add(new VectorField(fields.size(), name, vector)));
@@ -30,7 +30,7 @@ record VectorField(int number, String name, NewVector definition) {
   }
 
   /** Returns the dimension, or 0 for a sparse vector. */
-  int size() {
+  public int size() {
     return switch (definition) {
       case NewVector.Dense(var size, var _, var _, var _) -> size;
       case NewVector.Sparse _ -> 0;
@@ -38,7 +38,7 @@ record VectorField(int number, String name, NewVector definition) {
   }
 
   /** Returns the distance metric; sparse vectors use the dot product. */
-  Distance distance() {
+  public Distance distance() {
     return switch (definition) {
       case NewVector.Dense(var _, var distance, var _, var _) -> distance;
       case NewVector.Sparse _ -> Distance.DOT;
@@ -46,12 +46,12 @@ record VectorField(int number, String name, NewVector definition) {
   }
 
   /** Returns true for a dense field that is not a multivector. */
-  boolean isPlain() {
+  public boolean isPlain() {
     return definition instanceof NewVector.Dense && !isMulti();
   }
 
-  /** Returns true if queries are weighted by {@link InverseFrequency}. */
-  boolean hasInverseFrequency() {
+  /** Returns true if queries are weighted by {@code IdfWeighting}. */
+  public boolean hasInverseFrequency() {
     return definition instanceof NewVector.Sparse(var modifier, var _) && modifier == Modifier.IDF;
   }
 
@@ -64,12 +64,12 @@ record VectorField(int number, String name, NewVector definition) {
   }
 
   /** Rejects a value whose type or dimension does not fit this field, for a write. */
-  void checkWritten(VectorValue value) {
+  public void checkWritten(VectorValue value) {
     check(value, name.isEmpty() ? "" : " for vector '" + name + "'");
   }
 
   /** Rejects a value whose type or dimension does not fit this field, for a query. */
-  void checkQueried(VectorValue value) {
+  public void checkQueried(VectorValue value) {
     check(value, "");
   }
 
@@ -93,34 +93,34 @@ record VectorField(int number, String name, NewVector definition) {
               }
             };
         if (given != size) {
-          throw new RefusedException(
-              new Refusal.BadInput(
+          throw new RejectedException(
+              new Rejection.BadInput(
                   "Vector dimension error: expected dim: " + size + ", got " + given + suffix));
         }
       }
     }
   }
 
-  private static RefusedException conversion(String kind) {
-    return new RefusedException(
-        new Refusal.BadInput("Conversion between " + kind + " and regular vectors failed"));
+  private static RejectedException conversion(String kind) {
+    return new RejectedException(
+        new Rejection.BadInput("Conversion between " + kind + " and regular vectors failed"));
   }
 
   /** Returns the on-disk number encoding. Sparse vectors always use float32. */
-  RowEncoding encoding() {
+  public RowEncoding encoding() {
     return RowEncoding.of(
         definition instanceof NewVector.Dense(var _, var _, var _, var datatype) ? datatype : null);
   }
 
   /** Converts a validated value to its stored representation: normalized and rounded as needed. */
-  VectorValue kept(VectorValue value) {
+  public VectorValue toStored(VectorValue value) {
     var encoding = encoding();
     boolean normalises = distance() == Distance.COSINE && !encoding.keepsLengths();
     return changed(value, row -> encoding.rounded(normalises ? Cosine.normalised(row) : row));
   }
 
   /** Preprocesses a validated query vector for scoring against stored vectors. */
-  VectorValue compared(VectorValue value) {
+  public VectorValue toQuery(VectorValue value) {
     var encoding = encoding();
     if (distance() != Distance.COSINE) {
       return changed(value, encoding::ofQuery);
@@ -154,7 +154,7 @@ record VectorField(int number, String name, NewVector definition) {
   }
 
   /** Unwraps a value that was validated as dense. */
-  static float[] dense(VectorValue checked) {
+  public static float[] dense(VectorValue checked) {
     if (checked instanceof VectorValue.Dense(var values)) {
       return values;
     }
@@ -162,7 +162,7 @@ record VectorField(int number, String name, NewVector definition) {
   }
 
   /** Casts a value that was validated as a multivector. */
-  static VectorValue.Multi multi(VectorValue checked) {
+  public static VectorValue.Multi multi(VectorValue checked) {
     if (checked instanceof VectorValue.Multi multi) {
       return multi;
     }
@@ -170,7 +170,7 @@ record VectorField(int number, String name, NewVector definition) {
   }
 
   /** Casts a value that was validated as sparse. */
-  static VectorValue.Sparse sparse(VectorValue checked) {
+  public static VectorValue.Sparse sparse(VectorValue checked) {
     if (checked instanceof VectorValue.Sparse sparse) {
       return sparse;
     }

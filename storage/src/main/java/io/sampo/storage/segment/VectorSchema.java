@@ -1,7 +1,7 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.NewVector;
 import java.util.ArrayList;
@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nextNumber the number for the next new field
  */
-record VectorSchema(List<VectorField> fields, int nextNumber) {
-  VectorSchema {
+public record VectorSchema(List<VectorField> fields, int nextNumber) {
+  public VectorSchema {
     fields = List.copyOf(fields);
   }
 
-  static VectorSchema of(List<VectorField> fields) {
+  public static VectorSchema of(List<VectorField> fields) {
     return new VectorSchema(fields, fields.size());
   }
 
-  @Nullable VectorField find(String name) {
+  public @Nullable VectorField find(String name) {
     for (var field : fields) {
       if (field.name().equals(name)) {
         return field;
@@ -31,7 +31,7 @@ record VectorSchema(List<VectorField> fields, int nextNumber) {
     return null;
   }
 
-  @Nullable VectorField find(int number) {
+  public @Nullable VectorField find(int number) {
     for (var field : fields) {
       if (field.number() == number) {
         return field;
@@ -41,27 +41,28 @@ record VectorSchema(List<VectorField> fields, int nextNumber) {
   }
 
   /** Returns the named field, or rejects the request if it does not exist. */
-  VectorField require(String name) {
+  public VectorField require(String name) {
     var field = find(name);
     if (field == null) {
-      throw new RefusedException(new Refusal.BadInput("Not existing vector name error: " + name));
+      throw new RejectedException(
+          new Rejection.BadInput("Not existing vector name error: " + name));
     }
     return field;
   }
 
-  VectorSchema with(String name, NewVector definition) {
+  public VectorSchema with(String name, NewVector definition) {
     var more = new ArrayList<>(fields);
     more.add(new VectorField(nextNumber, name, definition));
     return new VectorSchema(more, nextNumber + 1);
   }
 
   /** Applies {@link VectorField#withModifierOf} to every field. */
-  VectorSchema withModifiersOf(CollectionParams params) {
+  public VectorSchema withModifiersOf(CollectionParams params) {
     return new VectorSchema(
         fields.stream().map(field -> field.withModifierOf(params)).toList(), nextNumber);
   }
 
-  VectorSchema without(String name) {
+  public VectorSchema without(String name) {
     return new VectorSchema(
         fields.stream().filter(field -> !field.name().equals(name)).toList(), nextNumber);
   }

@@ -1,13 +1,13 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.index.graph.BuildWorkers;
 import io.sampo.storage.index.graph.GraphIndex;
-import io.sampo.storage.index.graph.Inheritance;
-import io.sampo.storage.index.graph.Workers;
+import io.sampo.storage.index.graph.ReusableGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.NewVector;
-import io.sampo.storage.segment.SegmentFiles.Place;
+import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The storage and index of one named vector in one segment. One writer thread; any thread may read
  * the rows below the bound of its view.
  */
-abstract sealed class VectorSlot permits GraphSlot, SparseSlot {
+public abstract sealed class VectorSlot permits GraphIndexedSlot, SparseVectorSlot {
   private final VectorField field;
 
   /** Number of rows that have the vector, including deleted ones. */
@@ -31,26 +31,26 @@ abstract sealed class VectorSlot permits GraphSlot, SparseSlot {
   }
 
   /** Creates the slot of an empty segment. */
-  static VectorSlot create(Place place, VectorField field) {
+  static VectorSlot create(SegmentIo place, VectorField field) {
     return switch (field.definition()) {
       case NewVector.Dense(var _, var _, var multivector, var _) ->
-          multivector ? MultiSlot.create(place, field) : DenseSlot.create(place, field);
-      case NewVector.Sparse _ -> SparseSlot.create(place, field);
+          multivector ? MultivectorSlot.create(place, field) : DenseVectorSlot.create(place, field);
+      case NewVector.Sparse _ -> SparseVectorSlot.create(place, field);
     };
   }
 
   /** Opens a slot from its files, without its index; for appending if {@code growing}. */
-  static VectorSlot open(Place place, VectorField field, SegmentFiles files, boolean growing) {
+  static VectorSlot open(SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
     return switch (field.definition()) {
       case NewVector.Dense(var _, var _, var multivector, var _) ->
           multivector
-              ? MultiSlot.open(place, field, files, growing)
-              : DenseSlot.open(place, field, files, growing);
-      case NewVector.Sparse _ -> SparseSlot.open(place, field, files, growing);
+              ? MultivectorSlot.open(place, field, files, growing)
+              : DenseVectorSlot.open(place, field, files, growing);
+      case NewVector.Sparse _ -> SparseVectorSlot.open(place, field, files, growing);
     };
   }
 
-  final VectorField field() {
+  public final VectorField field() {
     return field;
   }
 
@@ -68,7 +68,7 @@ abstract sealed class VectorSlot permits GraphSlot, SparseSlot {
   }
 
   /** Returns true if all rows below {@code bound} have the vector. */
-  final boolean allHave(int bound) {
+  public final boolean allHave(int bound) {
     return bound <= firstMissing;
   }
 
@@ -76,7 +76,7 @@ abstract sealed class VectorSlot permits GraphSlot, SparseSlot {
   abstract VectorValue get(int row);
 
   /** Returns the mapped bytes of the row's vector. */
-  abstract MemorySegment memory(int row);
+  public abstract MemorySegment memory(int row);
 
   /** Encodes a vector in the on-disk format. */
   abstract void encode(VectorValue kept, WriteBuffer out);
@@ -85,34 +85,34 @@ abstract sealed class VectorSlot permits GraphSlot, SparseSlot {
   abstract VectorBatch newBatch();
 
   /** Returns the size of all vectors, including those of deleted rows. */
-  abstract long bytes();
+  public abstract long bytes();
 
   /** Returns the average size of a vector in bytes, at least 1. */
-  final long bytesOfOne() {
+  public final long averageBytes() {
     return Math.max(1, bytes() / Math.max(1, count()));
   }
 
-  /** Returns a scorer for a {@linkplain VectorField#compared preprocessed} query vector. */
-  abstract RowScorer scorer(VectorValue query);
+  /** Returns a scorer for a {@linkplain VectorField#toQuery preprocessed} query vector. */
+  public abstract RowScorer scorer(VectorValue query);
 
   /** Returns the main graph, or {@code null} if there is none. */
-  @Nullable GraphIndex graph() {
+  public @Nullable GraphIndex graph() {
     return null;
   }
 
   /** Returns all graphs: the main one and the per-group one, if present. */
-  List<GraphIndex> graphs() {
+  public List<GraphIndex> graphs() {
     return List.of();
   }
 
   /** Returns the vector data files by name. */
-  abstract Map<String, AppendFile> rowFiles();
+  public abstract Map<String, AppendFile> rowFiles();
 
   /** Returns the index files by name, or none before the index is built. */
-  abstract Map<String, AppendFile> indexFiles();
+  public abstract Map<String, AppendFile> indexFiles();
 
   /** Opens the index if it exists on disk. */
-  abstract void openIndex(Place place, SegmentFiles files);
+  abstract void openIndex(SegmentIo place, SegmentFiles files);
 
   /**
    * Builds the index of a sealed segment that is not yet published.
@@ -122,15 +122,19 @@ abstract sealed class VectorSlot permits GraphSlot, SparseSlot {
    * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
   abstract void buildIndex(
-      Place place, VectorIndexing indexing, int[] rows, List<Inheritance> known, Workers workers);
+      SegmentIo place,
+      VectorIndexPolicy indexing,
+      int[] rows,
+      List<ReusableGraph> known,
+      BuildWorkers workers);
 
   /**
    * Returns the size of the vectors if they could have an on-disk index but do not, otherwise 0.
    */
-  abstract long unindexedBytes(VectorIndexing indexing);
+  public abstract long unindexedBytes(VectorIndexPolicy indexing);
 
   /** Returns true if the index must be rebuilt to match the settings. */
-  boolean isOutdated(VectorIndexing indexing) {
+  public boolean isOutdated(VectorIndexPolicy indexing) {
     return false;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The data of one shard: appendable and sealed segments, id lookup and immutable read views. Must
- * not depend on replicas, peers or actors.
+ * Segments of a shard: their rows, vectors, payloads and indexes, and the manifest that lists them.
+ * Must not know how segments are searched or which ones are written.
  */
 @NullMarked
 package io.sampo.storage.segment;

@@ -1,7 +1,7 @@
 package io.sampo.storage.shard;
 
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UsageAccount;
 import java.time.Duration;
@@ -68,7 +68,7 @@ public record Deadline(
   /** Throws a timeout error if the deadline has passed. */
   public void check() {
     if (System.nanoTime() - atNanos > 0) {
-      throw new RefusedException(new Refusal.Timeout(operation, allowed));
+      throw new RejectedException(new Rejection.Timeout(operation, allowed));
     }
   }
 }

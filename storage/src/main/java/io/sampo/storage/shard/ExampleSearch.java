@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ExampleSearch(
     String using,
-    Examples examples,
+    QueryExamples examples,
     Filter filter,
     SearchParams params,
     @Nullable Float scoreThreshold,

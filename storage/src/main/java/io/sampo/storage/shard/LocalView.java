@@ -7,7 +7,7 @@ public interface LocalView extends ShardView {
    * Runs a read synchronously and throws on error. Call it on a read thread, or from an update that
    * depends on the result.
    */
-  <A> A readHere(ShardRead.Direct<A> request, Deadline deadline);
+  <A> A readSync(ShardRead.SingleThreaded<A> request, Deadline deadline);
 
   /** Returns a view that includes deferred points, which updates must see. */
   default LocalView stored() {
@@ -15,7 +15,7 @@ public interface LocalView extends ShardView {
   }
 
   /** Returns the operation up to which this view is visible to clients. Cheap and thread-safe. */
-  default Visibility visibility() {
-    return Visibility.ALL;
+  default ReadWatermark visibility() {
+    return ReadWatermark.ALL;
   }
 }

@@ -1,6 +1,6 @@
 package io.sampo.storage.shard;
 
-import io.sampo.storage.optimizer.Rewrite;
+import io.sampo.storage.optimizer.MergeTask;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ public record OptimizerReport(
   public record SegmentSize(int number, long points) {}
 
   /** A merge that is due but has not started. */
-  public record Queued(Rewrite.Reason why, List<SegmentSize> segments) {
+  public record Queued(MergeTask.Reason why, List<SegmentSize> segments) {
     public Queued {
       segments = List.copyOf(segments);
     }
@@ -49,7 +49,7 @@ public record OptimizerReport(
    */
   public record Optimization(
       int segment,
-      Rewrite.Reason why,
+      MergeTask.Reason why,
       Outcome outcome,
       List<SegmentSize> segments,
       Instant started,

@@ -1,7 +1,7 @@
 package io.sampo.storage.shard;
 
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.Refusal;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  * The storage engine of one local shard replica.
  *
  * <p>{@link #apply} is called by one thread at a time, with strictly ascending operation numbers;
- * {@link #view}, {@link #info} and {@link #figures} are thread-safe. Nothing is durable before a
+ * {@link #view}, {@link #info} and {@link #stats} are thread-safe. Nothing is durable before a
  * flush: the WAL retains every operation above {@link #flushedOperation()} and replays it at
  * startup.
  */
@@ -41,7 +41,7 @@ public interface ShardEngine extends AutoCloseable {
    * @throws io.sampo.storage.io.StorageException on a disk error; nothing becomes visible, and the
    *     shard rejects operations until it is reopened
    */
-  Optional<Refusal> apply(long operation, Stamp stamp, UpdateOperation update);
+  Optional<Rejection> apply(long operation, Stamp stamp, UpdateOperation update);
 
   /**
    * Purges tombstones and per-field stamps older than a time. All operations with earlier stamps
@@ -51,7 +51,7 @@ public interface ShardEngine extends AutoCloseable {
    * @param hltBelow hybrid logical time; {@link Long#MAX_VALUE} purges everything, which suits a
    *     shard with one replica
    */
-  void forgetDeletions(long hltBelow);
+  void purgeTombstones(long hltBelow);
 
   /** Returns a consistent read view of exactly the operations applied so far. */
   LocalView view();
@@ -63,7 +63,7 @@ public interface ShardEngine extends AutoCloseable {
    * Returns detailed statistics for telemetry and metrics. Does not wait for writers but may scan
    * rows, so call it rarely and never from an actor.
    */
-  ShardFigures figures();
+  ShardStats stats();
 
   /** Returns the payload indexes that failed to load, with the reasons. Cheap and thread-safe. */
   default Map<JsonPath, String> failedIndexes() {
@@ -89,7 +89,7 @@ public interface ShardEngine extends AutoCloseable {
    * replicaState}. Open a shard only from a copy of them, as this one still appends to the linked
    * files. Thread-safe; blocks writers only briefly.
    */
-  CompletionStage<FrozenFiles> freeze(Path folder, byte[] replicaState);
+  CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState);
 
   /** Stops background work and releases files; does not flush. */
   @Override

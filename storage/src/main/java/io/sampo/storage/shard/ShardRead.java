@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read request to one shard. {@link Matching}, {@link States} and {@link Sum} see all stored
- * data; the others serve clients and exclude deferred points.
+ * A read request to one shard. {@link MatchingIds}, {@link ReadPointStates} and {@link
+ * ComputeDigest} see all stored data; the others serve clients and exclude deferred points.
  *
  * @param <A> the response type
  */
@@ -29,11 +29,11 @@ public sealed interface ShardRead<A> {
    *
    * @param <A> the response type
    */
-  sealed interface Direct<A> extends ShardRead<A> {}
+  sealed interface SingleThreaded<A> extends ShardRead<A> {}
 
   /** Fetches points by id, omitting missing ones. */
   record Retrieve(List<PointId> ids, PayloadSelector payload, VectorSelector vectors)
-      implements Direct<List<PointRecord>> {}
+      implements SingleThreaded<List<PointRecord>> {}
 
   /** Fetches up to {@code limit} matching points in id order, starting at {@code from}. */
   record Scroll(
@@ -42,26 +42,26 @@ public sealed interface ShardRead<A> {
       Filter filter,
       PayloadSelector payload,
       VectorSelector vectors)
-      implements Direct<List<PointRecord>> {}
+      implements SingleThreaded<List<PointRecord>> {}
 
   /**
    * Fetches up to {@code limit} matching points ordered by a payload field, once per value, with
    * ties by id. Requires a range index on {@code order.key()}.
    */
-  record Ordered(
+  record OrderedScrollRead(
       OrderBy order, int limit, Filter filter, PayloadSelector payload, VectorSelector vectors)
-      implements Direct<List<PointRecord>> {}
+      implements SingleThreaded<List<PointRecord>> {}
 
   /** Fetches the first {@code limit} matching points in the seed's {@link SampleOrder}. */
-  record Sample(long seed, Filter filter, int limit) implements Direct<List<ScoredPoint>> {}
+  record Sample(long seed, Filter filter, int limit) implements SingleThreaded<List<ScoredPoint>> {}
 
   /**
    * Counts matching points. Unless {@code exact}, returns an estimate capped at the point count.
    */
-  record Count(Filter filter, boolean exact) implements Direct<Long> {}
+  record Count(Filter filter, boolean exact) implements SingleThreaded<Long> {}
 
   /** Lists the ids of all matching points in ascending order. */
-  record Matching(Filter filter) implements Direct<List<PointId>> {}
+  record MatchingIds(Filter filter) implements SingleThreaded<List<PointId>> {}
 
   /**
    * Fetches the replicated state of up to {@code limit} ids after {@code after}, including
@@ -69,19 +69,19 @@ public sealed interface ShardRead<A> {
    *
    * @param among a filter on ids only
    */
-  record States(@Nullable PointId after, int limit, Filter among)
-      implements Direct<List<PointState>> {
-    public States(@Nullable PointId after, int limit) {
+  record ReadPointStates(@Nullable PointId after, int limit, Filter among)
+      implements SingleThreaded<List<PointState>> {
+    public ReadPointStates(@Nullable PointId after, int limit) {
       this(after, limit, Filter.ALL);
     }
   }
 
   /** Computes the content digest of the shard by reading all points. */
-  record Sum() implements Direct<Digest> {}
+  record ComputeDigest() implements SingleThreaded<Digest> {}
 
   /** Adds the selected payload and vectors to existing hits. */
-  record Complete(List<ScoredPoint> hits, PayloadSelector payload, VectorSelector vectors)
-      implements Direct<List<ScoredPoint>> {}
+  record LoadContent(List<ScoredPoint> hits, PayloadSelector payload, VectorSelector vectors)
+      implements SingleThreaded<List<ScoredPoint>> {}
 
   /** Runs a nearest-neighbor search and returns hits with the selected payload and vectors. */
   record Search(VectorSearch search, PayloadSelector payload, VectorSelector vectors)
@@ -102,7 +102,7 @@ public sealed interface ShardRead<A> {
   record ByExamples(ExampleSearch search) implements ShardRead<List<ScoredPoint>> {}
 
   /** Runs a BM25 text search. Hits come best first, without payload or vectors. */
-  record Ranked(TextSearch search) implements Direct<List<ScoredPoint>> {}
+  record SearchText(TextSearch search) implements SingleThreaded<List<ScoredPoint>> {}
 
   /**
    * Rescores candidates with a formula and returns them best first, without payload or vectors.
@@ -111,13 +111,13 @@ public sealed interface ShardRead<A> {
    * @param defaults default values by variable name
    * @param scoreThreshold the minimum score
    */
-  record Evaluate(
+  record EvaluateFormula(
       Expression formula,
       Payload defaults,
       List<Candidate> candidates,
       @Nullable Float scoreThreshold,
       int limit)
-      implements Direct<List<ScoredPoint>> {}
+      implements SingleThreaded<List<ScoredPoint>> {}
 
   /** A point with its score from each prefetch, or NaN where the prefetch did not return it. */
   record Candidate(PointId id, float[] scores) {}
@@ -126,11 +126,11 @@ public sealed interface ShardRead<A> {
    * Counts matching points per value of a field, most frequent first and ties by value. Requires an
    * index that supports facets.
    */
-  record Facet(JsonPath key, Filter filter, int limit) implements Direct<List<FacetHit>> {}
+  record Facet(JsonPath key, Filter filter, int limit) implements SingleThreaded<List<FacetHit>> {}
 
   /** Casts a result to this request's response type. */
   @SuppressWarnings("unchecked") // the caller has matched on the request type, which determines A
-  default A answer(Object found) {
+  default A respond(Object found) {
     return (A) found;
   }
 }

@@ -7,7 +7,7 @@ public interface ShardView {
 
   /**
    * Runs a read on the search executor or on another peer. Fails with a {@link
-   * io.sampo.storage.model.RefusedException} for invalid requests and on timeout.
+   * io.sampo.storage.model.RejectedException} for invalid requests and on timeout.
    */
   <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline);
 

@@ -12,7 +12,7 @@ import java.util.HexFormat;
 
 /** SHA-256 checksums in lowercase hexadecimal, as snapshots use them. */
 public final class Sha256 {
-  private static final int PIECE = 1 << 20;
+  private static final int CHUNK = 1 << 20;
 
   private Sha256() {}
 
@@ -53,8 +53,8 @@ public final class Sha256 {
 
   /** Drains the stream and returns the checksum of everything read. */
   public static String rest(DigestInputStream in) throws IOException {
-    var piece = new byte[PIECE];
-    while (in.read(piece) >= 0) {} // reading updates the digest
+    var chunk = new byte[CHUNK];
+    while (in.read(chunk) >= 0) {} // reading updates the digest
     return hex(in.getMessageDigest());
   }
 }

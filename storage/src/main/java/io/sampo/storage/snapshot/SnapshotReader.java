@@ -33,7 +33,7 @@ public final class SnapshotReader {
 
   private final InputStream in;
   private final Reservation memory;
-  private final Pieces pieces = new Pieces();
+  private final HashingCopier chunks = new HashingCopier();
   private final WriteBehind behind = new WriteBehind(LocalDisk.INSTANCE);
 
   /** Checksums of the files read so far, by name. */
@@ -149,7 +149,7 @@ public final class SnapshotReader {
   /** Copies an entry's content and returns its checksum. */
   private String copy(Tar.Entry entry, OutputStream out) throws IOException, BadSnapshotException {
     var digest = Sha256.digest();
-    if (pieces.move(in, entry.lengthBytes(), out, digest) > 0) {
+    if (chunks.move(in, entry.lengthBytes(), out, digest) > 0) {
       throw cutShort();
     }
     in.readNBytes(entry.padding());

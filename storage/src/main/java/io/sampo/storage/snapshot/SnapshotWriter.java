@@ -24,11 +24,11 @@ public final class SnapshotWriter implements AutoCloseable {
   private final OutputStream out;
   private final MessageDigest whole = Sha256.digest();
   private final StringBuilder sums = new StringBuilder();
-  private final Pieces pieces = new Pieces();
+  private final HashingCopier chunks = new HashingCopier();
   private long written;
 
   /** The size and checksum of a finished snapshot. */
-  public record Written(long sizeBytes, String sha256) {}
+  public record WrittenSnapshot(long sizeBytes, String sha256) {}
 
   /** Creates the snapshot file. */
   public SnapshotWriter(Path file) {
@@ -55,7 +55,7 @@ public final class SnapshotWriter implements AutoCloseable {
     var digest = Sha256.digest();
     try {
       write(Tar.header(entry), Tar.BLOCK);
-      long lacks = pieces.move(content, lengthBytes, out, digest, whole);
+      long lacks = chunks.move(content, lengthBytes, out, digest, whole);
       if (lacks > 0) {
         throw new EOFException(name + " ends " + lacks + " bytes early");
       }
@@ -74,7 +74,7 @@ public final class SnapshotWriter implements AutoCloseable {
   }
 
   /** Writes the checksums and closes the archive. */
-  public Written finish() {
+  public WrittenSnapshot finish() {
     add(SUMS, sums.toString().getBytes(StandardCharsets.UTF_8));
     try {
       write(new byte[2 * Tar.BLOCK], 2 * Tar.BLOCK);
@@ -82,7 +82,7 @@ public final class SnapshotWriter implements AutoCloseable {
     } catch (IOException e) {
       throw StorageException.of(file, e);
     }
-    return new Written(written, Sha256.hex(whole));
+    return new WrittenSnapshot(written, Sha256.hex(whole));
   }
 
   /** Closes the file. An unfinished archive is left on disk. */

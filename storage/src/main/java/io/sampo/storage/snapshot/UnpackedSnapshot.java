@@ -73,9 +73,9 @@ public record UnpackedSnapshot(Path folder) {
     return archive().sizeBytes();
   }
 
-  private PackingStream archive() {
+  private SnapshotArchiveStream archive() {
     var lines = new String(DISK.read(folder.resolve(CONTENTS)), StandardCharsets.UTF_8).lines();
-    return new PackingStream(folder, lines.map(this::entry).toList());
+    return new SnapshotArchiveStream(folder, lines.map(this::entry).toList());
   }
 
   private Tar.Entry entry(String line) {

@@ -1,7 +1,7 @@
 package io.sampo.storage.text;
 
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -15,20 +15,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param k term frequency saturation (k1)
  * @param b document length normalization, 0 to 1
- * @param usualLength the average document length in tokens
+ * @param averageLength the average document length in tokens
  */
-public record Bm25(TextAnalysis analysis, double k, double b, double usualLength) {
+public record Bm25(TextAnalysis analysis, double k, double b, double averageLength) {
   public Bm25 {
     check("k", k, k >= 0, "non-negative");
     check("b", b, b >= 0 && b <= 1, "in [0.0, 1.0]");
-    check("avg_len", usualLength, usualLength > 0, "positive");
+    check("avg_len", averageLength, averageLength > 0, "positive");
   }
 
   private static void check(String name, double value, boolean isRight, String rule) {
     if (!isRight || Double.isInfinite(value)) {
       var given = value == Math.rint(value) ? Long.toString((long) value) : Double.toString(value);
-      throw new RefusedException(
-          new Refusal.BadInput("BM25 " + name + " must be finite and " + rule + ", got " + given));
+      throw new RejectedException(
+          new Rejection.BadInput(
+              "BM25 " + name + " must be finite and " + rule + ", got " + given));
     }
   }
 
@@ -37,7 +38,7 @@ public record Bm25(TextAnalysis analysis, double k, double b, double usualLength
     var counts = new TreeMap<Integer, Integer>(Integer::compareUnsigned);
     analysis.document(text, (token, _) -> counts.merge(number(token), 1, Integer::sum));
     int length = counts.values().stream().mapToInt(Integer::intValue).sum();
-    double norm = k * (1 - b + b * length / usualLength);
+    double norm = k * (1 - b + b * length / averageLength);
     return vector(counts, count -> count * (k + 1) / (count + norm));
   }
 

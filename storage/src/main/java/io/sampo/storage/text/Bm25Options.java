@@ -1,7 +1,7 @@
 package io.sampo.storage.text;
 
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.FieldSchema.Stemmer;
 import io.sampo.storage.schema.FieldSchema.Stopwords;
 import io.sampo.storage.schema.FieldSchema.TextParams;
@@ -108,8 +108,8 @@ record Bm25Options(Map<String, @Nullable Object> options) {
     return type.cast(value);
   }
 
-  private RefusedException wrong(String name) {
-    return new RefusedException(
-        new Refusal.BadInput("BM25 " + name + " cannot be " + options.get(name)));
+  private RejectedException wrong(String name) {
+    return new RejectedException(
+        new Rejection.BadInput("BM25 " + name + " cannot be " + options.get(name)));
   }
 }

@@ -24,7 +24,7 @@ public final class TextAnalysis {
    * Maximum prefix length in characters. A word's prefixes take quadratic memory: gigabytes for
    * 100,000 characters.
    */
-  static final int LONGEST_PREFIX = 256;
+  static final int MAX_PREFIX_LENGTH = 256;
 
   private final Tokenizer tokenizer;
   private final long shortest;
@@ -37,7 +37,7 @@ public final class TextAnalysis {
   public TextAnalysis(TextParams params) {
     tokenizer = Objects.requireNonNullElse(params.tokenizer(), Tokenizer.WORD);
     shortest = Objects.requireNonNullElse(params.minTokenLen(), 0L);
-    long most = tokenizer == Tokenizer.PREFIX ? LONGEST_PREFIX : Long.MAX_VALUE;
+    long most = tokenizer == Tokenizer.PREFIX ? MAX_PREFIX_LENGTH : Long.MAX_VALUE;
     longest = Math.min(most, Objects.requireNonNullElse(params.maxTokenLen(), most));
     lowers = !Objects.equals(params.lowercase(), false);
     folds = Objects.equals(params.asciiFolding(), true);
@@ -54,7 +54,7 @@ public final class TextAnalysis {
    */
   public static String fingerprint(TextParams params) {
     return params.tokenizer() == Tokenizer.MULTILINGUAL
-        ? params + " v" + Multilingual.VERSION
+        ? params + " v" + MultilingualTokenizer.VERSION
         : params.toString();
   }
 
@@ -80,9 +80,9 @@ public final class TextAnalysis {
     switch (tokenizer) {
       case WORD, WHITESPACE, MULTILINGUAL ->
           cut(text, word -> chain.pass(word, token -> tokens.take(token, true)));
-      case PREFIX -> Words.cut(text, word -> prefixes(word, chain, tokens));
+      case PREFIX -> WordTokenizer.cut(text, word -> prefixes(word, chain, tokens));
       case CODE ->
-          CodeWords.document(text, (word, isPart) -> takeOfCode(word, isPart, chain, tokens));
+          CodeTokenizer.document(text, (word, isPart) -> takeOfCode(word, isPart, chain, tokens));
     }
   }
 
@@ -92,8 +92,8 @@ public final class TextAnalysis {
     var chain = new Chain();
     switch (tokenizer) {
       case WORD, WHITESPACE, MULTILINGUAL -> cut(text, word -> chain.pass(word, tokens::add));
-      case PREFIX -> Words.cut(text, word -> addPrefix(word, tokens));
-      case CODE -> CodeWords.query(text, word -> chain.pass(word, tokens::add));
+      case PREFIX -> WordTokenizer.cut(text, word -> addPrefix(word, tokens));
+      case CODE -> CodeTokenizer.query(text, word -> chain.pass(word, tokens::add));
     }
     return tokens;
   }
@@ -111,11 +111,11 @@ public final class TextAnalysis {
     return tokens;
   }
 
-  private void cut(String text, Words.Sink words) {
+  private void cut(String text, WordTokenizer.Sink words) {
     switch (tokenizer) {
-      case WHITESPACE -> Words.cutAtBlanks(text, words);
-      case MULTILINGUAL -> Multilingual.cut(text, words);
-      case WORD, PREFIX, CODE -> Words.cut(text, words);
+      case WHITESPACE -> WordTokenizer.cutAtBlanks(text, words);
+      case MULTILINGUAL -> MultilingualTokenizer.cut(text, words);
+      case WORD, PREFIX, CODE -> WordTokenizer.cut(text, words);
     }
   }
 
@@ -174,7 +174,7 @@ public final class TextAnalysis {
     private final @Nullable SnowballStemmer stemming = stemmer == null ? null : stemmer.get();
 
     /** Runs a word through the filters and emits it unless they drop it. */
-    void pass(String word, Words.Sink tokens) {
+    void pass(String word, WordTokenizer.Sink tokens) {
       passWhole(
           word,
           token -> {
@@ -185,7 +185,7 @@ public final class TextAnalysis {
           });
     }
 
-    void passWhole(String word, Words.Sink tokens) {
+    void passWhole(String word, WordTokenizer.Sink tokens) {
       var token = lowered(folded(word));
       if (stopwords.contains(token)) {
         return;

@@ -59,6 +59,6 @@ public final class Cosine {
   }
 
   private static float plusSquare(float sum, float value) {
-    return Processor.fma(value, value, sum);
+    return CpuFeatures.fma(value, value, sum);
   }
 }

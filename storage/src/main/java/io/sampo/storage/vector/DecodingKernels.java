@@ -26,7 +26,7 @@ final class DecodingKernels implements Kernels {
 
   private MemorySegment decoded(
       Distance distance, int dimension, MemorySegment rows, long offsetBytes) {
-    var scratch = Scratch.own();
+    var scratch = ScratchBuffers.own();
     var values = scratch.values(dimension);
     encoding.decode(distance, rows, offsetBytes, values);
     var memory = scratch.memory(Float32.INSTANCE.bytes(values.length));

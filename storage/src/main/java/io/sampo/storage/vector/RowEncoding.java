@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The on-disk encoding of a vector's values. Decoding and re-encoding yields the same bytes, so a
  * vector does not drift when it is copied between replicas.
  */
-public sealed interface RowEncoding permits Float32, Float16, Uint8, ScaledBlocks {
+public sealed interface RowEncoding permits Float32, Float16, Uint8, BlockScaledEncoding {
   /** Returns the encoding of a datatype; {@code null} means float32. */
   static RowEncoding of(@Nullable Datatype datatype) {
     return switch (datatype) {
@@ -17,9 +17,9 @@ public sealed interface RowEncoding permits Float32, Float16, Uint8, ScaledBlock
       case FLOAT32 -> Float32.INSTANCE;
       case FLOAT16 -> Float16.INSTANCE;
       case UINT8 -> Uint8.INSTANCE;
-      case TURBO4 -> ScaledBlocks.OF_4_BITS;
-      case TURBO8 -> ScaledBlocks.OF_8_BITS;
-      case TURBO16 -> ScaledBlocks.OF_16_BITS;
+      case TURBO4 -> BlockScaledEncoding.OF_4_BITS;
+      case TURBO8 -> BlockScaledEncoding.OF_8_BITS;
+      case TURBO16 -> BlockScaledEncoding.OF_16_BITS;
     };
   }
 
@@ -47,7 +47,7 @@ public sealed interface RowEncoding permits Float32, Float16, Uint8, ScaledBlock
 
   /** Returns the vector after an encode and decode round trip. */
   default float[] rounded(float[] values) {
-    var memory = Scratch.own().memory(bytes(values.length));
+    var memory = ScratchBuffers.own().memory(bytes(values.length));
     encode(values, memory);
     var rounded = new float[values.length];
     decode(memory, 0, rounded);

@@ -45,7 +45,7 @@ public final class ScalarKernels implements Kernels {
   @Override
   public float between(
       Distance distance, MemorySegment rows, long offsetBytes, long otherBytes, int dimension) {
-    var one = Scratch.own().values(dimension);
+    var one = ScratchBuffers.own().values(dimension);
     MemorySegment.copy(rows, FLOAT, offsetBytes, one, 0, dimension);
     return score(distance, one, rows, otherBytes);
   }

@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
  * One named sparse vector of a segment. Each row holds its indices in unsigned ascending order,
  * then their weights, 4 bytes each. Thread-safe.
  */
-public record SparseRows(VariableRows rows) {
+public record SparseRows(VariableLengthRows rows) {
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final ValueLayout.OfFloat FLOAT =

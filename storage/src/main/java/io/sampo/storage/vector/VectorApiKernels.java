@@ -369,7 +369,7 @@ public final class VectorApiKernels implements Kernels {
   }
 
   private static FloatVector multiplyAdd(FloatVector a, FloatVector b, FloatVector c) {
-    return Processor.HAS_FMA ? a.fma(b, c) : a.mul(b).add(c);
+    return CpuFeatures.HAS_FMA ? a.fma(b, c) : a.mul(b).add(c);
   }
 
   /** Loads the last {@code count} values, zero-padded. NEON and SSE have no masked loads. */

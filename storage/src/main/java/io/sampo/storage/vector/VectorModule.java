@@ -21,11 +21,11 @@ public final class VectorModule {
 
   /** Like {@link #isUsable}, for kernels that convert lanes from one type to another. */
   public static boolean isUsableForConversions() {
-    return IS_USABLE && Processor.CONVERTS_LANES;
+    return IS_USABLE && CpuFeatures.CONVERTS_LANES;
   }
 
   private static boolean check() {
-    if (!Processor.HAS_SIMD) {
+    if (!CpuFeatures.HAS_SIMD) {
       LOG.warn("The processor lacks SSE4, so vector search is many times slower");
       return false;
     }

@@ -5,17 +5,17 @@ import java.lang.foreign.MemorySegment;
 import java.util.function.LongSupplier;
 
 /**
- * Uses {@link LaneSums} for scans until the JIT has compiled the Vector API kernels, which are many
- * times slower before that. Meanwhile a few rows of each scan go to the SIMD kernels to warm them
- * up and time them. Scores are bit-identical either way.
+ * Uses {@link SimdOrderScorer} for scans until the JIT has compiled the Vector API kernels, which
+ * are many times slower before that. Meanwhile a few rows of each scan go to the SIMD kernels to
+ * warm them up and time them. Scores are bit-identical either way.
  */
 final class WarmingKernels implements Kernels {
   /** During warm-up, one row in this many goes to the SIMD kernels. */
   private static final int ROWS_PER_PROBE = 32;
 
   // Compiled kernels stay well below these limits, and interpreted ones far above.
-  private static final long MOST_NANOS_OF_ROW = 200;
-  private static final long MOST_NANOS_OF_NUMBER = 4;
+  private static final long MAX_NANOS_PER_ROW = 200;
+  private static final long MAX_NANOS_PER_DIMENSION = 4;
 
   private final Kernels simd;
   private final int lanes;
@@ -46,7 +46,7 @@ final class WarmingKernels implements Kernels {
     long start = nanoTime.getAsLong();
     simd.scan(distance, query, rows, offsetBytes, probed, scores);
     noteSpeed(distance, query, probed, start);
-    var plain = new LaneSums(distance, query, lanes);
+    var plain = new SimdOrderScorer(distance, query, lanes);
     for (int i = probed; i < count; i++) {
       scores[i] = plain.score(rows, offsetBytes + (long) i * query.length * Float.BYTES);
     }
@@ -63,7 +63,7 @@ final class WarmingKernels implements Kernels {
     long start = nanoTime.getAsLong();
     simd.gather(distance, query, rows, at, probed, scores);
     noteSpeed(distance, query, probed, start);
-    var plain = new LaneSums(distance, query, lanes);
+    var plain = new SimdOrderScorer(distance, query, lanes);
     for (int i = probed; i < count; i++) {
       scores[i] = plain.score(rows, (long) at[i] * query.length * Float.BYTES);
     }
@@ -77,7 +77,7 @@ final class WarmingKernels implements Kernels {
   /** Records a probe. One fast probe is enough, so a busy machine only delays the switch. */
   @SuppressWarnings("EnumOrdinal") // the index that isFast reads
   private void noteSpeed(Distance distance, float[] query, int rows, long startNanos) {
-    long most = rows * (MOST_NANOS_OF_ROW + MOST_NANOS_OF_NUMBER * query.length);
+    long most = rows * (MAX_NANOS_PER_ROW + MAX_NANOS_PER_DIMENSION * query.length);
     if (nanoTime.getAsLong() - startNanos < most) {
       isFast[distance.ordinal()] = true;
     }

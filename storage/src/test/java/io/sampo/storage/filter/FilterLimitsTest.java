@@ -10,8 +10,8 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.GeoPoint;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ class FilterLimitsTest {
     var nested = Filter.must(new Condition.Nested(JsonPath.of("a"), anyOf(100_000, ABSENT)));
 
     isRejected(
-        Refusal.Timeout.class,
+        Rejection.Timeout.class,
         () -> FilterPlan.of(nested, rows, soon()).newTest(rows::payload).test(0));
   }
 
@@ -54,16 +54,16 @@ class FilterLimitsTest {
     var rows = TestRows.of("{'odd':true}").index("odd", "bool");
     var expired = Deadline.in("test", Duration.ofSeconds(-1));
 
-    isRejected(Refusal.Timeout.class, () -> FilterPlan.of(Filter.must(ODD), rows, expired));
+    isRejected(Rejection.Timeout.class, () -> FilterPlan.of(Filter.must(ODD), rows, expired));
   }
 
   @Test
   void bitmapsBeyondTheBudgetAreRejected() {
     var rows = everyOtherRowOdd();
 
-    isRejected(Refusal.TooLarge.class, () -> FilterPlan.of(anyOf(5_000, ODD), rows, reserving()));
+    isRejected(Rejection.TooLarge.class, () -> FilterPlan.of(anyOf(5_000, ODD), rows, reserving()));
     isRejected(
-        Refusal.TooLarge.class,
+        Rejection.TooLarge.class,
         () -> FilterPlan.ofEach(Collections.nCopies(5_000, ODD), rows, reserving()));
   }
 
@@ -130,7 +130,7 @@ class FilterLimitsTest {
 
   private static void timesOut(Filter filter, TestRows rows) {
     isRejected(
-        Refusal.Timeout.class,
+        Rejection.Timeout.class,
         () -> {
           var test = FilterPlan.of(filter, rows, soon()).newTest(rows::payload);
           for (int i = 0; i < Integer.MAX_VALUE; i++) {
@@ -139,9 +139,9 @@ class FilterLimitsTest {
         });
   }
 
-  private static void isRejected(Class<? extends Refusal> kind, ThrowingCallable work) {
+  private static void isRejected(Class<? extends Rejection> kind, ThrowingCallable work) {
     assertThatThrownBy(work)
         .isInstanceOfSatisfying(
-            RefusedException.class, e -> assertThat(e.refusal()).isInstanceOf(kind));
+            RejectedException.class, e -> assertThat(e.rejection()).isInstanceOf(kind));
   }
 }

@@ -136,7 +136,7 @@ final class FilterPlanTest {
   }
 
   @Test
-  void momentsCompareInMicroseconds() {
+  void datetimesCompareInMicroseconds() {
     var rows =
         TestRows.of(
             "{'d':'2024-01-01T10:00:00Z'}",
@@ -151,7 +151,7 @@ final class FilterPlanTest {
   }
 
   @Test
-  void momentsAreTheSameHoweverTheyAreSpelled() {
+  void datetimesAreEqualAcrossFormats() {
     var spelled =
         TestRows.of(
             "{'d':'2024-1-5 9:05:00 UTC'}",
@@ -255,7 +255,7 @@ final class FilterPlanTest {
   }
 
   @Test
-  void ofSeveralClausesACountDecidesElseAnyOfTheRest() {
+  void valuesCountOverridesOtherClausesWhichAreOtherwiseOred() {
     matches(COLORS, "{'must':{'key':'n','match':{'value':1},'range':{'gte':3}}}", 1, 3);
     matches(COLORS, "{'must':{'key':'c','match':{'value':'blue'},'values_count':{'gte':2}}}", 3);
   }

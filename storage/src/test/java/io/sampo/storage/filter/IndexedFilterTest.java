@@ -135,7 +135,7 @@ final class IndexedFilterTest {
   }
 
   @Test
-  void aDatetimeIndexKnowsMomentsOnly() {
+  void aDatetimeIndexHoldsOnlyDatetimes() {
     var rows =
         TestRows.of(
                 "{'v':'2024-01-01T10:00:00Z'}", "{'v':'2024-01-01 12:00:00+02:00'}", "{'v':'soon'}")

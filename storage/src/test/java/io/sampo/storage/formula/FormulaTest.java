@@ -18,7 +18,7 @@ import io.sampo.storage.model.Expression.Variable;
 import io.sampo.storage.model.GeoPoint;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import java.util.List;
@@ -76,11 +76,11 @@ class FormulaTest {
     return value(formula, Map.of());
   }
 
-  private static void assertRefused(Expression formula, String text) {
-    assertThatExceptionOfType(RefusedException.class)
+  private static void assertRejected(Expression formula, String text) {
+    assertThatExceptionOfType(RejectedException.class)
         .isThrownBy(() -> value(formula))
         .satisfies(
-            refused -> assertThat(refused.refusal().text()).isEqualTo("Wrong input: " + text));
+            rejected -> assertThat(rejected.rejection().text()).isEqualTo("Wrong input: " + text));
   }
 
   private static Expression constant(double value) {
@@ -102,18 +102,18 @@ class FormulaTest {
   }
 
   @Test
-  void aValueOfAnotherTypeIsRefusedAndNotReplaced() {
+  void aValueOfAnotherTypeIsRejectedAndNotReplaced() {
     var text =
         "Expected number value for %s in the payload and/or in the formula defaults. Error: %s";
 
-    assertRefused(new Variable("word"), text.formatted("word", "Value is not a number"));
-    assertRefused(new Variable("two"), text.formatted("two", "Value is not a number"));
-    assertRefused(
+    assertRejected(new Variable("word"), text.formatted("word", "Value is not a number"));
+    assertRejected(new Variable("two"), text.formatted("two", "Value is not a number"));
+    assertRejected(
         new Variable("gone"), text.formatted("gone", "No value found in a payload nor defaults"));
   }
 
   @Test
-  void whatStandsBehindAZeroIsNotLookedAt() {
+  void operandsAfterAZeroAreNotEvaluated() {
     assertThat(value(new Mult(List.of(constant(0), new Variable("gone"))))).isZero();
     assertThat(value(new Div(constant(0), new Variable("gone"), null))).isZero();
   }
@@ -124,11 +124,11 @@ class FormulaTest {
 
     assertThat(value(new Expression.Max(three))).isEqualTo(5);
     assertThat(value(new Expression.Min(three))).isEqualTo(-1);
-    assertRefused(
+    assertRejected(
         new Expression.Max(List.of(constant(5), new Variable("gone"))),
         "Expected number value for gone in the payload and/or in the formula defaults."
             + " Error: No value found in a payload nor defaults");
-    assertRefused(
+    assertRejected(
         new Expression.Min(List.of()), "Validation failed: `min` needs at least one operand");
   }
 
@@ -140,26 +140,26 @@ class FormulaTest {
     "LOG10, -4, log10(-4) = NaN",
     "ACOSH, 0.5, acosh(0.5) = NaN"
   })
-  void whatIsNoFiniteNumberIsRefused(Function function, double argument, String shown) {
-    assertRefused(
+  void whatIsNoFiniteNumberIsRejected(Function function, double argument, String shown) {
+    assertRejected(
         new Apply(function, constant(argument)),
         "The expression " + shown + " produced a non-finite number");
   }
 
   @Test
-  void divisionAndPowerAreRefusedWhereTheyHaveNoValue() {
-    assertRefused(
+  void divisionAndPowerAreRejectedWhereTheyHaveNoValue() {
+    assertRejected(
         new Div(constant(1), constant(0), null),
         "The expression 1/0 = inf produced a non-finite number");
     assertThat(value(new Div(constant(1), constant(0), 7f))).isEqualTo(7);
-    assertRefused(
+    assertRejected(
         new Pow(constant(-9), constant(0.5)),
         "The expression -9^0.5 = NaN produced a non-finite number");
   }
 
   @Test
-  void aResultThatIsTooLargeForAScoreIsRefused() {
-    assertRefused(
+  void aResultThatIsTooLargeForAScoreIsRejected() {
+    assertRejected(
         new Pow(constant(10), constant(40)),
         "The expression 1" + "0".repeat(40) + " as f32 = inf produced a non-finite number");
   }
@@ -184,18 +184,18 @@ class FormulaTest {
   }
 
   @Test
-  void decaysWithoutAScaleAreRefused() {
-    assertRefused(
+  void decaysWithoutAScaleAreRejected() {
+    assertRejected(
         new Decay(Kind.LIN, constant(1), null, 0f, null),
         "Validation failed: Decay scale should be non-zero positive, got 0.");
-    assertRefused(
+    assertRejected(
         new Decay(Kind.EXP, constant(1), null, null, -0.1f),
         "Validation failed: Decay midpoint should be in the range (0.0, 1.0), got"
             + " -0.10000000149011612.");
   }
 
   @Test
-  void placesAndMomentsAreNumbersToo() {
+  void geoDistancesAndDatetimesAreNumbers() {
     var oslo = new GeoPoint(10.75, 59.91);
     assertThat(value(new Expression.GeoDistance(oslo, JsonPath.of("place")))).isZero();
     assertThat(value(new Expression.DatetimeKey(JsonPath.of("at")))).isEqualTo(1_672_531_200f);
@@ -216,8 +216,8 @@ class FormulaTest {
     "$scores, Invalid reserved word",
     "$score[x], Invalid reserved variable"
   })
-  void badNamesAreRefused(String name, String what) {
-    assertRefused(
+  void badNamesAreRejected(String name, String what) {
+    assertRejected(
         new Variable(name),
         "Validation failed: failed to parse variable ID %s: %s: %s".formatted(name, what, name));
   }

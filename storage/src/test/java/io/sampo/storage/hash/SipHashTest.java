@@ -18,7 +18,7 @@ class SipHashTest {
   }
 
   @Test
-  void hashesRingInputsAsTheReferenceDoes() {
+  void hashesRingInputsAsQdrantDoes() {
     assertThat(SipHash.of(0L, 0L)).isEqualTo(0x32caecc280172976L);
     assertThat(SipHash.of(0L, 42L)).isEqualTo(0x54aab59ae748bab9L);
     assertThat(SipHash.of(1L, 16L, littleEndian(ID, 0), littleEndian(ID, 8)))

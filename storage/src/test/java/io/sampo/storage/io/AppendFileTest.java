@@ -69,7 +69,7 @@ class AppendFileTest {
   @Test
   void aReopenedFileGoesOnWhereItsExtentEnds() throws IOException {
     var bytes = random(2, 2500);
-    Extent extent;
+    FileExtent extent;
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, CHUNK)) {
       file.append(ByteBuffer.wrap(bytes, 0, 1500));
       extent = file.extent();
@@ -91,7 +91,7 @@ class AppendFileTest {
 
   @Test
   void holesAreZerosWithChecksums() throws IOException {
-    Extent extent;
+    FileExtent extent;
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, 1 << 20)) {
       file.append(ByteBuffer.wrap(new byte[] {1}));
       file.appendHole(3_000_000);
@@ -107,17 +107,17 @@ class AppendFileTest {
 
   @Test
   void damageIsNamedByItsBlock() throws IOException {
-    var piece = ByteBuffer.wrap(random(4, 1 << 20));
-    Extent extent;
+    var chunk = ByteBuffer.wrap(random(4, 1 << 20));
+    FileExtent extent;
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, 8 << 20)) {
       for (int i = 0; i < 40; i++) {
-        file.append(piece.clear());
+        file.append(chunk.clear());
       }
       extent = file.extent();
     }
     assertThat(extent.blockCrcs()).hasSize(3);
     try (var channel = Files.newByteChannel(path, StandardOpenOption.WRITE)) {
-      channel.position(Extent.BLOCK + 5).write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4}));
+      channel.position(FileExtent.BLOCK + 5).write(ByteBuffer.wrap(new byte[] {1, 2, 3, 4}));
     }
     assertThatThrownBy(() -> AppendFile.open(LocalDisk.INSTANCE, path, 8 << 20, extent))
         .isInstanceOfSatisfying(
@@ -126,7 +126,7 @@ class AppendFileTest {
                 assertThat(e.failure())
                     .isInstanceOfSatisfying(
                         StorageFailure.Corrupt.class,
-                        corrupt -> assertThat(corrupt.offsetBytes()).isEqualTo(Extent.BLOCK)));
+                        corrupt -> assertThat(corrupt.offsetBytes()).isEqualTo(FileExtent.BLOCK)));
   }
 
   @Test

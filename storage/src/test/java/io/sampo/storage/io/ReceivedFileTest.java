@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReceivedFileTest {
-  private static final int LENGTH = 2 * Extent.BLOCK + 1000;
+  private static final int LENGTH = 2 * FileExtent.BLOCK + 1000;
 
   @TempDir Path folder;
 
   private final byte[] content = new byte[LENGTH];
-  private Extent extent = Extent.EMPTY;
+  private FileExtent extent = FileExtent.EMPTY;
   private Path path = Path.of("");
 
   @BeforeEach
@@ -24,7 +24,7 @@ class ReceivedFileTest {
     new Random(7).nextBytes(content);
     var checksums = new Checksums();
     checksums.update(ByteBuffer.wrap(content));
-    extent = new Extent(LENGTH, checksums.values());
+    extent = new FileExtent(LENGTH, checksums.values());
     path = folder.resolve("file");
   }
 
@@ -37,7 +37,7 @@ class ReceivedFileTest {
   }
 
   private boolean isWhole() {
-    return ReceivedFile.isWhole(LocalDisk.INSTANCE, path, extent);
+    return ReceivedFile.isComplete(LocalDisk.INSTANCE, path, extent);
   }
 
   @Test
@@ -54,18 +54,18 @@ class ReceivedFileTest {
   @Test
   void goesOnBehindTheLastWholeBlockThatIsRight() {
     try (var file = open()) {
-      file.append(bytes(0, 2 * Extent.BLOCK + 10));
+      file.append(bytes(0, 2 * FileExtent.BLOCK + 10));
     }
     try (var file = open()) {
-      assertThat(file.lengthBytes()).isEqualTo(2 * Extent.BLOCK);
+      assertThat(file.lengthBytes()).isEqualTo(2 * FileExtent.BLOCK);
     }
     var unfinished = folder.resolve("file.part");
     try (var damaged = LocalDisk.INSTANCE.open(unfinished)) {
-      damaged.write(ByteBuffer.wrap(new byte[100]), Extent.BLOCK + 5);
+      damaged.write(ByteBuffer.wrap(new byte[100]), FileExtent.BLOCK + 5);
     }
     try (var file = open()) {
-      assertThat(file.lengthBytes()).isEqualTo(Extent.BLOCK);
-      assertThat(file.append(bytes(Extent.BLOCK, LENGTH))).isTrue();
+      assertThat(file.lengthBytes()).isEqualTo(FileExtent.BLOCK);
+      assertThat(file.append(bytes(FileExtent.BLOCK, LENGTH))).isTrue();
     }
     assertThat(isWhole()).isTrue();
   }
@@ -73,15 +73,15 @@ class ReceivedFileTest {
   @Test
   void wantsADamagedBlockAgain() {
     try (var file = open()) {
-      file.append(bytes(0, Extent.BLOCK + 1));
-      assertThatThrownBy(() -> file.append(ByteBuffer.allocate(Extent.BLOCK)))
+      file.append(bytes(0, FileExtent.BLOCK + 1));
+      assertThatThrownBy(() -> file.append(ByteBuffer.allocate(FileExtent.BLOCK)))
           .isInstanceOf(StorageException.class);
-      assertThat(file.lengthBytes()).isEqualTo(Extent.BLOCK);
-      file.append(bytes(Extent.BLOCK, 2 * Extent.BLOCK));
+      assertThat(file.lengthBytes()).isEqualTo(FileExtent.BLOCK);
+      file.append(bytes(FileExtent.BLOCK, 2 * FileExtent.BLOCK));
       assertThatThrownBy(() -> file.append(ByteBuffer.allocate(1000)))
           .hasMessageContaining("last block");
-      assertThat(file.lengthBytes()).isEqualTo(2 * Extent.BLOCK);
-      assertThat(file.append(bytes(2 * Extent.BLOCK, LENGTH))).isTrue();
+      assertThat(file.lengthBytes()).isEqualTo(2 * FileExtent.BLOCK);
+      assertThat(file.append(bytes(2 * FileExtent.BLOCK, LENGTH))).isTrue();
     }
     assertThat(isWhole()).isTrue();
   }

@@ -60,7 +60,7 @@ class WriteBehindTest {
   }
 
   @Test
-  void whoWritesOnIsToldWhatTheDiskLost() {
+  void aBackgroundSyncFailureIsReportedToTheNextWrite() {
     var lost = new StorageException(new StorageFailure.Lost(folder, "unplugged"));
     var behind =
         new WriteBehind(

@@ -1,12 +1,12 @@
 package io.sampo.storage.journal;
 
-import static io.sampo.storage.journal.Fixture.assertKept;
-import static io.sampo.storage.journal.Fixture.get;
-import static io.sampo.storage.journal.Fixture.numbers;
-import static io.sampo.storage.journal.Fixture.open;
-import static io.sampo.storage.journal.Fixture.padded;
-import static io.sampo.storage.journal.Fixture.texts;
-import static io.sampo.storage.journal.Fixture.write;
+import static io.sampo.storage.journal.JournalFixture.assertKept;
+import static io.sampo.storage.journal.JournalFixture.get;
+import static io.sampo.storage.journal.JournalFixture.numbers;
+import static io.sampo.storage.journal.JournalFixture.open;
+import static io.sampo.storage.journal.JournalFixture.padded;
+import static io.sampo.storage.journal.JournalFixture.texts;
+import static io.sampo.storage.journal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.abort;
@@ -35,7 +35,7 @@ class DiskFaultTest {
   private static final long NO_HISTORY_IS_GIVEN_UP = 1L << 40;
   private static final String FULL = "No space left on device";
 
-  @TempDir(factory = MemoryFolder.class)
+  @TempDir(factory = TmpfsJournalDirFactory.class)
   Path folder;
 
   private static StorageFailure failureOf(Throwable e) {
@@ -56,7 +56,7 @@ class DiskFaultTest {
   @ValueSource(ints = {0, 1, 40, 100_000})
   void aFullDiskFailsTheGroupAndNothingElse(int bytesBeforeError) {
     var files = new FaultyFiles(folder);
-    try (var journal = open(files, Fixture.settings(folder))) {
+    try (var journal = open(files, JournalFixture.settings(folder))) {
       write(journal, "a", 1, 5);
       for (long n = 6; n <= 9; n++) {
         files.bytesBeforeError = bytesBeforeError;
@@ -70,7 +70,7 @@ class DiskFaultTest {
       assertThat(numbers(journal, "a")).hasSize(9);
     }
     assertThat(
-            Fixture.warnings(
+            JournalFixture.warnings(
                 () -> {
                   try (var journal = open(folder)) {
                     assertThat(texts(journal, "a").subList(5, 9)).containsOnly("second try");
@@ -83,7 +83,7 @@ class DiskFaultTest {
   void aDiskThatFillsUpWhileASegmentIsMadeFailsTheGroupAndNothingElse() {
     var files = new FaultyFiles(folder);
     var written = new TreeMap<Long, Integer>();
-    try (var journal = open(files, Fixture.settings(folder))) {
+    try (var journal = open(files, JournalFixture.settings(folder))) {
       for (long n = 1; n <= 80; n++) {
         if (n % 2 == 0) {
           // If a new segment is due, the error hits its header; otherwise it hits the group commit.
@@ -91,7 +91,7 @@ class DiskFaultTest {
           files.nextWrite = new IOException(FULL);
         }
         try {
-          get(Fixture.writeLarge(journal, "a", n, 7000 + (int) n));
+          get(JournalFixture.writeLarge(journal, "a", n, 7000 + (int) n));
           written.put(n, 7000 + (int) n);
         } catch (CompletionException e) {
           assertThat(failureOf(e)).isInstanceOf(StorageFailure.DiskFull.class);
@@ -109,13 +109,13 @@ class DiskFaultTest {
   @Test
   void theReserveIsNotTouchedByWritesButByDeletions() {
     var files = new FaultyFiles(folder);
-    var settings = Fixture.settings(folder);
+    var settings = JournalFixture.settings(folder);
     try (var journal = open(files, settings)) {
       write(journal, "a", 1, 5);
       files.usable = settings.reserveBytes() - 1;
 
       var warnings =
-          Fixture.warnings(
+          JournalFixture.warnings(
               () -> {
                 for (int i = 0; i < 20; i++) {
                   assertFails(journal, 6, StorageFailure.DiskFull.class);
@@ -134,7 +134,7 @@ class DiskFaultTest {
   @Test
   void aFailedForceStopsTheJournalAndItsGroupNeverComesBack() {
     var files = new FaultyFiles(folder);
-    try (var journal = open(files, Fixture.settings(folder))) {
+    try (var journal = open(files, JournalFixture.settings(folder))) {
       write(journal, "a", 1, 5);
       files.force = new IOException("Input/output error");
       assertFails(journal, 6, StorageFailure.Lost.class);
@@ -151,9 +151,9 @@ class DiskFaultTest {
   }
 
   @Test
-  void aFullDiskThatIsNoticedByTheForceIsNoPassingThing() {
+  void aFullDiskDetectedByFsyncIsAPermanentFailure() {
     var files = new FaultyFiles(folder);
-    try (var journal = open(files, Fixture.settings(folder))) {
+    try (var journal = open(files, JournalFixture.settings(folder))) {
       files.force = new IOException(FULL);
       assertFails(journal, 1, StorageFailure.Lost.class);
       files.force = null;
@@ -164,7 +164,7 @@ class DiskFaultTest {
   @Test
   void anErrorOfAWriteStopsTheJournal() {
     var files = new FaultyFiles(folder);
-    try (var journal = open(files, Fixture.settings(folder))) {
+    try (var journal = open(files, JournalFixture.settings(folder))) {
       write(journal, "a", 1, 5);
       files.bytesBeforeError = 100_000;
       files.nextWrite = new IOException("Input/output error");
@@ -180,9 +180,9 @@ class DiskFaultTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aGroupThatCannotBeTakenBackIsTakenBackAtTheEnd(boolean writeFails) {
+  void aGroupWhoseRollbackFailsIsRolledBackOnClose(boolean writeFails) {
     var files = new FaultyFiles(folder);
-    try (var journal = open(files, Fixture.settings(folder))) {
+    try (var journal = open(files, JournalFixture.settings(folder))) {
       write(journal, "a", 1, 5);
       var error = new IOException("Input/output error");
       files.truncate = error;
@@ -201,7 +201,7 @@ class DiskFaultTest {
       files.truncate = null;
     }
     assertThat(
-            Fixture.warnings(
+            JournalFixture.warnings(
                 () -> {
                   try (var journal = open(folder)) {
                     assertThat(numbers(journal, "a")).hasSize(5);
@@ -215,19 +215,21 @@ class DiskFaultTest {
    * disk.
    */
   @ParameterizedTest
-  @ValueSource(longs = {0, NO_HISTORY_IS_GIVEN_UP, Fixture.SEGMENT_BYTES})
+  @ValueSource(longs = {0, NO_HISTORY_IS_GIVEN_UP, JournalFixture.SEGMENT_BYTES})
   void whatWasAcknowledgedSurvivesEveryCrash(long historyBytes) throws Exception {
     long seed = Long.getLong("seed", 99L);
     System.out.println("DiskFaultTest seed " + seed);
     for (long round = seed; round < seed + 60; round++) {
-      crashAndRecover(new Crash(folder.resolve("round-" + round), round), historyBytes);
+      crashAndRecover(
+          new PowerLossSimulator(folder.resolve("round-" + round), round), historyBytes);
     }
   }
 
-  private static void crashAndRecover(Crash crash, long historyBytes) throws Exception {
+  private static void crashAndRecover(PowerLossSimulator crash, long historyBytes)
+      throws Exception {
     var home = crash.home();
     var files = new FaultyFiles(home);
-    try (var journal = open(files, Fixture.settings(home, historyBytes))) {
+    try (var journal = open(files, JournalFixture.settings(home, historyBytes))) {
       files.beforeForce = () -> crash.beforeForce(files.forces.get());
       var chains = new ArrayList<CompletableFuture<?>>();
       for (int p = 0; p < 5; p++) {
@@ -260,7 +262,7 @@ class DiskFaultTest {
       get(CompletableFuture.allOf(chains.toArray(CompletableFuture[]::new)));
     }
     var image = crash.image();
-    try (var journal = open(Fixture.settings(image, historyBytes))) {
+    try (var journal = open(JournalFixture.settings(image, historyBytes))) {
       for (int p = 0; p < 5; p++) {
         String pid = "p" + p;
         var found = numbers(journal, pid);
@@ -289,8 +291,8 @@ class DiskFaultTest {
   @Test
   void replaysGoOnWhileAForceHangs() {
     var files = new FaultyFiles(folder);
-    try (var journal = open(files, Fixture.settings(folder));
-        var gate = new Gate()) {
+    try (var journal = open(files, JournalFixture.settings(folder));
+        var gate = new FsyncGate()) {
       write(journal, "a", 1, 300);
       files.beforeForce = gate;
       var write = journal.append(TestEvent.singles("a", 301, 301));
@@ -320,7 +322,7 @@ class DiskFaultTest {
           var settings = smallDiskSettings(mount, nativeIndex, 3 << 20, NO_HISTORY_IS_GIVEN_UP);
           try (var journal = open(settings)) {
             for (long n = 1; n <= 6000; n++) {
-              Fixture.writePadded(journal, "a", n, n, n % 7 == 0 ? 40_000 : 500);
+              JournalFixture.writePadded(journal, "a", n, n, n % 7 == 0 ? 40_000 : 500);
               if (n % 20 == 0) {
                 get(journal.deleteTo("a", n - 5));
               }
@@ -354,7 +356,7 @@ class DiskFaultTest {
   private static JournalSettings smallDiskSettings(
       Path mount, boolean nativeIndex, long reserveBytes, long historyBytes) {
     var home = mount.resolve("journal");
-    var defaults = Fixture.settings(home, JournalSettings.Fsync.ALWAYS, nativeIndex);
+    var defaults = JournalFixture.settings(home, JournalSettings.Fsync.ALWAYS, nativeIndex);
     return new JournalSettings(
         home,
         defaults.fsync(),
@@ -392,7 +394,7 @@ class DiskFaultTest {
       for (long n = 1; n <= 1500; n++) {
         int size = n % 7 == 0 ? 40_000 : 500;
         try {
-          get(Fixture.writeLarge(journal, "a", n, size));
+          get(JournalFixture.writeLarge(journal, "a", n, size));
           written.put(n, size);
         } catch (CompletionException e) {
           failed++;

@@ -1,6 +1,6 @@
 package io.sampo.storage.journal;
 
-import static io.sampo.storage.journal.Fixture.get;
+import static io.sampo.storage.journal.JournalFixture.get;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ final class HistoryCost {
   }
 
   private static JournalSettings settings(Path folder, long historyBytes) {
-    var defaults = Fixture.settings(folder);
+    var defaults = JournalFixture.settings(folder);
     return new JournalSettings(
         folder,
         JournalSettings.Fsync.ALWAYS,
@@ -59,7 +59,7 @@ final class HistoryCost {
     try (var journal = Journal.open(settings, stats, System::nanoTime)) {
       for (long n = 1; n <= events; n += GROUP) {
         for (int replica = 0; replica < REPLICAS; replica++) {
-          var writes = new ArrayList<List<Storable>>();
+          var writes = new ArrayList<List<LoggableEvent>>();
           for (long m = n; m < n + GROUP; m++) {
             writes.add(List.of(TestEvent.of("replica-" + replica, m, body)));
           }
@@ -93,7 +93,10 @@ final class HistoryCost {
         for (int replica = 0; replica < REPLICAS; replica++) {
           String pid = "replica-" + replica;
           journal.history(
-              pid, journal.firstKept(pid), Long.MAX_VALUE, (number, meta, event) -> ++count[0] > 0);
+              pid,
+              journal.firstRetained(pid),
+              Long.MAX_VALUE,
+              (number, meta, event) -> ++count[0] > 0);
         }
         tell("read", System.nanoTime() - start, count[0]);
       }

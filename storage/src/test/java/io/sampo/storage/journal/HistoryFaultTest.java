@@ -1,11 +1,11 @@
 package io.sampo.storage.journal;
 
-import static io.sampo.storage.journal.Fixture.SEGMENT_BYTES;
-import static io.sampo.storage.journal.Fixture.assertKept;
-import static io.sampo.storage.journal.Fixture.get;
-import static io.sampo.storage.journal.Fixture.letReclaim;
-import static io.sampo.storage.journal.Fixture.numbers;
-import static io.sampo.storage.journal.Fixture.open;
+import static io.sampo.storage.journal.JournalFixture.SEGMENT_BYTES;
+import static io.sampo.storage.journal.JournalFixture.assertKept;
+import static io.sampo.storage.journal.JournalFixture.get;
+import static io.sampo.storage.journal.JournalFixture.letReclaim;
+import static io.sampo.storage.journal.JournalFixture.numbers;
+import static io.sampo.storage.journal.JournalFixture.open;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,7 +37,7 @@ class HistoryFaultTest {
   private static final int STEPS = 60;
   private static final List<String> PIDS = List.of("a", "b", "c", "d");
 
-  @TempDir(factory = MemoryFolder.class)
+  @TempDir(factory = TmpfsJournalDirFactory.class)
   Path folder;
 
   @Test
@@ -94,7 +94,7 @@ class HistoryFaultTest {
     }
 
     private JournalSettings settings() {
-      return Fixture.settings(home, JournalSettings.Fsync.ALWAYS, nativeIndex, historyBytes);
+      return JournalFixture.settings(home, JournalSettings.Fsync.ALWAYS, nativeIndex, historyBytes);
     }
 
     void run() throws Exception {
@@ -151,7 +151,7 @@ class HistoryFaultTest {
           files.nextWrite = new IOException("No space left on device");
           // If history occupies the needed space, it is evicted and the write succeeds.
           try {
-            Fixture.writePadded(journal, pid, number, number, bytes);
+            JournalFixture.writePadded(journal, pid, number, number, bytes);
             model.highest = number;
           } catch (RuntimeException full) {
             assertThat(full).hasMessageContaining("no space left");
@@ -159,7 +159,7 @@ class HistoryFaultTest {
           files.nextWrite = null;
           continue;
         }
-        Fixture.writePadded(journal, pid, number, number, bytes);
+        JournalFixture.writePadded(journal, pid, number, number, bytes);
         model.highest = number;
         if (number % 16 == 0 && random.nextBoolean()) {
           get(journal.deleteTo(pid, number - 5));
@@ -203,15 +203,15 @@ class HistoryFaultTest {
     }
 
     private void readOnce(String pid) {
-      long first = journal.firstKept(pid);
+      long first = journal.firstRetained(pid);
       var read = new ArrayList<Long>();
-      var end = Fixture.history(journal, pid, first, Long.MAX_VALUE, read);
+      var end = JournalFixture.history(journal, pid, first, Long.MAX_VALUE, read);
       long last = read.isEmpty() ? first - 1 : read.getLast();
       assertThat(read).isEqualTo(LongStream.rangeClosed(first, last).boxed().toList());
       switch (end) {
-        case HistoryRead.Complete(var number) -> assertThat(number).isEqualTo(last);
-        case HistoryRead.NoLongerKept(var later) -> assertThat(later).isGreaterThan(last + 1);
-        case HistoryRead.Stopped _ -> throw new AssertionError("nobody stopped");
+        case HistoryReadResult.Complete(var number) -> assertThat(number).isEqualTo(last);
+        case HistoryReadResult.NotRetained(var later) -> assertThat(later).isGreaterThan(last + 1);
+        case HistoryReadResult.Stopped _ -> throw new AssertionError("nobody stopped");
       }
     }
 
@@ -222,19 +222,19 @@ class HistoryFaultTest {
           () -> {
             files.beforeForce = null;
             try {
-              Fixture.copy(home, image);
+              JournalFixture.copy(home, image);
             } catch (IOException e) {
               throw new UncheckedIOException(e);
             }
           };
-      Fixture.writePadded(journal, pid, model.highest + 1, model.highest + 1, 500);
+      JournalFixture.writePadded(journal, pid, model.highest + 1, model.highest + 1, 500);
       journal.close();
       LogIndex.destroy(home);
       home = image;
       if (random.nextInt(3) == 0) {
         var torn = new byte[1 + random.nextInt(200)];
         random.nextBytes(torn);
-        Files.write(Fixture.segments(home).getLast(), torn, StandardOpenOption.APPEND);
+        Files.write(JournalFixture.segments(home).getLast(), torn, StandardOpenOption.APPEND);
       }
       restart();
       // A copy of a live index may lag behind the WAL, and then retains more than required.
@@ -274,7 +274,7 @@ class HistoryFaultTest {
           live += (model.highest - model.deletedTo) * 9200;
         }
         long bytes = 0;
-        for (Path segment : Fixture.segments(home)) {
+        for (Path segment : JournalFixture.segments(home)) {
           bytes += Files.size(segment);
         }
         assertThat(bytes).isLessThan(2 * historyBytes + 2 * live + 6L * SEGMENT_BYTES);

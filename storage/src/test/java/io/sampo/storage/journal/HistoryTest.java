@@ -1,14 +1,14 @@
 package io.sampo.storage.journal;
 
-import static io.sampo.storage.journal.Fixture.SEGMENT_BYTES;
-import static io.sampo.storage.journal.Fixture.assertKept;
-import static io.sampo.storage.journal.Fixture.get;
-import static io.sampo.storage.journal.Fixture.history;
-import static io.sampo.storage.journal.Fixture.letReclaim;
-import static io.sampo.storage.journal.Fixture.numbers;
-import static io.sampo.storage.journal.Fixture.open;
-import static io.sampo.storage.journal.Fixture.write;
-import static io.sampo.storage.journal.Fixture.writePadded;
+import static io.sampo.storage.journal.JournalFixture.SEGMENT_BYTES;
+import static io.sampo.storage.journal.JournalFixture.assertKept;
+import static io.sampo.storage.journal.JournalFixture.get;
+import static io.sampo.storage.journal.JournalFixture.history;
+import static io.sampo.storage.journal.JournalFixture.letReclaim;
+import static io.sampo.storage.journal.JournalFixture.numbers;
+import static io.sampo.storage.journal.JournalFixture.open;
+import static io.sampo.storage.journal.JournalFixture.write;
+import static io.sampo.storage.journal.JournalFixture.writePadded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,11 +39,11 @@ class HistoryTest {
   /** Number of events of {@link #EVENT_BYTES} that roughly fill a segment. */
   private static final int PER_SEGMENT = 16;
 
-  @TempDir(factory = MemoryFolder.class)
+  @TempDir(factory = TmpfsJournalDirFactory.class)
   Path folder;
 
   private JournalSettings settings(int segments) {
-    return Fixture.settings(folder, (long) segments * SEGMENT_BYTES);
+    return JournalFixture.settings(folder, (long) segments * SEGMENT_BYTES);
   }
 
   /** Writes events and deletes all but the last, like a shard that flushes periodically. */
@@ -62,7 +62,7 @@ class HistoryTest {
 
   private long bytesOnDisk() throws IOException {
     long sum = 0;
-    for (Path segment : Fixture.segments(folder)) {
+    for (Path segment : JournalFixture.segments(folder)) {
       sum += Files.size(segment);
     }
     return sum;
@@ -76,23 +76,25 @@ class HistoryTest {
       get(journal.deleteTo("a", 590));
 
       assertThat(numbers(journal, "a")).isEqualTo(range(591, 600));
-      assertThat(journal.firstKept("a")).isEqualTo(1);
+      assertThat(journal.firstRetained("a")).isEqualTo(1);
       assertThat(assertKept(journal, "a")).isEqualTo(1);
       var read = new ArrayList<Long>();
-      assertThat(history(journal, "a", 0, 3, read)).isEqualTo(new HistoryRead.Complete(3));
-      assertThat(history(journal, "a", 589, 592, read)).isEqualTo(new HistoryRead.Complete(592));
+      assertThat(history(journal, "a", 0, 3, read)).isEqualTo(new HistoryReadResult.Complete(3));
+      assertThat(history(journal, "a", 589, 592, read))
+          .isEqualTo(new HistoryReadResult.Complete(592));
       assertThat(history(journal, "a", 600, Long.MAX_VALUE, read))
-          .isEqualTo(new HistoryRead.Complete(600));
-      assertThat(history(journal, "a", 601, 700, read)).isEqualTo(new HistoryRead.Complete(600));
-      assertThat(history(journal, "a", 5, 4, read)).isEqualTo(new HistoryRead.Complete(4));
+          .isEqualTo(new HistoryReadResult.Complete(600));
+      assertThat(history(journal, "a", 601, 700, read))
+          .isEqualTo(new HistoryReadResult.Complete(600));
+      assertThat(history(journal, "a", 5, 4, read)).isEqualTo(new HistoryReadResult.Complete(4));
       assertThat(read).containsExactly(1L, 2L, 3L, 589L, 590L, 591L, 592L, 600L);
     }
   }
 
   @Test
-  void whoNeverWroteMissesNothing() {
+  void anIdWithoutWritesHasNoMissingHistory() {
     try (var journal = open(settings(4))) {
-      assertThat(journal.firstKept("never")).isEqualTo(1);
+      assertThat(journal.firstRetained("never")).isEqualTo(1);
       assertThat(assertKept(journal, "never")).isEqualTo(1);
     }
   }
@@ -114,7 +116,7 @@ class HistoryTest {
                 return number < 12;
               });
 
-      assertThat(end).isEqualTo(new HistoryRead.Stopped(12));
+      assertThat(end).isEqualTo(new HistoryReadResult.Stopped(12));
       assertThat(read).isEqualTo(range(4, 12));
     }
   }
@@ -130,18 +132,18 @@ class HistoryTest {
         letReclaim(journal);
 
         assertThat(assertKept(journal, "busy")).isGreaterThanOrEqualTo(before);
-        before = journal.firstKept("busy");
+        before = journal.firstRetained("busy");
         assertThat(stats.historyBytes()).isLessThanOrEqualTo(6L * SEGMENT_BYTES);
         if (round > 2) {
           assertThat(stats.historyBytes()).isGreaterThanOrEqualTo(4L * SEGMENT_BYTES);
         }
         assertThat(bytesOnDisk()).isLessThanOrEqualTo(8L * SEGMENT_BYTES);
       }
-      assertThat(journal.firstKept("idle")).as("the oldest went first").isEqualTo(20);
+      assertThat(journal.firstRetained("idle")).as("the oldest went first").isEqualTo(20);
       assertThat(assertKept(journal, "idle")).isEqualTo(20);
       assertThat(before).isBetween(400L - 6 * PER_SEGMENT, 400L - 3 * PER_SEGMENT);
     }
-    assertThat(Fixture.segments(folder)).hasSizeLessThanOrEqualTo(8);
+    assertThat(JournalFixture.segments(folder)).hasSizeLessThanOrEqualTo(8);
   }
 
   @Test
@@ -152,7 +154,7 @@ class HistoryTest {
         write(journal, "b", n, n);
         if (n % 50 == 0) {
           // Larger than both a segment and the read buffer.
-          get(Fixture.writeLarge(journal, "large", n, 150_000));
+          get(JournalFixture.writeLarge(journal, "large", n, 150_000));
           get(journal.deleteTo("a", n - 20));
           get(journal.deleteTo("b", n));
         }
@@ -186,14 +188,14 @@ class HistoryTest {
   }
 
   @Test
-  void whoIsRemovedHasNoHistory() throws IOException {
+  void aRemovedIdHasNoHistory() throws IOException {
     try (var journal = open(settings(4))) {
       churn(journal, "gone", 1, 50);
       churn(journal, "stays", 1, 5);
       get(journal.deleteTo("gone", Long.MAX_VALUE));
       letReclaim(journal);
 
-      assertThat(journal.firstKept("gone")).isEqualTo(51);
+      assertThat(journal.firstRetained("gone")).isEqualTo(51);
       assertThat(numbers(journal, "gone")).isEmpty();
       assertThat(bytesOnDisk()).isLessThan(2L * SEGMENT_BYTES);
       write(journal, "gone", 51, 53);
@@ -208,17 +210,17 @@ class HistoryTest {
   }
 
   @Test
-  void whoWasDeletedToTheEndAndIsThenRemovedHasNoHistoryEither() {
+  void aFullyDeletedAndThenRemovedIdHasNoHistory() {
     try (var journal = open(settings(4))) {
       write(journal, "gone", 1, 9);
       get(journal.deleteTo("gone", 9));
       assertThat(assertKept(journal, "gone")).isEqualTo(1);
       get(journal.deleteTo("gone", Long.MAX_VALUE));
-      assertThat(journal.firstKept("gone")).isEqualTo(10);
+      assertThat(journal.firstRetained("gone")).isEqualTo(10);
     }
     LogIndex.destroy(folder.resolve("index"));
     try (var journal = open(settings(4))) {
-      assertThat(journal.firstKept("gone")).isEqualTo(10);
+      assertThat(journal.firstRetained("gone")).isEqualTo(10);
     }
   }
 
@@ -261,7 +263,7 @@ class HistoryTest {
 
   /** Relocated events are stored after newer ones. */
   @Test
-  void whatMovedAndWasThenDeletedIsHistoryWithItsNeighbours() {
+  void relocatedAndThenDeletedEventsAreContiguousHistory() {
     try (var journal = open(settings(6))) {
       write(journal, "idle", 1, 3);
       churn(journal, "busy", 1, 80);
@@ -321,7 +323,7 @@ class HistoryTest {
 
   private List<Integer> segmentNumbers() {
     try {
-      return Fixture.segments(folder).stream()
+      return JournalFixture.segments(folder).stream()
           .map(file -> Integer.parseInt(file.getFileName().toString().substring(0, 10)))
           .toList();
     } catch (IOException e) {
@@ -330,11 +332,11 @@ class HistoryTest {
   }
 
   @Test
-  void whoReadsWhatIsGivenUpMeanwhileIsTold() throws Exception {
+  void aReaderIsToldWhenItsHistoryIsEvicted() throws Exception {
     try (var journal = open(settings(3))) {
       churn(journal, "a", 1, 600);
       letReclaim(journal);
-      long first = journal.firstKept("a");
+      long first = journal.firstRetained("a");
       var read = new ArrayList<Long>();
 
       var end =
@@ -351,10 +353,10 @@ class HistoryTest {
                 return true;
               });
 
-      assertThat(end).isEqualTo(new HistoryRead.NoLongerKept(600));
+      assertThat(end).isEqualTo(new HistoryReadResult.NotRetained(600));
       assertThat(read).isEqualTo(range(first, read.getLast())).hasSizeBetween(3, 3 * PER_SEGMENT);
       assertThat(history(journal, "a", first, 700, read))
-          .isEqualTo(new HistoryRead.NoLongerKept(600));
+          .isEqualTo(new HistoryReadResult.NotRetained(600));
     }
   }
 
@@ -371,7 +373,8 @@ class HistoryTest {
           };
       var read = new ArrayList<Long>();
 
-      assertThat(history(journal, "a", 1, 50, read)).isEqualTo(new HistoryRead.NoLongerKept(50));
+      assertThat(history(journal, "a", 1, 50, read))
+          .isEqualTo(new HistoryReadResult.NotRetained(50));
       assertThat(read).isEmpty();
     }
   }
@@ -398,7 +401,7 @@ class HistoryTest {
       write(journal, "a", 1, 5);
       get(journal.deleteTo("a", 5));
     }
-    var segment = Fixture.segments(folder).getFirst();
+    var segment = JournalFixture.segments(folder).getFirst();
     var bytes = Files.readAllBytes(segment);
     bytes[SegmentHeader.BYTES + LogRecord.HEADER_BYTES + 20] ^= 1;
     Files.write(segment, bytes);
@@ -427,13 +430,14 @@ class HistoryTest {
       files.capacity = settings.reserveBytes() + settings.groupBytes() + 6L * SEGMENT_BYTES;
       churn(journal, "a", 1, 300);
 
-      assertThat(journal.firstKept("a")).isBetween(300L - 6 * PER_SEGMENT, 300L - 3 * PER_SEGMENT);
+      assertThat(journal.firstRetained("a"))
+          .isBetween(300L - 6 * PER_SEGMENT, 300L - 3 * PER_SEGMENT);
       assertKept(journal, "a");
     }
   }
 
   @Test
-  void aDiskThatSomebodyElseFillsGetsItBackAtOnce() throws Exception {
+  void historyIsEvictedAtOnceWhenAnotherProcessFillsTheDisk() throws Exception {
     var files = new FaultyFiles(folder);
     var settings = settings(1000);
     var stats = new JournalStats();
@@ -444,11 +448,11 @@ class HistoryTest {
 
       // No writes occur, so the journal must check the free space by itself.
       long deadline = System.nanoTime() + 20_000_000_000L;
-      while (Fixture.segments(folder).size() > 1 && System.nanoTime() < deadline) {
+      while (JournalFixture.segments(folder).size() > 1 && System.nanoTime() < deadline) {
         Thread.onSpinWait();
       }
 
-      assertThat(Fixture.segments(folder)).hasSize(1);
+      assertThat(JournalFixture.segments(folder)).hasSize(1);
       assertThat(stats.historyBytes()).isLessThan(SEGMENT_BYTES);
       assertKept(journal, "a");
     }
@@ -488,7 +492,7 @@ class HistoryTest {
       write(journal, "a", 1, 9);
       get(journal.deleteTo("a", 6));
     }
-    var segment = Fixture.segments(folder).getFirst();
+    var segment = JournalFixture.segments(folder).getFirst();
     var log = ByteBuffer.wrap(Files.readAllBytes(segment)).order(ByteOrder.LITTLE_ENDIAN);
     int at = SegmentHeader.BYTES;
     while (at + log.getInt(at + LogRecord.AT_LENGTH) < log.limit()) {
@@ -518,7 +522,7 @@ class HistoryTest {
       db.put(key, Arrays.copyOf(db.get(key), 20));
     }
     assertThat(
-            Fixture.warnings(
+            JournalFixture.warnings(
                 () -> {
                   try (var journal = open(settings(4))) {
                     assertThat(assertKept(journal, "a")).isEqualTo(7);

@@ -33,7 +33,7 @@ final class JournalCost {
   private static final int BATCH = 256;
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-  private record Batch(long sequenceNumber, UpdateOperation operation) implements Storable {
+  private record Batch(long sequenceNumber, UpdateOperation operation) implements LoggableEvent {
     @Override
     public String persistenceId() {
       return "replica|bench|0";
@@ -100,7 +100,7 @@ final class JournalCost {
   }
 
   private static void log(Path folder, List<Batch> batches) throws Exception {
-    var defaults = Fixture.settings(folder);
+    var defaults = JournalFixture.settings(folder);
     var settings =
         new JournalSettings(
             folder,

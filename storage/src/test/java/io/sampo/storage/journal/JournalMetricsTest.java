@@ -1,7 +1,7 @@
 package io.sampo.storage.journal;
 
-import static io.sampo.storage.journal.Fixture.get;
-import static io.sampo.storage.journal.Fixture.write;
+import static io.sampo.storage.journal.JournalFixture.get;
+import static io.sampo.storage.journal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -58,7 +58,7 @@ class JournalMetricsTest {
     var both = new JournalListeners();
     both.add(stats);
     both.add(new JournalMetrics(instruments));
-    try (var journal = Journal.open(Fixture.settings(folder), both, System::nanoTime)) {
+    try (var journal = Journal.open(JournalFixture.settings(folder), both, System::nanoTime)) {
       write(journal, "a", 1, 10);
       get(journal.append(TestEvent.singles("a", 11, 20)));
     }

@@ -23,7 +23,7 @@ final class JournalStats implements JournalListener {
   }
 
   @Override
-  public synchronized void historyKept(long byteCount) {
+  public synchronized void historyRetained(long byteCount) {
     historyBytes = byteCount;
   }
 

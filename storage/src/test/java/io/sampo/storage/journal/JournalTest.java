@@ -1,10 +1,10 @@
 package io.sampo.storage.journal;
 
-import static io.sampo.storage.journal.Fixture.get;
-import static io.sampo.storage.journal.Fixture.numbers;
-import static io.sampo.storage.journal.Fixture.open;
-import static io.sampo.storage.journal.Fixture.texts;
-import static io.sampo.storage.journal.Fixture.write;
+import static io.sampo.storage.journal.JournalFixture.get;
+import static io.sampo.storage.journal.JournalFixture.numbers;
+import static io.sampo.storage.journal.JournalFixture.open;
+import static io.sampo.storage.journal.JournalFixture.texts;
+import static io.sampo.storage.journal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -90,10 +90,10 @@ class JournalTest {
   @Test
   void whatCannotBeSerializedIsRejectedAlone() {
     try (var journal = open(folder)) {
-      var good = List.<Storable>of(TestEvent.of("a", 1, "one"));
+      var good = List.<LoggableEvent>of(TestEvent.of("a", 1, "one"));
       var bad =
-          List.<Storable>of(TestEvent.of("a", 2, "two"), new TestEvent("a", 3, "three", true));
-      var next = List.<Storable>of(TestEvent.of("a", 4, "four"));
+          List.<LoggableEvent>of(TestEvent.of("a", 2, "two"), new TestEvent("a", 3, "three", true));
+      var next = List.<LoggableEvent>of(TestEvent.of("a", 4, "four"));
 
       var outcomes = get(journal.append(List.of(good, bad, next)));
 
@@ -114,7 +114,7 @@ class JournalTest {
   void eventsOfAnySizeFit(int bytes) {
     try (var journal = open(folder)) {
       for (int n = 1; n <= 5; n++) {
-        get(Fixture.writeLarge(journal, "a", n, bytes));
+        get(JournalFixture.writeLarge(journal, "a", n, bytes));
         write(journal, "b", n, n);
       }
     }
@@ -144,7 +144,7 @@ class JournalTest {
   void anAtomicWriteOfSeveralEventsComesBackWhole() {
     var events =
         LongStream.rangeClosed(1, 50)
-            .<Storable>mapToObj(n -> TestEvent.of("a", n, "y".repeat(1000)))
+            .<LoggableEvent>mapToObj(n -> TestEvent.of("a", n, "y".repeat(1000)))
             .toList();
     try (var journal = open(folder)) {
       get(journal.append(List.of(events)));
@@ -175,7 +175,7 @@ class JournalTest {
     int pids = 100;
     int rounds = 20;
     var files = new FaultyFiles(folder);
-    try (var journal = open(files, Fixture.settings(folder))) {
+    try (var journal = open(files, JournalFixture.settings(folder))) {
       int before = files.forces.get();
       var chains = new ArrayList<CompletableFuture<?>>();
       for (int p = 0; p < pids; p++) {
@@ -211,8 +211,8 @@ class JournalTest {
   @Test
   void nothingIsAcknowledgedBeforeItIsForced() {
     var files = new FaultyFiles(folder);
-    try (var journal = open(files, Fixture.settings(folder));
-        var gate = new Gate()) {
+    try (var journal = open(files, JournalFixture.settings(folder));
+        var gate = new FsyncGate()) {
       files.beforeForce = gate;
       var write = journal.append(TestEvent.singles("a", 1, 1));
       gate.awaitReached();
@@ -230,13 +230,13 @@ class JournalTest {
   @ParameterizedTest
   @EnumSource(JournalSettings.Fsync.class)
   void everyPolicyKeepsEverythingOverAnOrderlyRestart(JournalSettings.Fsync fsync) {
-    var settings = Fixture.settings(folder, fsync, true);
+    var settings = JournalFixture.settings(folder, fsync, true);
     try (var journal = open(settings)) {
       write(journal, "a", 1, 300);
       get(journal.deleteTo("a", 100));
     }
     assertThat(
-            Fixture.warnings(
+            JournalFixture.warnings(
                 () -> {
                   try (var journal = open(settings)) {
                     assertThat(numbers(journal, "a")).hasSize(200);
@@ -248,9 +248,9 @@ class JournalTest {
   @Test
   void intervalForcesFarLessOftenThanItWrites() {
     var files = new FaultyFiles(folder);
-    var settings = Fixture.settings(folder, JournalSettings.Fsync.INTERVAL, true);
+    var settings = JournalFixture.settings(folder, JournalSettings.Fsync.INTERVAL, true);
     try (var journal = open(files, settings);
-        var gate = new Gate()) {
+        var gate = new FsyncGate()) {
       int before = files.forces.get();
       write(journal, "a", 1, 500);
       int during = files.forces.get() - before;
@@ -275,7 +275,7 @@ class JournalTest {
   }
 
   @Test
-  void aClosedJournalRefuses() {
+  void aClosedJournalRejects() {
     var journal = open(folder);
     write(journal, "a", 1, 1);
     journal.close();
@@ -287,7 +287,7 @@ class JournalTest {
 
   @Test
   void thePureJavaIndexDoesTheSame() {
-    var settings = Fixture.settings(folder, JournalSettings.Fsync.ALWAYS, false);
+    var settings = JournalFixture.settings(folder, JournalSettings.Fsync.ALWAYS, false);
     try (var journal = open(settings)) {
       write(journal, "a", 1, 200);
       get(journal.deleteTo("a", 150));
@@ -296,7 +296,7 @@ class JournalTest {
       assertThat(numbers(journal, "a")).hasSize(50);
     }
     assertThat(
-            Fixture.warnings(
+            JournalFixture.warnings(
                 () -> {
                   try (var journal = open(folder)) {
                     assertThat(numbers(journal, "a")).hasSize(50);
@@ -310,9 +310,9 @@ class JournalTest {
   }
 
   @Test
-  void figuresTellHowWritesWereGrouped() {
+  void statsTellHowWritesWereGrouped() {
     var stats = new JournalStats();
-    try (var journal = Journal.open(Fixture.settings(folder), stats, System::nanoTime)) {
+    try (var journal = Journal.open(JournalFixture.settings(folder), stats, System::nanoTime)) {
       write(journal, "a", 1, 10);
       get(journal.append(TestEvent.singles("a", 11, 20)));
     }

@@ -51,7 +51,7 @@ class LogIndexTest {
   }
 
   private static IndexChange put(long number) {
-    return new IndexChange.Put("a", number, new Location(1, (int) number * 50, 50));
+    return new IndexChange.Put("a", number, new RecordLocation(1, (int) number * 50, 50));
   }
 
   private static Checkpoint upTo(int offset) {

@@ -43,7 +43,7 @@ public final class OperationSerializer extends SerializerWithStringManifest
   }
 
   /** A serializer that supports only byte arrays, not byte buffers. */
-  public static final class OfNotes extends SerializerWithStringManifest {
+  public static final class NoteSerializer extends SerializerWithStringManifest {
     @Override
     public int identifier() {
       return 74_002;

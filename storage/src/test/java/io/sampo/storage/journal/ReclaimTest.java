@@ -1,11 +1,11 @@
 package io.sampo.storage.journal;
 
-import static io.sampo.storage.journal.Fixture.get;
-import static io.sampo.storage.journal.Fixture.letReclaim;
-import static io.sampo.storage.journal.Fixture.numbers;
-import static io.sampo.storage.journal.Fixture.open;
-import static io.sampo.storage.journal.Fixture.texts;
-import static io.sampo.storage.journal.Fixture.write;
+import static io.sampo.storage.journal.JournalFixture.get;
+import static io.sampo.storage.journal.JournalFixture.letReclaim;
+import static io.sampo.storage.journal.JournalFixture.numbers;
+import static io.sampo.storage.journal.JournalFixture.open;
+import static io.sampo.storage.journal.JournalFixture.texts;
+import static io.sampo.storage.journal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class ReclaimTest {
-  @TempDir(factory = MemoryFolder.class)
+  @TempDir(factory = TmpfsJournalDirFactory.class)
   Path folder;
 
   /**
@@ -32,7 +32,7 @@ class ReclaimTest {
   private static void churn(Journal journal, String pid, long from, int segments) {
     long to = from + segments * 16L;
     for (long n = from; n <= to; n++) {
-      get(Fixture.writeLarge(journal, pid, n, 4000));
+      get(JournalFixture.writeLarge(journal, pid, n, 4000));
       if (n % 8 == 0) {
         get(journal.deleteTo(pid, n - 1));
       }
@@ -43,7 +43,7 @@ class ReclaimTest {
 
   private static long bytes(Path folder) throws IOException {
     long sum = 0;
-    for (Path segment : Fixture.segments(folder)) {
+    for (Path segment : JournalFixture.segments(folder)) {
       sum += Files.size(segment);
     }
     return sum;
@@ -54,7 +54,7 @@ class ReclaimTest {
     try (var journal = open(folder)) {
       churn(journal, "busy", 1, 20);
 
-      assertThat(bytes(folder)).isLessThan(3L * Fixture.SEGMENT_BYTES);
+      assertThat(bytes(folder)).isLessThan(3L * JournalFixture.SEGMENT_BYTES);
       assertThat(numbers(journal, "busy")).hasSize(1);
     }
     try (var journal = open(folder)) {
@@ -70,7 +70,7 @@ class ReclaimTest {
         churn(journal, "busy", 1 + round * 1000L, 3);
       }
 
-      assertThat(bytes(folder)).isLessThan(5L * Fixture.SEGMENT_BYTES);
+      assertThat(bytes(folder)).isLessThan(5L * JournalFixture.SEGMENT_BYTES);
       assertIdle(journal);
     }
     LogIndex.destroy(folder.resolve("index"));
@@ -114,7 +114,7 @@ class ReclaimTest {
       write(journal, "pin", 1, 1);
       write(journal, "victim", 1, 5);
       for (int n = 2; n <= 14; n++) {
-        get(Fixture.writeLarge(journal, "pin", n, 4000));
+        get(JournalFixture.writeLarge(journal, "pin", n, 4000));
       }
       churn(journal, "busy", 1, 2);
       get(journal.deleteTo("victim", 5));
@@ -133,10 +133,10 @@ class ReclaimTest {
   void everyPolicyReclaims() throws IOException {
     for (var fsync : JournalSettings.Fsync.values()) {
       var home = folder.resolve(fsync.name());
-      try (var journal = open(Fixture.settings(home, fsync, true))) {
+      try (var journal = open(JournalFixture.settings(home, fsync, true))) {
         write(journal, "idle", 1, 3);
         churn(journal, "busy", 1, 12);
-        assertThat(bytes(home)).isLessThan(4L * Fixture.SEGMENT_BYTES);
+        assertThat(bytes(home)).isLessThan(4L * JournalFixture.SEGMENT_BYTES);
       }
       LogIndex.destroy(home.resolve("index"));
       try (var journal = open(home)) {
@@ -180,15 +180,15 @@ class ReclaimTest {
   void aSegmentThatCannotBeReadIsKept() throws IOException {
     try (var journal = open(folder)) {
       write(journal, "idle", 1, 3);
-      get(Fixture.writeLarge(journal, "busy", 1, 4000));
+      get(JournalFixture.writeLarge(journal, "busy", 1, 4000));
     }
-    var first = Fixture.segments(folder).getFirst();
+    var first = JournalFixture.segments(folder).getFirst();
     var bytes = Files.readAllBytes(first);
     bytes[SegmentHeader.BYTES + LogRecord.HEADER_BYTES] ^= 1;
     Files.write(first, bytes);
 
     List<String> warnings =
-        Fixture.warnings(
+        JournalFixture.warnings(
             () -> {
               try (var journal = open(folder)) {
                 churn(journal, "busy", 2, 12);
@@ -200,7 +200,7 @@ class ReclaimTest {
   }
 
   @Test
-  void aLongHistoryIsDeletedInPieces() {
+  void aLongHistoryIsDeletedInChunks() {
     try (var journal = open(folder)) {
       for (long n = 1; n <= 10_000; n += 500) {
         get(journal.append(TestEvent.singles("a", n, n + 499)));

@@ -1,11 +1,11 @@
 package io.sampo.storage.journal;
 
-import static io.sampo.storage.journal.Fixture.assertKept;
-import static io.sampo.storage.journal.Fixture.get;
-import static io.sampo.storage.journal.Fixture.numbers;
-import static io.sampo.storage.journal.Fixture.open;
-import static io.sampo.storage.journal.Fixture.texts;
-import static io.sampo.storage.journal.Fixture.write;
+import static io.sampo.storage.journal.JournalFixture.assertKept;
+import static io.sampo.storage.journal.JournalFixture.get;
+import static io.sampo.storage.journal.JournalFixture.numbers;
+import static io.sampo.storage.journal.JournalFixture.open;
+import static io.sampo.storage.journal.JournalFixture.texts;
+import static io.sampo.storage.journal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -30,25 +30,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class RecoveryTest {
-  @TempDir(factory = MemoryFolder.class)
+  @TempDir(factory = TmpfsJournalDirFactory.class)
   Path temp;
 
   /** Opens and closes the journal, and returns the warnings that it logged. */
   private static List<String> warningsOfStart(Path folder) {
-    return Fixture.warnings(() -> open(folder).close());
+    return JournalFixture.warnings(() -> open(folder).close());
   }
 
   /** Builds a journal directory as a power loss leaves it: the index lags behind the WAL. */
   private Path crashed(String name, Path index, Path log) throws IOException {
     var folder = temp.resolve(name);
-    Fixture.copy(log, folder);
+    JournalFixture.copy(log, folder);
     LogIndex.destroy(folder.resolve("index"));
-    Fixture.copy(index.resolve("index"), folder.resolve("index"));
+    JournalFixture.copy(index.resolve("index"), folder.resolve("index"));
     return folder;
   }
 
   private static Path last(Path folder) throws IOException {
-    return Fixture.segments(folder).getLast();
+    return JournalFixture.segments(folder).getLast();
   }
 
   private static void cut(Path file, long length) throws IOException {
@@ -77,7 +77,7 @@ class RecoveryTest {
       write(journal, "a", 1, 20);
     }
     var old = temp.resolve("old");
-    Fixture.copy(home, old);
+    JournalFixture.copy(home, old);
     var ends = new ArrayList<Long>();
     ends.add(Files.size(last(home)));
     try (var journal = open(home)) {
@@ -109,7 +109,7 @@ class RecoveryTest {
       long first = whole == 4 ? 3 : 1;
       long last = highest[whole];
       var warnings =
-          Fixture.warnings(
+          JournalFixture.warnings(
               () -> {
                 try (var journal = open(folder)) {
                   assertThat(numbers(journal, "a"))
@@ -144,7 +144,7 @@ class RecoveryTest {
     }
     for (int round = 0; round < 60; round++) {
       var folder = temp.resolve("tail-" + round);
-      Fixture.copy(home, folder);
+      JournalFixture.copy(home, folder);
       var junk = new byte[1 + random.nextInt(300)];
       if (random.nextBoolean()) {
         random.nextBytes(junk);
@@ -164,7 +164,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aTailCutBehindTheBackOfTheIndexIsRepairedAndSaidToBeALoss() throws IOException {
+  void aTruncatedTailThatTheIndexCoversIsRepairedAndReportedAsDataLoss() throws IOException {
     var home = temp.resolve("home");
     try (var journal = open(home)) {
       write(journal, "a", 1, 10);
@@ -188,7 +188,7 @@ class RecoveryTest {
     var home = temp.resolve("home");
     open(home).close();
     var old = temp.resolve("old");
-    Fixture.copy(home, old);
+    JournalFixture.copy(home, old);
     long middle;
     try (var journal = open(home)) {
       write(journal, "a", 1, 20);
@@ -233,15 +233,15 @@ class RecoveryTest {
     var home = temp.resolve("home");
     try (var journal = open(home)) {
       for (int n = 1; n <= 40; n++) {
-        get(Fixture.writeLarge(journal, "a", n, 4000));
+        get(JournalFixture.writeLarge(journal, "a", n, 4000));
       }
     }
-    assertThat(Fixture.segments(home)).hasSizeGreaterThan(2);
+    assertThat(JournalFixture.segments(home)).hasSizeGreaterThan(2);
     for (int kind = 0; kind < 3; kind++) {
       var folder = temp.resolve("kind-" + kind);
-      Fixture.copy(home, folder);
+      JournalFixture.copy(home, folder);
       LogIndex.destroy(folder.resolve("index"));
-      var first = Fixture.segments(folder).getFirst();
+      var first = JournalFixture.segments(folder).getFirst();
       switch (kind) {
         case 0 -> flip(first, Files.size(first) - 1, 0);
         case 1 -> cut(first, Files.size(first) - 1);
@@ -265,11 +265,11 @@ class RecoveryTest {
     var files = new FaultyFiles(home);
     var old = temp.resolve("old");
     long whole;
-    try (var journal = open(files, Fixture.settings(home));
-        var gate = new Gate()) {
+    try (var journal = open(files, JournalFixture.settings(home));
+        var gate = new FsyncGate()) {
       write(journal, "a", 1, 5);
       whole = Files.size(last(home));
-      Fixture.copy(home, old);
+      JournalFixture.copy(home, old);
       files.beforeForce = gate;
       var first = journal.append(TestEvent.singles("a", 6, 6));
       gate.awaitReached();
@@ -280,7 +280,7 @@ class RecoveryTest {
               journal.append(TestEvent.singles("d", 1, 1)));
       gate.open();
       get(first);
-      group.forEach(Fixture::get);
+      group.forEach(JournalFixture::get);
     }
     long record = LogRecord.HEADER_BYTES;
     var folder = crashed("hole", old, home);
@@ -309,7 +309,7 @@ class RecoveryTest {
 
     // Likewise, an index that covers the group proves that the group itself was durable.
     var known = temp.resolve("known");
-    Fixture.copy(home, known);
+    JournalFixture.copy(home, known);
     flip(last(known), c + record, 0);
     try (var journal = open(known)) {
       assertThatExceptionOfType(StorageException.class).isThrownBy(() -> numbers(journal, "c"));
@@ -390,7 +390,7 @@ class RecoveryTest {
       write(journal, "somebody else", 1, 30);
     }
     LogIndex.destroy(home.resolve("index"));
-    Fixture.copy(other.resolve("index"), home.resolve("index"));
+    JournalFixture.copy(other.resolve("index"), home.resolve("index"));
 
     assertThat(warningsOfStart(home)).singleElement().asString().contains("another log");
     assertFilled(home);
@@ -406,13 +406,13 @@ class RecoveryTest {
     for (int stage = 0; stage < 4; stage++) {
       try (var journal = open(home)) {
         for (int n = 1; n <= 12; n++) {
-          get(Fixture.writeLarge(journal, "a", stage * 12L + n, 3000));
+          get(JournalFixture.writeLarge(journal, "a", stage * 12L + n, 3000));
         }
         write(journal, "b" + stage, 1, 5);
         get(journal.deleteTo("a", stage + 1));
       }
       var old = temp.resolve("old-" + stage);
-      Fixture.copy(home, old);
+      JournalFixture.copy(home, old);
       olds.add(old);
     }
     for (Path old : olds) {
@@ -436,13 +436,13 @@ class RecoveryTest {
       write(journal, "a", 1, 5);
     }
     var old = temp.resolve("old");
-    Fixture.copy(home, old);
+    JournalFixture.copy(home, old);
     try (var journal = open(home)) {
       for (int n = 6; n <= 60; n++) {
-        get(Fixture.writeLarge(journal, "a", n, 3000));
+        get(JournalFixture.writeLarge(journal, "a", n, 3000));
       }
       get(journal.deleteTo("a", 50));
-      Fixture.letReclaim(journal);
+      JournalFixture.letReclaim(journal);
     }
     assertThat(Files.exists(home.resolve("0000000001.log"))).isFalse();
     var folder = crashed("crashed", old, home);
@@ -459,12 +459,12 @@ class RecoveryTest {
   void whatTheIndexLostBehindItsDurablePointIsFoundAgain(long historyBytes) throws IOException {
     var home = temp.resolve("home");
     var picture = temp.resolve("picture");
-    try (var journal = open(Fixture.settings(home, historyBytes))) {
+    try (var journal = open(JournalFixture.settings(home, historyBytes))) {
       write(journal, "a", 1, 6);
       write(journal, "b", 1, 6);
       get(journal.deleteTo("b", 3));
       write(journal, "c", 1, 6);
-      Fixture.copy(home, picture);
+      JournalFixture.copy(home, picture);
     }
     int keys = 0;
     try (var db = LevelDb.open(picture.resolve("index"), true);
@@ -480,8 +480,8 @@ class RecoveryTest {
     }
     assertThat(keys).isGreaterThan(15);
 
-    var settings = Fixture.settings(picture, historyBytes);
-    assertThat(Fixture.warnings(() -> open(settings).close())).isEmpty();
+    var settings = JournalFixture.settings(picture, historyBytes);
+    assertThat(JournalFixture.warnings(() -> open(settings).close())).isEmpty();
     try (var journal = open(settings)) {
       assertThat(numbers(journal, "a")).isEqualTo(upTo(6));
       assertThat(numbers(journal, "b")).containsExactly(4L, 5L, 6L);
@@ -496,10 +496,10 @@ class RecoveryTest {
     var home = temp.resolve("home");
     try (var journal = open(home)) {
       for (int n = 1; n <= 40; n++) {
-        get(Fixture.writeLarge(journal, "a", n, 4000));
+        get(JournalFixture.writeLarge(journal, "a", n, 4000));
       }
     }
-    Files.delete(Fixture.segments(home).getFirst());
+    Files.delete(JournalFixture.segments(home).getFirst());
 
     assertThatExceptionOfType(StorageException.class)
         .isThrownBy(() -> open(home))
@@ -510,7 +510,7 @@ class RecoveryTest {
     var home = temp.resolve("filled");
     try (var journal = open(home)) {
       for (int n = 1; n <= 40; n++) {
-        get(Fixture.writeLarge(journal, "a", n, 4000));
+        get(JournalFixture.writeLarge(journal, "a", n, 4000));
         write(journal, "b", n, n);
       }
       get(journal.deleteTo("b", 30));

@@ -54,7 +54,7 @@ import scala.jdk.javaapi.CollectionConverters;
 class ReplicaJournalTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  @TempDir(factory = MemoryFolder.class)
+  @TempDir(factory = TmpfsJournalDirFactory.class)
   Path folder;
 
   private Config config() {
@@ -65,7 +65,7 @@ class ReplicaJournalTest {
             pekko.actor {
               serializers {
                 operation = "io.sampo.storage.journal.OperationSerializer"
-                note = "io.sampo.storage.journal.OperationSerializer$OfNotes"
+                note = "io.sampo.storage.journal.OperationSerializer$NoteSerializer"
               }
               serialization-bindings {
                 "io.sampo.storage.operation.LoggedOperation" = operation
@@ -92,8 +92,9 @@ class ReplicaJournalTest {
   }
 
   /** A minimal persistent actor that uses the journal as a shard replica does. */
-  private static final class Keeper
-      extends EventSourcedBehavior<Keeper.Command, LoggedOperation, List<LoggedOperation>> {
+  private static final class PersistentReplica
+      extends EventSourcedBehavior<
+          PersistentReplica.Command, LoggedOperation, List<LoggedOperation>> {
     private sealed interface Command {
       record Write(
           List<LoggedOperation> operations, org.apache.pekko.actor.typed.ActorRef<Integer> replyTo)
@@ -103,12 +104,12 @@ class ReplicaJournalTest {
           implements Command {}
     }
 
-    private Keeper(String pid) {
+    private PersistentReplica(String pid) {
       super(PersistenceId.ofUniqueId(pid));
     }
 
     static Behavior<Command> create(String pid) {
-      return new Keeper(pid);
+      return new PersistentReplica(pid);
     }
 
     @Override
@@ -161,28 +162,31 @@ class ReplicaJournalTest {
     return stage.toCompletableFuture().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
   }
 
-  private static org.apache.pekko.actor.typed.ActorRef<Keeper.Command> keeper(
+  private static org.apache.pekko.actor.typed.ActorRef<PersistentReplica.Command> keeper(
       ActorSystem system, String pid) {
-    return Adapter.spawn(system, Keeper.create(pid), pid);
+    return Adapter.spawn(system, PersistentReplica.create(pid), pid);
   }
 
   private static int write(
       ActorSystem system,
-      org.apache.pekko.actor.typed.ActorRef<Keeper.Command> keeper,
+      org.apache.pekko.actor.typed.ActorRef<PersistentReplica.Command> keeper,
       LoggedOperation... operations) {
     return get(
-        AskPattern.<Keeper.Command, Integer>ask(
+        AskPattern.<PersistentReplica.Command, Integer>ask(
             keeper,
-            replyTo -> new Keeper.Command.Write(List.of(operations), replyTo),
+            replyTo -> new PersistentReplica.Command.Write(List.of(operations), replyTo),
             PATIENCE,
             Adapter.toTyped(system).scheduler()));
   }
 
   private static List<LoggedOperation> read(
-      ActorSystem system, org.apache.pekko.actor.typed.ActorRef<Keeper.Command> keeper) {
+      ActorSystem system, org.apache.pekko.actor.typed.ActorRef<PersistentReplica.Command> keeper) {
     return get(
-        AskPattern.<Keeper.Command, List<LoggedOperation>>ask(
-            keeper, Keeper.Command.Read::new, PATIENCE, Adapter.toTyped(system).scheduler()));
+        AskPattern.<PersistentReplica.Command, List<LoggedOperation>>ask(
+            keeper,
+            PersistentReplica.Command.Read::new,
+            PATIENCE,
+            Adapter.toTyped(system).scheduler()));
   }
 
   @Test
@@ -245,9 +249,9 @@ class ReplicaJournalTest {
   }
 
   /** Sends the journal protocol's messages directly, in place of a persistent actor. */
-  private record Talk(ActorRef journal, TestKit probe) {
-    static Talk with(ActorSystem system) {
-      return new Talk(
+  private record JournalProbe(ActorRef journal, TestKit probe) {
+    static JournalProbe with(ActorSystem system) {
+      return new JournalProbe(
           Persistence.get(system).journalFor("sampo.journal", ConfigFactory.empty()),
           new TestKit(system));
     }
@@ -311,7 +315,7 @@ class ReplicaJournalTest {
   void thePluginProtocolIsKept() throws Exception {
     withSystem(
         system -> {
-          var talk = Talk.with(system);
+          var talk = JournalProbe.with(system);
           talk.writeAndWait("a", 1, 5);
           assertThat(talk.replay("a", 2, 4, Long.MAX_VALUE, 5))
               .containsExactly("a#2", "a#3", "a#4");
@@ -326,7 +330,7 @@ class ReplicaJournalTest {
         });
     withSystem(
         system ->
-            assertThat(Talk.with(system).replay("a", 1, Long.MAX_VALUE, Long.MAX_VALUE, 5))
+            assertThat(JournalProbe.with(system).replay("a", 1, Long.MAX_VALUE, Long.MAX_VALUE, 5))
                 .isEmpty());
   }
 
@@ -337,26 +341,27 @@ class ReplicaJournalTest {
           var log = ReplicaLog.get(system);
           var stats = new JournalStats();
           log.listen(stats);
-          assertThatThrownBy(() -> log.firstKept("a")).isInstanceOf(IllegalStateException.class);
+          assertThatThrownBy(() -> log.firstRetained("a"))
+              .isInstanceOf(IllegalStateException.class);
           get(ReplicaLog.start(system));
-          var talk = Talk.with(system);
+          var talk = JournalProbe.with(system);
           talk.writeAndWait("a", 1, 4);
-          talk.write(Talk.event("a", 5, operation(5)));
+          talk.write(JournalProbe.event("a", 5, operation(5)));
           talk.expectWritten(1);
           talk.delete("a", 4);
 
           assertThat(talk.replay("a", 1, Long.MAX_VALUE, Long.MAX_VALUE, 5)).hasSize(1);
-          assertThat(log.firstKept("a")).isEqualTo(1);
+          assertThat(log.firstRetained("a")).isEqualTo(1);
           var read = new ArrayList<>();
           var end = log.history("a", 2, Long.MAX_VALUE, (number, event) -> read.add(event));
-          assertThat(end).isEqualTo(new HistoryRead.Complete(5));
+          assertThat(end).isEqualTo(new HistoryReadResult.Complete(5));
           assertThat(read)
               .usingRecursiveComparison()
               .isEqualTo(List.of("a#2", "a#3", "a#4", operation(5)));
           assertThat(stats.historyBytes()).isPositive();
 
           talk.delete("a", Long.MAX_VALUE);
-          assertThat(log.firstKept("a")).isEqualTo(6);
+          assertThat(log.firstRetained("a")).isEqualTo(6);
           assertThat(stats.historyBytes()).isZero();
         });
   }
@@ -365,8 +370,8 @@ class ReplicaJournalTest {
   void theManifestWriterAndTimeOfAnEventComeBack() throws Exception {
     withSystem(
         system -> {
-          var talk = Talk.with(system);
-          var sent = Talk.event("a", 1, operation(3)).withManifest("adapted");
+          var talk = JournalProbe.with(system);
+          var sent = JournalProbe.event("a", 1, operation(3)).withManifest("adapted");
           talk.write(sent);
           talk.expectWritten(1);
           talk.journal()
@@ -387,12 +392,12 @@ class ReplicaJournalTest {
   void anEventWithoutSerializerIsRejectedAndTheOthersAreNot() throws Exception {
     withSystem(
         system -> {
-          var talk = Talk.with(system);
+          var talk = JournalProbe.with(system);
           talk.write(
               List.of(
-                  AtomicWrite.apply(Talk.event("a", 1, "good")),
-                  AtomicWrite.apply(Talk.event("a", 2, new Thread())),
-                  AtomicWrite.apply(Talk.event("a", 3, "good too"))));
+                  AtomicWrite.apply(JournalProbe.event("a", 1, "good")),
+                  AtomicWrite.apply(JournalProbe.event("a", 2, new Thread())),
+                  AtomicWrite.apply(JournalProbe.event("a", 3, "good too"))));
 
           talk.probe().expectMsgEquals(JournalProtocol.WriteMessagesSuccessful$.MODULE$);
           talk.probe().expectMsgClass(JournalProtocol.WriteMessageSuccess.class);
@@ -407,11 +412,11 @@ class ReplicaJournalTest {
   void serializersOfBothKindsAreUsed() throws Exception {
     withSystem(
         system -> {
-          var talk = Talk.with(system);
+          var talk = JournalProbe.with(system);
           var large = new OperationSerializer.Note(6 << 20);
-          talk.write(Talk.event("a", 1, new OperationSerializer.Note(5)));
+          talk.write(JournalProbe.event("a", 1, new OperationSerializer.Note(5)));
           talk.expectWritten(1);
-          talk.write(Talk.event("a", 2, large), Talk.event("a", 3, operation(1)));
+          talk.write(JournalProbe.event("a", 2, large), JournalProbe.event("a", 3, operation(1)));
           talk.expectWritten(2);
 
           assertThat(talk.replay("a", 1, 9, 9, 3))
@@ -424,9 +429,9 @@ class ReplicaJournalTest {
   void aSecondWriterFailsAndIsNotRejected() throws Exception {
     withSystem(
         system -> {
-          var talk = Talk.with(system);
+          var talk = JournalProbe.with(system);
           talk.writeAndWait("a", 1, 2);
-          talk.write(Talk.event("a", 2, "usurper"));
+          talk.write(JournalProbe.event("a", 2, "usurper"));
 
           talk.probe().expectMsgClass(JournalProtocol.WriteMessagesFailed.class);
           talk.probe().expectMsgClass(JournalProtocol.WriteMessageFailure.class);
@@ -435,13 +440,13 @@ class ReplicaJournalTest {
   }
 
   @Test
-  void aDamagedLogRefusesEveryRequestWithTheReason() throws Exception {
+  void aDamagedLogRejectsEveryRequestWithTheReason() throws Exception {
     withSystem(
         system -> {
           get(ReplicaLog.start(system));
-          Talk.with(system).writeAndWait("a", 1, 3);
+          JournalProbe.with(system).writeAndWait("a", 1, 3);
         });
-    var segment = Fixture.segments(folder).getFirst();
+    var segment = JournalFixture.segments(folder).getFirst();
     var bytes = Files.readAllBytes(segment);
     bytes[4] ^= 1;
     Files.write(segment, bytes);
@@ -455,10 +460,10 @@ class ReplicaJournalTest {
                   e ->
                       assertThat(((StorageException) e).failure())
                           .isInstanceOf(StorageFailure.Corrupt.class));
-          assertThatThrownBy(() -> ReplicaLog.get(system).firstKept("a"))
+          assertThatThrownBy(() -> ReplicaLog.get(system).firstRetained("a"))
               .isInstanceOf(StorageException.class);
-          var talk = Talk.with(system);
-          talk.write(Talk.event("a", 4, "late"));
+          var talk = JournalProbe.with(system);
+          talk.write(JournalProbe.event("a", 4, "late"));
           assertThat(talk.probe().expectMsgClass(JournalProtocol.WriteMessagesFailed.class).cause())
               .isInstanceOf(StorageException.class);
           talk.probe().expectMsgClass(JournalProtocol.WriteMessageFailure.class);

@@ -8,16 +8,16 @@ import java.util.stream.LongStream;
 
 /** A test event with a text body. If {@code broken}, it fails to serialize. */
 record TestEvent(String persistenceId, long sequenceNumber, String text, boolean broken)
-    implements Storable {
+    implements LoggableEvent {
 
   static TestEvent of(String persistenceId, long sequenceNumber, String text) {
     return new TestEvent(persistenceId, sequenceNumber, text, false);
   }
 
   /** Returns one single-event atomic write per sequence number, with self-identifying texts. */
-  static List<List<Storable>> singles(String persistenceId, long from, long to) {
+  static List<List<LoggableEvent>> singles(String persistenceId, long from, long to) {
     return LongStream.rangeClosed(from, to)
-        .mapToObj(n -> List.<Storable>of(of(persistenceId, n, text(persistenceId, n))))
+        .mapToObj(n -> List.<LoggableEvent>of(of(persistenceId, n, text(persistenceId, n))))
         .toList();
   }
 

@@ -7,8 +7,8 @@ import static io.sampo.storage.memory.MemoryBudget.Use.WRITE_BACKLOG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +63,8 @@ class MemoryBudgetTest {
 
     assertThatThrownBy(() -> impatient.open(REQUEST).grow(100 * MIB))
         .isInstanceOfSatisfying(
-            RefusedException.class, e -> assertThat(e.refusal().retryAfterSeconds()).hasValue(1));
+            RejectedException.class,
+            e -> assertThat(e.rejection().retryAfterSeconds()).hasValue(1));
     assertThat(impatient.waiting()).isZero();
   }
 
@@ -74,7 +75,7 @@ class MemoryBudgetTest {
     var youngerGrows = younger.growAsync(30 * MIB);
     var olderGrows = older.growAsync(30 * MIB);
 
-    assertThat(error(youngerGrows)).isInstanceOf(Refusal.Overloaded.class);
+    assertThat(error(youngerGrows)).isInstanceOf(Rejection.Overloaded.class);
     younger.close();
     assertThat(olderGrows).isCompleted();
   }
@@ -88,7 +89,7 @@ class MemoryBudgetTest {
     request.close();
     request.force(MIB);
 
-    assertThat(error(waiting)).isInstanceOf(Refusal.Overloaded.class);
+    assertThat(error(waiting)).isInstanceOf(Rejection.Overloaded.class);
     assertThat(request.tryGrow(1)).isFalse();
     assertThat(budget.usedBytes(REQUEST)).isEqualTo(150 * MIB);
   }
@@ -109,8 +110,10 @@ class MemoryBudgetTest {
   void indexesAndBuildsLeaveRoomForRequests() {
     holding(INDEX, 110);
 
-    assertThat(error(budget.open(INDEX).growAsync(50 * MIB))).isInstanceOf(Refusal.TooLarge.class);
-    assertThat(error(budget.open(BUILD).growAsync(40 * MIB))).isInstanceOf(Refusal.TooLarge.class);
+    assertThat(error(budget.open(INDEX).growAsync(50 * MIB)))
+        .isInstanceOf(Rejection.TooLarge.class);
+    assertThat(error(budget.open(BUILD).growAsync(40 * MIB)))
+        .isInstanceOf(Rejection.TooLarge.class);
     holding(BUILD, 30);
     assertThat(budget.open(REQUEST).tryGrow(10 * MIB)).isTrue();
   }
@@ -139,8 +142,8 @@ class MemoryBudgetTest {
         assertThat(budget.usedBytes(REQUEST)).isLessThanOrEqualTo(budget.limitBytes());
       }
       finished.incrementAndGet();
-    } catch (RefusedException e) {
-      assertThat(e.refusal()).isInstanceOf(Refusal.Overloaded.class);
+    } catch (RejectedException e) {
+      assertThat(e.rejection()).isInstanceOf(Rejection.Overloaded.class);
     }
   }
 
@@ -150,7 +153,7 @@ class MemoryBudgetTest {
     return reservation;
   }
 
-  private static Refusal error(CompletableFuture<Void> growth) {
-    return ((RefusedException) growth.exceptionNow()).refusal();
+  private static Rejection error(CompletableFuture<Void> growth) {
+    return ((RejectedException) growth.exceptionNow()).rejection();
   }
 }

@@ -3,7 +3,7 @@ package io.sampo.storage.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -24,7 +24,7 @@ class ReservationScopeTest {
     assertThat(request.bytes()).isEqualTo(1207);
     scope.close();
     assertThat(request.bytes()).isEqualTo(7);
-    assertThatThrownBy(() -> scope.grow(1)).isInstanceOf(RefusedException.class);
+    assertThatThrownBy(() -> scope.grow(1)).isInstanceOf(RejectedException.class);
   }
 
   @Test

@@ -234,7 +234,7 @@ class OperationCodecTest {
 
   @ParameterizedTest
   @MethodSource("operations")
-  void everyCutIsRefusedAndNeverRead(UpdateOperation operation) {
+  void everyCutIsRejectedAndNeverRead(UpdateOperation operation) {
     byte[] bytes = OperationCodec.toBytes(operation, STAMP, 5);
     for (int length = 0; length < bytes.length; length++) {
       var cut = ByteBuffer.wrap(Arrays.copyOf(bytes, length));
@@ -248,7 +248,7 @@ class OperationCodecTest {
   }
 
   @Test
-  void anotherVersionOrOperationIsRefusedByName() {
+  void anotherVersionOrOperationIsRejectedByName() {
     byte[] bytes = OperationCodec.toBytes(new UpdateOperation.ClearPayload(IDS), STAMP, 5);
 
     var version = bytes.clone();

@@ -60,7 +60,7 @@ final class DatetimesTest {
   }
 
   @Test
-  void anythingElseIsNoMoment() {
+  void anythingElseIsNotADatetime() {
     assertThat(
             List.of(
                 "",

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.storage.digest.ContentHash;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -43,7 +43,7 @@ final class DeepPayloadTest {
     var deepest = PayloadsTest.text(PayloadEdit.set(Payload.EMPTY, threeLevels, path(125)));
     assertThat(PayloadsTest.text(PayloadsTest.payload(deepest))).isEqualTo(deepest);
     assertThatThrownBy(() -> PayloadEdit.checkDepth(threeLevels, path(126)))
-        .isInstanceOf(RefusedException.class)
+        .isInstanceOf(RejectedException.class)
         .hasMessageContaining("129 levels deep; the limit is 128");
   }
 
@@ -72,6 +72,6 @@ final class DeepPayloadTest {
     var changes = Payloads.encode(Map.of("text", "x".repeat(1 << 20)));
 
     assertThatThrownBy(() -> PayloadEdit.set(elements, changes, JsonPath.of("a[]")))
-        .isInstanceOf(RefusedException.class);
+        .isInstanceOf(RejectedException.class);
   }
 }

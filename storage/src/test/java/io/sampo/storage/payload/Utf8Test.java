@@ -14,7 +14,7 @@ final class Utf8Test {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-  void aMarkOrTheZeroBytesTellTheForm(String charset) {
+  void aBomOrZeroBytesIdentifyTheEncoding(String charset) {
     for (var text : new String[] {TEXT, "7", " 7", "# no more\n"}) {
       assertThat(read(text, charset)).isEqualTo(text);
       assertThat(read(MARK + text, charset)).isEqualTo(text);

@@ -34,7 +34,7 @@ final class KernelProbe {
 
   /** Prints the kernels in use, a hash of normalised vectors, and each kernel that fails. */
   public static void main(String[] arguments) {
-    for (var kernels : List.of(Kernels.best(), SignKernels.best(), CompactKernels.best())) {
+    for (var kernels : List.of(Kernels.best(), SignKernels.best(), QuantizedKernels.best())) {
       System.out.println("uses " + kernels.getClass().getSimpleName());
     }
     System.out.println("cosine " + normalisedHash());
@@ -76,7 +76,7 @@ final class KernelProbe {
   }
 
   private static void probeSigns(MemorySegment block) {
-    var query = new SignQuery(new CodeSpace(Distance.DOT, new float[SIZE], false, 1));
+    var query = new SignCodeQuery(new CodeSpace(Distance.DOT, new float[SIZE], false, 1));
     query.set(vector(SIZE));
     var scalar = new ScalarSignKernels();
     var best = SignKernels.best();
@@ -104,8 +104,8 @@ final class KernelProbe {
   }
 
   private static void probeLevels(MemorySegment levels) {
-    var scalar = new ScalarCompactKernels();
-    var best = CompactKernels.best();
+    var scalar = new ScalarQuantizedKernels();
+    var best = QuantizedKernels.best();
     var numbers = new short[SIZE];
     for (int i = 0; i < SIZE; i++) {
       numbers[i] = (short) RANDOM.nextInt(-127, 128);

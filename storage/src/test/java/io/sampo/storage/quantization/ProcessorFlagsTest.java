@@ -24,7 +24,7 @@ class ProcessorFlagsTest {
         .containsExactly(
             "uses WarmingKernels",
             "uses VectorApiSignKernels",
-            "uses VectorApiCompactKernels",
+            "uses VectorApiQuantizedKernels",
             "cosine " + KernelProbe.normalisedHash());
   }
 
@@ -37,7 +37,7 @@ class ProcessorFlagsTest {
         .containsExactly(
             "uses " + floatKernels,
             "uses ScalarSignKernels",
-            "uses ScalarCompactKernels",
+            "uses ScalarQuantizedKernels",
             "cosine " + KernelProbe.normalisedHash());
   }
 

@@ -70,22 +70,22 @@ class SignCodesTest {
     int count = 0;
     for (int round = 0; round < 60; round++) {
       try (var arena = Arena.ofConfined()) {
-        var memory = arena.allocate(SignTable.bytes(32, rotation.size()), 64);
+        var memory = arena.allocate(SignCodeTable.bytes(32, rotation.size()), 64);
         var codes =
-            new SignTable(
+            new SignCodeTable(
                 memory,
                 new CodeSpace(distance, middle, round % 2 == 0, (float) Math.sqrt(dimension)));
-        var writer = new SignTable.Writer(codes);
+        var writer = new SignCodeTable.Writer(codes);
         var vectors = new float[32][];
         for (int place = 0; place < 32; place++) {
           vectors[place] = around(middle);
           writer.put(place, vectors[place]);
         }
-        var query = new SignQuery(codes.space());
+        var query = new SignCodeQuery(codes.space());
         var asked = around(middle);
         query.set(asked);
-        var near = query.middleSimilarity();
-        var far = query.middleDistance();
+        var near = query.centroidSimilarity();
+        var far = query.centroidDistance();
         SignKernels.best().estimate(query, memory, 0, near, Float.NEGATIVE_INFINITY);
         for (int place = 0; place < 32; place++) {
           double error = query.estimates()[place] - similarity(distance, asked, vectors[place]);
@@ -111,14 +111,14 @@ class SignCodesTest {
     var rotation = new Rotation(dimension);
     var scalar = new ScalarSignKernels();
     try (var arena = Arena.ofConfined()) {
-      var memory = arena.allocate(SignTable.bytes(32, rotation.size()), 64);
+      var memory = arena.allocate(SignCodeTable.bytes(32, rotation.size()), 64);
       var codes =
-          new SignTable(memory, new CodeSpace(Distance.DOT, vector(dimension, 1), false, 3));
-      var writer = new SignTable.Writer(codes);
+          new SignCodeTable(memory, new CodeSpace(Distance.DOT, vector(dimension, 1), false, 3));
+      var writer = new SignCodeTable.Writer(codes);
       for (int place = 0; place < 32; place++) {
         writer.put(place, vector(dimension, 1));
       }
-      var query = new SignQuery(codes.space());
+      var query = new SignCodeQuery(codes.space());
       query.set(vector(dimension, 1));
       int above = SignKernels.best().estimate(query, memory, 0, 2, 1);
       var estimates = query.estimates().clone();

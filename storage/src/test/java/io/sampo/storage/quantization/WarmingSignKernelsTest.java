@@ -21,9 +21,9 @@ class WarmingSignKernelsTest {
   private static final Duration SLOW = Duration.ofMillis(1);
   private static final Duration FAST = Duration.ofNanos(100);
 
-  private final SignQuery query =
-      new SignQuery(new CodeSpace(Distance.DOT, new float[64], false, 1));
-  private final MemorySegment block = Arena.ofAuto().allocate(SignTable.blockBytes(64));
+  private final SignCodeQuery query =
+      new SignCodeQuery(new CodeSpace(Distance.DOT, new float[64], false, 1));
+  private final MemorySegment block = Arena.ofAuto().allocate(SignCodeTable.blockBytes(64));
   private final Map<String, Duration> takes =
       new HashMap<>(Map.of("estimate", SLOW, "bound", SLOW));
   private final Map<String, Integer> calls = new HashMap<>();

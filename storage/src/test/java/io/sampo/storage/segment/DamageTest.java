@@ -1,13 +1,14 @@
 package io.sampo.storage.segment;
 
-import static io.sampo.storage.segment.SegmentedShardTest.ids;
-import static io.sampo.storage.segment.SegmentedShardTest.idsOf;
-import static io.sampo.storage.segment.SegmentedShardTest.point;
-import static io.sampo.storage.segment.SegmentedShardTest.upsert;
+import static io.sampo.storage.engine.SegmentedShardTest.ids;
+import static io.sampo.storage.engine.SegmentedShardTest.idsOf;
+import static io.sampo.storage.engine.SegmentedShardTest.point;
+import static io.sampo.storage.engine.SegmentedShardTest.upsert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.throwable;
 
+import io.sampo.storage.engine.ScriptedDisk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -15,6 +16,7 @@ import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.search.EngineHarness;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -33,8 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 class DamageTest {
   @TempDir Path folder;
 
-  private EngineRig rig(Path at, ScriptedDisk disk) {
-    return new EngineRig(at, EngineRig.plain(4, Distance.DOT), disk, 1 << 20);
+  private EngineHarness rig(Path at, ScriptedDisk disk) {
+    return new EngineHarness(at, EngineHarness.plain(4, Distance.DOT), disk, 1 << 20);
   }
 
   private void flushedShard() {
@@ -139,7 +141,7 @@ class DamageTest {
   }
 
   @Test
-  void aFullDiskLeavesTheShardReadableAndRefusesWrites() {
+  void aFullDiskLeavesTheShardReadableAndRejectsWrites() {
     for (long seed = 0; seed < 30; seed++) {
       var random = new Random(seed);
       var disk = new ScriptedDisk();
@@ -220,7 +222,7 @@ class DamageTest {
   }
 
   @Test
-  void aRealDiskThatIsFullIsTold() throws IOException, InterruptedException {
+  void aRealFullDiskIsReported() throws IOException, InterruptedException {
     var mount = folder.resolve("small");
     Files.createDirectories(mount);
     if (!run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", mount.toString())) {
@@ -228,9 +230,9 @@ class DamageTest {
       Assumptions.abort();
     }
     try (var rig =
-        new EngineRig(
+        new EngineHarness(
             mount.resolve("shard"),
-            EngineRig.plain(64, Distance.DOT),
+            EngineHarness.plain(64, Distance.DOT),
             LocalDisk.INSTANCE,
             1 << 20)) {
       rig.flush();

@@ -23,6 +23,10 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.search.EngineHarness;
+import io.sampo.storage.search.GraphSearch;
+import io.sampo.storage.search.NearestQuery;
+import io.sampo.storage.search.SearchPlan;
 import io.sampo.storage.shard.VectorSearch;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,18 +56,19 @@ class GroupedGraphTest {
   @TempDir Path folder;
   private final Random random = new Random(3);
 
-  private EngineRig rig() {
+  private EngineHarness rig() {
     return rig(0);
   }
 
   /**
    * @param m links per node in the global graph; 0 disables that graph
    */
-  private EngineRig rig(long m) {
+  private EngineHarness rig(long m) {
     var config =
-        EngineRig.config(VectorsConfig.unnamed(VectorParams.of(DIMENSIONS, Distance.COSINE)), SOON);
+        EngineHarness.config(
+            VectorsConfig.unnamed(VectorParams.of(DIMENSIONS, Distance.COSINE)), SOON);
     var hnsw = new HnswConfig(m, null, 10L, null, null, 16L, null, null);
-    return new EngineRig(
+    return new EngineHarness(
         folder,
         new CollectionConfig(
             config.params(), hnsw, config.optimizers(), config.wal(), null, null, null),
@@ -87,7 +92,7 @@ class GroupedGraphTest {
     return "t" + Math.min(9, Long.numberOfTrailingZeros(id + 1));
   }
 
-  private void fill(EngineRig rig, int from, int to) {
+  private void fill(EngineHarness rig, int from, int to) {
     for (int first = from; first < to; first += 500) {
       var points = new ArrayList<Point>();
       for (int id = first; id < first + 500; id++) {
@@ -104,7 +109,8 @@ class GroupedGraphTest {
         Payloads.encode(new HashMap<>(Map.of("tenant", tenant, "colour", id / 1024 % 3))));
   }
 
-  private static void index(EngineRig rig, String field, FieldType type, @Nullable Boolean tenant) {
+  private static void index(
+      EngineHarness rig, String field, FieldType type, @Nullable Boolean tenant) {
     var params =
         new FieldSchema.Params(null, null, null, tenant, null, null, null, null, null, null);
     rig.apply(
@@ -116,23 +122,23 @@ class GroupedGraphTest {
     return Condition.Field.match("tenant", new Condition.Match.Keyword(tenant));
   }
 
-  private static boolean isOnGraph(EngineRig rig, VectorSearch search) {
+  private static boolean isOnGraph(EngineHarness rig, VectorSearch search) {
     var snapshot = rig.engine().view();
     var largest =
         snapshot.seen().stream().max(Comparator.comparingInt(SegmentView::bound)).orElseThrow();
-    var query = NearestQuery.of(snapshot.schema().require(""), search, EngineRig.LATE);
+    var query = NearestQuery.of(snapshot.schema().require(""), search, EngineHarness.LATE);
     return SearchPlan.of(List.of(largest), query).getFirst() instanceof GraphSearch;
   }
 
-  private static List<PointId> ids(EngineRig rig, VectorSearch search) {
+  private static List<PointId> ids(EngineHarness rig, VectorSearch search) {
     return rig.searching(search).join().stream().map(ScoredPoint::id).toList();
   }
 
-  private double recall(EngineRig rig, Filter filter, boolean onGraph) {
+  private double recall(EngineHarness rig, Filter filter, boolean onGraph) {
     return recall(rig, filter, NARROW, onGraph);
   }
 
-  private double recall(EngineRig rig, Filter filter, SearchParams params, boolean onGraph) {
+  private double recall(EngineHarness rig, Filter filter, SearchParams params, boolean onGraph) {
     int hits = 0;
     for (int i = 0; i < 50; i++) {
       var query = new VectorValue.Dense(vector());
@@ -146,11 +152,11 @@ class GroupedGraphTest {
     return hits / 500.0;
   }
 
-  private static int linked(EngineRig rig) {
+  private static int linked(EngineHarness rig) {
     return linked(rig, VectorSlot::graph);
   }
 
-  private static int linked(EngineRig rig, Function<VectorSlot, @Nullable GraphIndex> which) {
+  private static int linked(EngineHarness rig, Function<VectorSlot, @Nullable GraphIndex> which) {
     return rig.engine().view().seen().stream()
         .map(view -> which.apply(view.segment().vectors(0)))
         .mapToInt(graph -> graph == null ? 0 : graph.linked())
@@ -158,7 +164,7 @@ class GroupedGraphTest {
   }
 
   private static @Nullable GraphIndex beside(VectorSlot slot) {
-    return slot instanceof DenseSlot dense ? dense.groups() : null;
+    return slot instanceof DenseVectorSlot dense ? dense.groups() : null;
   }
 
   @Test

@@ -1,8 +1,11 @@
 package io.sampo.storage.segment;
 
-import static io.sampo.storage.segment.SegmentedShardTest.point;
+import static io.sampo.storage.engine.SegmentedShardTest.point;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.Folders;
+import io.sampo.storage.engine.ScriptedDisk;
+import io.sampo.storage.engine.SegmentedShard;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.JsonPath;
@@ -15,6 +18,7 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.search.EngineHarness;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -39,7 +43,8 @@ class InterruptedBuildTest {
 
   private static CollectionConfig config(long threads) {
     var soon = new OptimizersConfig(null, null, null, null, null, 100L, null, null, null);
-    var plain = EngineRig.config(VectorsConfig.unnamed(VectorParams.of(32, Distance.DOT)), soon);
+    var plain =
+        EngineHarness.config(VectorsConfig.unnamed(VectorParams.of(32, Distance.DOT)), soon);
     return new CollectionConfig(
         plain.params(),
         new HnswConfig(null, null, null, threads, null, null, null, null).over(HnswConfig.DEFAULTS),
@@ -63,8 +68,8 @@ class InterruptedBuildTest {
     return new UpdateOperation.Upsert(points);
   }
 
-  private EngineRig filled() {
-    var rig = new EngineRig(folder.resolve("shard"), config(0), disk, 1 << 20);
+  private EngineHarness filled() {
+    var rig = new EngineHarness(folder.resolve("shard"), config(0), disk, 1 << 20);
     rig.apply(points());
     // The payload index file is written just before the graph build starts.
     rig.apply(
@@ -78,7 +83,7 @@ class InterruptedBuildTest {
     return file.getFileName() != null && file.getFileName().toString().startsWith(name);
   }
 
-  private static void buildsAgain(EngineRig rig) {
+  private static void buildsAgain(EngineHarness rig) {
     assertThat(rig.all()).hasSize(POINTS);
     assertThat(rig.engine().info().status()).isEqualTo(Status.YELLOW);
     rig.runBackground();
@@ -131,7 +136,7 @@ class InterruptedBuildTest {
     assertThat(LocalDisk.INSTANCE.list(killed).stream().filter(SegmentFiles::isSegment))
         .as("old and new ones")
         .hasSize(3);
-    try (var rig = new EngineRig(killed, config(0), LocalDisk.INSTANCE, 1 << 20)) {
+    try (var rig = new EngineHarness(killed, config(0), LocalDisk.INSTANCE, 1 << 20)) {
       assertThat(LocalDisk.INSTANCE.list(killed).stream().filter(SegmentFiles::isSegment))
           .hasSize(1);
       buildsAgain(rig);
@@ -150,7 +155,7 @@ class InterruptedBuildTest {
         4,
         4096,
         1 << 20,
-        InstantSource.fixed(EngineRig.NOW),
+        InstantSource.fixed(EngineHarness.NOW),
         holdsRewrites);
   }
 
@@ -160,14 +165,16 @@ class InterruptedBuildTest {
     var held = new AtomicBoolean(true);
     try (var shard =
         SegmentedShard.open(folder.resolve("held"), config(1), settings(background, held::get))) {
-      shard.apply(1, EngineRig.stamp(1), points());
+      shard.apply(1, EngineHarness.stamp(1), points());
       var rewrite = Thread.ofPlatform().start(background.remove());
       while (rewrite.isAlive() && rewrite.getState() != Thread.State.TIMED_WAITING) {
         Thread.onSpinWait();
       }
 
       shard.apply(
-          2, EngineRig.stamp(2), new UpdateOperation.Upsert(List.of(point(POINTS, new float[32]))));
+          2,
+          EngineHarness.stamp(2),
+          new UpdateOperation.Upsert(List.of(point(POINTS, new float[32]))));
       assertThat(shard.info().indexedVectors()).isZero();
 
       held.set(false);
@@ -182,7 +189,7 @@ class InterruptedBuildTest {
     var settings = settings(background, () -> false);
     try (var shard =
         SegmentedShard.open(folder.resolve("threads-" + threads), config(threads), settings)) {
-      shard.apply(1, EngineRig.stamp(1), points());
+      shard.apply(1, EngineHarness.stamp(1), points());
       background.remove().run();
       return background.size();
     }

@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.VectorDistribution;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.schema.Distance;
@@ -17,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Shards with graphs of the release {@code efaf6ca}. The archive holds what {@link RecallRig} wrote
- * with the classes of that release: {@code fill}, {@code index(null)} and a flush.
+ * Shards with graphs of the release {@code efaf6ca}. The archive holds what {@link RecallHarness}
+ * wrote with the classes of that release: {@code fill}, {@code index(null)} and a flush.
  */
 class LegacyGraphTest {
   private static final int POINTS = 1_000;
@@ -31,7 +32,7 @@ class LegacyGraphTest {
 
   @ParameterizedTest
   @CsvSource({"SHIFTED, EUCLID", "ZEROS, EUCLID", "UNEQUAL_LENGTHS, DOT"})
-  void anUnreliableGraphIsBypassedAndThenRebuilt(Distribution data, Distance metric)
+  void anUnreliableGraphIsBypassedAndThenRebuilt(VectorDistribution data, Distance metric)
       throws IOException {
     try (var rig = open(data, metric)) {
       assertThat(graph(rig).isReliable()).isFalse();
@@ -46,7 +47,7 @@ class LegacyGraphTest {
 
   @Test
   void aGraphOfOrdinaryVectorsStaysInUse() throws IOException {
-    try (var rig = open(Distribution.ORDINARY, Distance.COSINE)) {
+    try (var rig = open(VectorDistribution.ORDINARY, Distance.COSINE)) {
       var graph = graph(rig);
 
       rig.index(null);
@@ -56,11 +57,11 @@ class LegacyGraphTest {
     }
   }
 
-  private static GraphIndex graph(RecallRig rig) {
+  private static GraphIndex graph(RecallHarness rig) {
     return Objects.requireNonNull(rig.segment().segment().vectors(0).graph());
   }
 
-  private RecallRig open(Distribution data, Distance metric) throws IOException {
+  private RecallHarness open(VectorDistribution data, Distance metric) throws IOException {
     var archive = Objects.requireNonNull(getClass().getResourceAsStream("efaf6ca-graphs.zip"));
     try (var zip = new ZipInputStream(archive)) {
       for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
@@ -69,7 +70,7 @@ class LegacyGraphTest {
         Files.copy(zip, file);
       }
     }
-    return new RecallRig(
+    return new RecallHarness(
         folder.resolve(data.name()), data, VectorParams.of(DIMENSION, metric), POINTS);
   }
 }

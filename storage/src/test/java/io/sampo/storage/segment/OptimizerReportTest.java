@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.ScriptedDisk;
 import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.CollectionInfo.Status;
@@ -10,7 +11,7 @@ import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.optimizer.Rewrite.Reason;
+import io.sampo.storage.optimizer.MergeTask.Reason;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.HnswConfig;
@@ -18,6 +19,7 @@ import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.search.EngineHarness;
 import io.sampo.storage.shard.OptimizerReport;
 import io.sampo.storage.shard.OptimizerReport.Outcome;
 import io.sampo.storage.shard.OptimizerReport.SegmentSize;
@@ -46,7 +48,7 @@ class OptimizerReportTest {
   private static CollectionConfig config(@Nullable OptimizationThreads threads, long m) {
     var optimizers = new OptimizersConfig(null, null, null, null, null, 3L, null, threads, null);
     var plain =
-        EngineRig.config(VectorsConfig.unnamed(VectorParams.of(8, Distance.DOT)), optimizers);
+        EngineHarness.config(VectorsConfig.unnamed(VectorParams.of(8, Distance.DOT)), optimizers);
     return new CollectionConfig(
         plain.params(),
         new HnswConfig(m, 20L, null, null, null, null, null, null).over(HnswConfig.DEFAULTS),
@@ -57,8 +59,8 @@ class OptimizerReportTest {
         null);
   }
 
-  private EngineRig filled(CollectionConfig config) {
-    var rig = new EngineRig(folder, config, disk, 1 << 20);
+  private EngineHarness filled(CollectionConfig config) {
+    var rig = new EngineHarness(folder, config, disk, 1 << 20);
     var random = new Random(5);
     var points = new ArrayList<Point>();
     for (int id = 0; id < POINTS; id++) {
@@ -73,15 +75,15 @@ class OptimizerReportTest {
     return rig;
   }
 
-  private static Status status(EngineRig rig) {
+  private static Status status(EngineHarness rig) {
     return rig.engine().info().status();
   }
 
-  private static OptimizerReport report(EngineRig rig) {
-    return rig.engine().figures().optimizer();
+  private static OptimizerReport report(EngineHarness rig) {
+    return rig.engine().stats().optimizer();
   }
 
-  private static List<GraphSettings> graphs(EngineRig rig) {
+  private static List<GraphSettings> graphs(EngineHarness rig) {
     var graphs = new ArrayList<GraphSettings>();
     for (var view : rig.engine().view().segments()) {
       var graph = view.segment().vectors(0).graph();
@@ -93,7 +95,7 @@ class OptimizerReportTest {
   }
 
   @Test
-  void whatIsDueAndNeverBeganIsGrey() {
+  void pendingOptimizationsThatNeverStartedAreGrey() {
     try (var rig = filled(config(OFF, 16))) {
       assertThat(status(rig)).isEqualTo(Status.GREY);
       assertThat(rig.background()).isEmpty();
@@ -133,8 +135,8 @@ class OptimizerReportTest {
                 assertThat(one.segments()).containsExactly(new SegmentSize(0, POINTS));
                 assertThat(one.stages())
                     .containsExactly(
-                        new Stage(Work.COPY, EngineRig.NOW, EngineRig.NOW, POINTS, POINTS),
-                        new Stage(Work.INDEX, EngineRig.NOW, null, 0, 0));
+                        new Stage(Work.COPY, EngineHarness.NOW, EngineHarness.NOW, POINTS, POINTS),
+                        new Stage(Work.INDEX, EngineHarness.NOW, null, 0, 0));
               });
       var after = report(rig);
       assertThat(after.running()).isEmpty();
@@ -143,7 +145,7 @@ class OptimizerReportTest {
           .satisfies(
               one -> {
                 assertThat(one.outcome()).isEqualTo(new Outcome.Done());
-                assertThat(one.ended()).isEqualTo(EngineRig.NOW);
+                assertThat(one.ended()).isEqualTo(EngineHarness.NOW);
                 assertThat(after.idle()).contains(new SegmentSize(one.segment(), POINTS));
               });
     }

@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.SegmentedShardTest;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -20,6 +21,7 @@ import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.search.EngineHarness;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,10 +68,11 @@ class SparseSearchTest {
     return vector;
   }
 
-  private EngineRig filled() {
+  private EngineHarness filled() {
     var config =
-        EngineRig.config(VectorsConfig.NONE, Map.of("s", new SparseVectorParams(null, null)), SOON);
-    var rig = new EngineRig(folder, config, LocalDisk.INSTANCE, 4 << 20);
+        EngineHarness.config(
+            VectorsConfig.NONE, Map.of("s", new SparseVectorParams(null, null)), SOON);
+    var rig = new EngineHarness(folder, config, LocalDisk.INSTANCE, 4 << 20);
     rig.apply(
         new UpdateOperation.CreateFieldIndex(
             JsonPath.of("kind"), FieldSchema.of(FieldSchema.FieldType.INTEGER)));
@@ -88,7 +91,7 @@ class SparseSearchTest {
     return rig;
   }
 
-  private void delete(EngineRig rig) {
+  private void delete(EngineHarness rig) {
     var gone = IntStream.range(0, 500).map(i -> i * 7).boxed().toList();
     rig.apply(
         new UpdateOperation.DeletePoints(
@@ -117,7 +120,7 @@ class SparseSearchTest {
     return scores.subList(0, Math.min(limit, scores.size()));
   }
 
-  private void check(EngineRig rig) {
+  private void check(EngineHarness rig) {
     var filter = Filter.must(Condition.Field.match("kind", new Condition.Match.Int(3)));
     for (int i = 0; i < 40; i++) {
       var query = vector(8);
@@ -149,13 +152,13 @@ class SparseSearchTest {
   }
 
   @Test
-  void aSegmentOfATimeWithoutSparseVectorsGivesWayToOneWithRoomForThem() {
+  void aLegacySegmentWithoutSparseSlotsIsReplaced() {
     var config =
-        EngineRig.config(
+        EngineHarness.config(
             VectorsConfig.unnamed(VectorParams.of(2, Distance.DOT)),
             Map.of("s", new SparseVectorParams(null, null)),
             SOON);
-    try (var rig = new EngineRig(folder, config)) {
+    try (var rig = new EngineHarness(folder, config)) {
       rig.apply(SegmentedShardTest.upsert(SegmentedShardTest.point(1, 3, 4)));
       rig.flush();
       withoutSlotsOfSparseVectors();

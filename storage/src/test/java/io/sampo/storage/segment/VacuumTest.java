@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.ScriptedDisk;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.UpdateOperation;
@@ -9,6 +10,7 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.search.EngineHarness;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -26,8 +28,9 @@ class VacuumTest {
 
   @TempDir Path folder;
 
-  private EngineRig rig() {
-    return new EngineRig(folder, EngineRig.plain(2, Distance.DOT), new ScriptedDisk(), 256L * MB);
+  private EngineHarness rig() {
+    return new EngineHarness(
+        folder, EngineHarness.plain(2, Distance.DOT), new ScriptedDisk(), 256L * MB);
   }
 
   private static UpdateOperation upsert(
@@ -44,12 +47,12 @@ class VacuumTest {
         LongStream.range(from, to).mapToObj(PointId::num).toList());
   }
 
-  private static long bytesAfterMerges(EngineRig rig) {
+  private static long bytesAfterMerges(EngineHarness rig) {
     rig.runBackground();
     return rig.engine().view().segments().stream().mapToLong(view -> view.segment().bytes()).sum();
   }
 
-  private static void createMultivector(EngineRig rig) {
+  private static void createMultivector(EngineHarness rig) {
     rig.apply(
         new UpdateOperation.CreateVectorName(
             "m", new NewVector.Dense(256, Distance.DOT, true, null)));

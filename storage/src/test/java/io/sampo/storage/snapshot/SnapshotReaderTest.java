@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.io.WholeFiles;
 import io.sampo.storage.memory.MemoryBudget;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -37,7 +37,7 @@ class SnapshotReaderTest {
     extracted = folder.resolve("extracted");
   }
 
-  private SnapshotWriter.Written write(String... names) {
+  private SnapshotWriter.WrittenSnapshot write(String... names) {
     try (var writer = new SnapshotWriter(file)) {
       for (var name : names) {
         writer.add(name, ("what is in " + name).getBytes(StandardCharsets.UTF_8));
@@ -99,7 +99,7 @@ class SnapshotReaderTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 100, 512, 700, 1024, 1600, 2100})
-  void refusesWhatIsCutShort(int length) throws IOException {
+  void rejectsWhatIsCutShort(int length) throws IOException {
     write("a", "b");
     Files.write(file, Arrays.copyOf(Files.readAllBytes(file), length));
 
@@ -111,7 +111,7 @@ class SnapshotReaderTest {
   /** Corrupts a file's name, size and content, and the checksums. */
   @ParameterizedTest
   @ValueSource(ints = {0, 130, 515, 2565})
-  void refusesWhatIsDamaged(int at) throws IOException {
+  void rejectsWhatIsDamaged(int at) throws IOException {
     write("a", "b");
     var bytes = Files.readAllBytes(file);
     bytes[at] ^= 1;
@@ -167,8 +167,8 @@ class SnapshotReaderTest {
       assertThatThrownBy(
               () -> new SnapshotReader(new ByteArrayInputStream(header), memory).first("a"))
           .isInstanceOfSatisfying(
-              RefusedException.class,
-              e -> assertThat(e.refusal()).isInstanceOf(Refusal.TooLarge.class));
+              RejectedException.class,
+              e -> assertThat(e.rejection()).isInstanceOf(Rejection.TooLarge.class));
     }
   }
 
@@ -204,7 +204,7 @@ class SnapshotReaderTest {
   }
 
   @Test
-  void refusesAnyOtherFile() throws IOException {
+  void rejectsAnyOtherFile() throws IOException {
     Files.writeString(file, "no archive ".repeat(100));
 
     assertThatThrownBy(

@@ -20,7 +20,7 @@ class ThreadPriorityTest {
   }
 
   @Test
-  void onlyTheCallerGivesWayAndNoFurtherASecondTime() throws Exception {
+  void onlyTheCallingThreadIsDeprioritizedAndOnlyOnce() throws Exception {
     int usual = nice();
     try (var thread = Executors.newSingleThreadExecutor()) {
       for (int time = 0; time < 2; time++) {

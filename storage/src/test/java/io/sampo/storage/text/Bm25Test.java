@@ -3,16 +3,16 @@ package io.sampo.storage.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.text.Models.Use;
+import io.sampo.storage.text.InferenceModels.Use;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the BM25 model. The expected values are recorded Qdrant responses. */
 class Bm25Test {
   private static VectorValue point(String text, Map<String, Object> options) {
-    return Models.infer("Qdrant/BM25", text, Map.copyOf(options), Use.POINT);
+    return InferenceModels.infer("Qdrant/BM25", text, Map.copyOf(options), Use.POINT);
   }
 
   private static void isVector(VectorValue vector, int[] indices, float... values) {
@@ -26,7 +26,7 @@ class Bm25Test {
   }
 
   @Test
-  void weighsTermsAsTheReferenceDoes() {
+  void weighsTermsAsQdrantDoes() {
     isVector(
         point("hello hello the world", Map.of()),
         new int[] {74040069, 613153351},
@@ -55,20 +55,20 @@ class Bm25Test {
   @Test
   void asksForEachTermOnce() {
     isVector(
-        Models.infer("bm25", "world hello, the World!", Map.of(), Use.QUERY),
+        InferenceModels.infer("bm25", "world hello, the World!", Map.of(), Use.QUERY),
         new int[] {74040069, 613153351},
         1,
         1);
   }
 
   @Test
-  void refusesWhatItCannotDo() {
+  void rejectsWhatItCannotDo() {
     assertThatThrownBy(() -> point("x", Map.of("b", 2.0)))
-        .isInstanceOf(RefusedException.class)
+        .isInstanceOf(RejectedException.class)
         .hasMessageContaining("BM25 b must be finite and in [0.0, 1.0], got 2");
-    assertThatThrownBy(() -> Models.infer("bm25", null, Map.of(), Use.POINT))
+    assertThatThrownBy(() -> InferenceModels.infer("bm25", null, Map.of(), Use.POINT))
         .hasMessageContaining("Only text input is supported for bm25.");
-    assertThatThrownBy(() -> Models.infer("other", "x", Map.of(), Use.POINT))
+    assertThatThrownBy(() -> InferenceModels.infer("other", "x", Map.of(), Use.POINT))
         .hasMessageContaining("InferenceService URL not configured");
   }
 }

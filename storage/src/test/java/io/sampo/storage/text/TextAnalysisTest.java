@@ -37,7 +37,7 @@ class TextAnalysisTest {
         "CODE | XMLHttpRequest2 parse_json 1_000_000 3dModel sha256"
             + " | xml http request2 parse json 1000000 3dmodel sha256",
       })
-  void cutsTexts(Tokenizer tokenizer, String text, String tokens) {
+  void tokenizesTexts(Tokenizer tokenizer, String text, String tokens) {
     assertThat(cut(tokenizer, null, null).query(text)).containsExactly(tokens.split(" "));
   }
 
@@ -54,10 +54,10 @@ class TextAnalysisTest {
   }
 
   @Test
-  void ofAWordWithoutEndOnlySomeBeginningsAreKeptAndItIsFoundByThem() {
+  void aVeryLongWordIsIndexedAndFoundByABoundedSetOfPrefixes() {
     var prefixes = cut(Tokenizer.PREFIX, null, null);
     var word = "x".repeat(100_000);
-    assertThat(document(prefixes, word)).hasSize(TextAnalysis.LONGEST_PREFIX);
+    assertThat(document(prefixes, word)).hasSize(TextAnalysis.MAX_PREFIX_LENGTH);
     assertThat(document(prefixes, word)).endsWith(prefixes.query(word).getFirst());
   }
 

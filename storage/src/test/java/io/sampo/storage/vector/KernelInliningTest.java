@@ -20,7 +20,7 @@ class KernelInliningTest {
       strings = {
         "vector.VectorApiKernels",
         "quantization.VectorApiSignKernels",
-        "quantization.VectorApiCompactKernels"
+        "quantization.VectorApiQuantizedKernels"
       })
   void theLauncherNamesAllHelpersThatPassVectors(String name) throws Exception {
     var kernels = Class.forName("io.sampo.storage." + name);

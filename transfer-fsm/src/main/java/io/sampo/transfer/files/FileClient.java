@@ -1,8 +1,8 @@
 package io.sampo.transfer.files;
 
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.engine.ShardDownload.Chunk;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.segment.IncomingShard.Piece;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,5 +35,5 @@ public interface FileClient {
    * @param place the destination buffer, which may still be written to after a failure
    */
   CompletionStage<ByteBuffer> read(
-      PeerId peer, long transfer, Piece piece, ByteBuffer place, Duration limit);
+      PeerId peer, long transfer, Chunk chunk, ByteBuffer place, Duration limit);
 }

@@ -2,14 +2,14 @@ package io.sampo.transfer.files;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.KeyedQueue;
+import io.sampo.storage.engine.ShardDownload;
+import io.sampo.storage.engine.ShardDownload.Chunk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
-import io.sampo.storage.segment.IncomingShard;
-import io.sampo.storage.segment.IncomingShard.Piece;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,32 +37,32 @@ public final class FileCopy {
   /** Name of the download directory inside the replica's directory. */
   private static final String INCOMING = "incoming";
 
-  private static final Duration LONGEST_STEP = Duration.ofSeconds(10);
+  private static final Duration STEP_DURATION = Duration.ofSeconds(10);
 
-  private static final Duration LONGEST_FREEZE = Duration.ofSeconds(30);
+  private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration GIVING_WAY = Duration.ofMillis(50);
+  private static final Duration YIELD_DELAY = Duration.ofMillis(50);
 
-  private final FileClient line;
+  private final FileClient client;
   private final LocalFiles files;
   private final Throttle throttle;
   private final LongSupplier nanoTime;
   private final Executor executor;
   private final Map<ReplicaId, Progress> progress = new ConcurrentHashMap<>();
-  private final Map<ReplicaId, Told> told = new ConcurrentHashMap<>();
+  private final Map<ReplicaId, ReportedProgress> reported = new ConcurrentHashMap<>();
   private final KeyedQueue<ReplicaId> turns = new KeyedQueue<>();
 
   /** The progress that is reported for a transfer. */
-  private record Told(long transfer, FileProgress progress) {}
+  private record ReportedProgress(long transfer, FileProgress progress) {}
 
   /** The phase of a running copy: downloading or installing. */
   private sealed interface Progress {
     long transfer();
   }
 
-  private record Coming(long transfer, IncomingShard shard) implements Progress {}
+  private record Downloading(long transfer, ShardDownload shard) implements Progress {}
 
-  private record Adopting(long transfer, CompletableFuture<Void> adopted) implements Progress {}
+  private record Installing(long transfer, CompletableFuture<Void> adopted) implements Progress {}
 
   /**
    * Creates the service.
@@ -70,12 +70,12 @@ public final class FileCopy {
    * @param executor runs tasks that block on other peers and on the disk
    */
   public FileCopy(
-      FileClient line,
+      FileClient client,
       LocalFiles files,
       Throttle throttle,
       LongSupplier nanoTime,
       Executor executor) {
-    this.line = line;
+    this.client = client;
     this.files = files;
     this.throttle = throttle;
     this.nanoTime = nanoTime;
@@ -97,35 +97,35 @@ public final class FileCopy {
                     (_, failure) -> {
                       if (failure != null) {
                         var why = failure.getCause() == null ? failure : failure.getCause();
-                        tell(id, transfer, said -> said.failed(why));
+                        report(id, transfer, said -> said.failed(why));
                       }
                     }));
   }
 
   /** Returns the progress of the copy to a replica, or empty if none is running. */
   public Optional<FileProgress> progress(ReplicaId id) {
-    return Optional.ofNullable(told.get(id)).map(Told::progress);
+    return Optional.ofNullable(reported.get(id)).map(ReportedProgress::progress);
   }
 
-  private void tell(ReplicaId id, long transfer, UnaryOperator<FileProgress> change) {
-    told.compute(
+  private void report(ReplicaId id, long transfer, UnaryOperator<FileProgress> change) {
+    reported.compute(
         id,
         (_, before) -> {
           var said =
               before == null || before.transfer() != transfer
                   ? FileProgress.NONE
                   : before.progress();
-          return new Told(transfer, change.apply(said));
+          return new ReportedProgress(transfer, change.apply(said));
         });
   }
 
   /** Deletes the downloads of replicas that were removed or have become active. */
-  public void tidy() {
-    told.keySet().forEach(this::tidy);
+  public void deleteObsoleteDownloads() {
+    reported.keySet().forEach(this::deleteObsoleteDownloads);
   }
 
   /** Deletes the download of one replica if it is obsolete, even one from before a restart. */
-  public void tidy(ReplicaId id) {
+  public void deleteObsoleteDownloads(ReplicaId id) {
     if (isOver(id)) {
       turns.take(id, () -> CompletableFuture.runAsync(() -> remove(id), executor));
     }
@@ -138,8 +138,8 @@ public final class FileCopy {
 
   private void remove(ReplicaId id) {
     if (isOver(id)) {
-      told.remove(id);
-      if (progress.remove(id) instanceof Coming(_, var shard)) {
+      reported.remove(id);
+      if (progress.remove(id) instanceof Downloading(_, var shard)) {
         shard.close();
       }
       files.folder(id).ifPresent(folder -> LocalDisk.INSTANCE.delete(folder.resolve(INCOMING)));
@@ -150,7 +150,7 @@ public final class FileCopy {
     private final PeerId source;
     private final ReplicaId id;
     private final long transfer;
-    private final long untilNanos = nanoTime.getAsLong() + LONGEST_STEP.toNanos();
+    private final long untilNanos = nanoTime.getAsLong() + STEP_DURATION.toNanos();
 
     Step(PeerId source, ReplicaId id, long transfer) {
       this.source = source;
@@ -159,10 +159,10 @@ public final class FileCopy {
     }
 
     boolean run() {
-      if (!files.isFilled(id)) {
+      if (!files.isTransferTarget(id)) {
         // A stale request: the transfer has passed this stage, possibly under a new coordinator.
-        throw new RefusedException(
-            new Refusal.Precondition(
+        throw new RejectedException(
+            new Rejection.Precondition(
                 "the replica of shard " + id.shard() + " is not the target of a file copy"));
       }
       var now = progress.get(id);
@@ -170,9 +170,9 @@ public final class FileCopy {
         now = begin(now);
       }
       return switch (now) {
-        case Coming(_, var shard) ->
+        case Downloading(_, var shard) ->
             throttle.during(transfer, () -> receive(shard)) && isAdopted(adopt(shard));
-        case Adopting adopting -> isAdopted(adopting);
+        case Installing adopting -> isAdopted(adopting);
       };
     }
 
@@ -181,8 +181,8 @@ public final class FileCopy {
           .folder(id)
           .orElseThrow(
               () ->
-                  new RefusedException(
-                      new Refusal.Precondition("no local replica of shard " + id.shard())));
+                  new RejectedException(
+                      new Rejection.Precondition("no local replica of shard " + id.shard())));
     }
 
     private Path incoming() {
@@ -190,15 +190,15 @@ public final class FileCopy {
     }
 
     private Progress begin(@Nullable Progress before) {
-      if (before instanceof Coming(_, var shard)) {
+      if (before instanceof Downloading(_, var shard)) {
         shard.close();
       }
       progress.remove(id);
-      var manifest = join(line.freeze(source, id, transfer, LONGEST_FREEZE));
-      var shard = IncomingShard.open(incoming(), manifest, folder());
-      var begun = new Coming(transfer, shard);
+      var manifest = join(client.freeze(source, id, transfer, FREEZE_TIMEOUT));
+      var shard = ShardDownload.open(incoming(), manifest, folder());
+      var begun = new Downloading(transfer, shard);
       progress.put(id, begun);
-      requireSpace(shard.lackingBytes());
+      requireSpace(shard.missingBytes());
       tell(begun.shard());
       return begun;
     }
@@ -208,55 +208,53 @@ public final class FileCopy {
      * replicas.
      */
     private void requireSpace(long bytes) {
-      long free = Math.max(0, files.freeBytes() - promisedToOthers());
+      long free = Math.max(0, files.freeBytes() - reservedByOthers());
       if (bytes > free) {
         progress.remove(id);
-        throw new RefusedException(
-            new Refusal.InsufficientStorage(
+        throw new RejectedException(
+            new Rejection.InsufficientStorage(
                 "shard %s takes %d bytes more, and %d are free"
                     .formatted(id.shard(), bytes, free)));
       }
     }
 
     /** Returns the bytes that the running downloads of other replicas still need. */
-    private long promisedToOthers() {
+    private long reservedByOthers() {
       long bytes = 0;
       for (var other : progress.entrySet()) {
         if (!other.getKey().equals(id)
-            && files.isFilled(other.getKey())
-            && other.getValue() instanceof Coming(_, var shard)) {
-          bytes += shard.lackingBytes();
+            && files.isTransferTarget(other.getKey())
+            && other.getValue() instanceof Downloading(_, var shard)) {
+          bytes += shard.missingBytes();
         }
       }
       return bytes;
     }
 
-    private void tell(IncomingShard shard) {
-      FileCopy.this.tell(id, transfer, said -> said.at(shard.hereBytes(), shard.totalBytes()));
+    private void tell(ShardDownload shard) {
+      FileCopy.this.report(
+          id, transfer, said -> said.at(shard.receivedBytes(), shard.totalBytes()));
     }
 
     /** Downloads chunks until the step's deadline, and returns true if the download is complete. */
-    private boolean receive(IncomingShard shard) {
-      var pieces = shard.pieces();
-      var window = new PieceWindow(new RemoteFiles(line, throttle), source, transfer);
+    private boolean receive(ShardDownload shard) {
+      var chunks = shard.chunks();
+      var window = new ChunkWindow(new RemoteFiles(client, throttle), source, transfer);
       while (true) {
-        while (window.isEmpty()
-            && pieces.hasNext()
-            && throttle.isTakenAhead(transfer)
-            && !isLate()) {
-          LockSupport.parkNanos(GIVING_WAY.toNanos());
+        while (window.isEmpty() && chunks.hasNext() && throttle.mustYield(transfer) && !isLate()) {
+          LockSupport.parkNanos(YIELD_DELAY.toNanos());
         }
         if (!isLate()) {
-          window.fill(pieces);
+          window.fill(chunks);
         }
         if (window.isEmpty()) {
-          return !pieces.hasNext();
+          return !chunks.hasNext();
         }
-        if (!window.take((piece, content) -> add(shard, piece, content))) {
+        if (!window.take((chunk, content) -> add(shard, chunk, content))) {
           progress.remove(id);
           shard.close();
-          throw new RefusedException(
-              new Refusal.ShardUnavailable("peer " + source + " has released the frozen files"));
+          throw new RejectedException(
+              new Rejection.ShardUnavailable("peer " + source + " has released the frozen files"));
         }
         tell(shard);
       }
@@ -266,9 +264,9 @@ public final class FileCopy {
       return nanoTime.getAsLong() - untilNanos >= 0;
     }
 
-    private void add(IncomingShard shard, Piece piece, ByteBuffer content) {
+    private void add(ShardDownload shard, Chunk chunk, ByteBuffer content) {
       try {
-        shard.add(piece, content);
+        shard.add(chunk, content);
       } catch (StorageException e) {
         if (!(e.failure() instanceof StorageFailure.Corrupt)) {
           progress.remove(id);
@@ -278,18 +276,18 @@ public final class FileCopy {
       }
     }
 
-    private Adopting adopt(IncomingShard shard) {
+    private Installing adopt(ShardDownload shard) {
       progress.remove(id); // a failed installation restarts the copy
       // Validation reads the whole shard, which may take longer than a step.
       var adopted =
           CompletableFuture.runAsync(shard::finish, executor)
-              .thenCompose(_ -> files.adopt(id, incoming(), () -> files.isFilled(id)));
-      var adopting = new Adopting(transfer, adopted);
+              .thenCompose(_ -> files.adopt(id, incoming(), () -> files.isTransferTarget(id)));
+      var adopting = new Installing(transfer, adopted);
       progress.put(id, adopting);
       return adopting;
     }
 
-    private boolean isAdopted(Adopting adopting) {
+    private boolean isAdopted(Installing adopting) {
       long leftNanos = Math.max(0, untilNanos - nanoTime.getAsLong());
       try {
         adopting.adopted().get(leftNanos, TimeUnit.NANOSECONDS);

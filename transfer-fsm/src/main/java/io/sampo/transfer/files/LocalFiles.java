@@ -18,7 +18,7 @@ public interface LocalFiles {
    * Returns true if the replica is the target of a transfer and receives no writes yet, so its
    * files may be replaced.
    */
-  boolean isFilled(ReplicaId replica);
+  boolean isTransferTarget(ReplicaId replica);
 
   /** Returns the disk space that is available for replica files. */
   long freeBytes();

@@ -1,13 +1,13 @@
 package io.sampo.transfer.files;
 
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.engine.ShardDownload.Chunk;
+import io.sampo.storage.engine.ShardFile;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.ReceivedFile;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
-import io.sampo.storage.segment.IncomingShard.Piece;
-import io.sampo.storage.segment.ShardFile;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  */
 public record RemoteFiles(FileClient line, Throttle throttle) {
 
-  private static final Duration LONGEST_FREEZE = Duration.ofSeconds(30);
+  private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * Freezes the files of a remote replica until {@link #release} is called.
@@ -26,12 +26,12 @@ public record RemoteFiles(FileClient line, Throttle throttle) {
    * @return the manifest of the frozen files
    */
   public CompletionStage<byte[]> freeze(PeerId peer, ReplicaId replica, long hold) {
-    return line.freeze(peer, replica, hold, LONGEST_FREEZE);
+    return line.freeze(peer, replica, hold, FREEZE_TIMEOUT);
   }
 
   /** Releases frozen files. If the request is lost, the peer releases them after a timeout. */
   public void release(PeerId peer, ReplicaId replica, long hold) {
-    line.release(peer, replica, hold, LONGEST_FREEZE);
+    line.release(peer, replica, hold, FREEZE_TIMEOUT);
   }
 
   /** Downloads one frozen file to {@code to} and verifies its checksums. Blocks. */
@@ -41,14 +41,14 @@ public record RemoteFiles(FileClient line, Throttle throttle) {
       LocalDisk.INSTANCE.create(to).close();
       return;
     }
-    var window = new PieceWindow(this, from, hold);
-    var pieces = Piece.of(file.path(), 0, length).iterator();
+    var window = new ChunkWindow(this, from, hold);
+    var chunks = Chunk.of(file.path(), 0, length).iterator();
     try (var received = ReceivedFile.open(LocalDisk.INSTANCE, to, file.extent())) {
       while (received.lengthBytes() < length) {
-        window.fill(pieces);
+        window.fill(chunks);
         if (!window.take((_, content) -> received.append(content))) {
-          throw new RefusedException(
-              new Refusal.ShardUnavailable("peer " + from + " has released the frozen files"));
+          throw new RejectedException(
+              new Rejection.ShardUnavailable("peer " + from + " has released the frozen files"));
         }
       }
     }

@@ -18,7 +18,7 @@ public final class Throttle {
   private final LongSupplier nanoTime;
 
   /** Ids of the transfers that are downloading. Older transfers have lower ids. */
-  private final NavigableSet<Long> asking = new ConcurrentSkipListSet<>();
+  private final NavigableSet<Long> downloading = new ConcurrentSkipListSet<>();
 
   /** The time at which the rate limit has covered all bytes reserved so far. */
   private long freeNanos;
@@ -41,17 +41,17 @@ public final class Throttle {
 
   /** Runs {@code work} while {@code transfer} has priority over newer transfers. */
   boolean during(long transfer, BooleanSupplier work) {
-    asking.add(transfer);
+    downloading.add(transfer);
     try {
       return work.getAsBoolean();
     } finally {
-      asking.remove(transfer);
+      downloading.remove(transfer);
     }
   }
 
   /** Returns true if older transfers are using the whole rate. */
-  boolean isTakenAhead(long transfer) {
-    return asking.lower(transfer) != null && !isFree();
+  boolean mustYield(long transfer) {
+    return downloading.lower(transfer) != null && !isFree();
   }
 
   /** Blocks until {@code bytes} may be transferred. */

@@ -2,15 +2,15 @@ package io.sampo.transfer.points;
 
 import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
-import io.sampo.shard.model.Missing;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.replication.KeyedQueue;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointState;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardRead;
 import java.time.Duration;
@@ -42,19 +42,19 @@ public final class PointFeed {
    * Maximum factor by which a page grows if it is split among shards, where each part is a separate
    * write.
    */
-  private static final int MOST_PARTS = 4;
+  private static final int MAX_PARTS = 4;
 
   /** Points per target shard in a split page. Smaller than a page, because the split is uneven. */
   private static final int PART = 180;
 
   /** Maximum number of pages in flight, so that targets write while this peer reads. */
-  private static final int PAGES_UNDER_WAY = 4;
+  private static final int MAX_PAGES_IN_FLIGHT = 4;
 
   /** Size of one batch of operations read from the WAL. */
-  private static final long PORTION_BYTES = 1L << 20;
+  private static final long WAL_BATCH_BYTES = 1L << 20;
 
-  private static final Duration LONGEST_STEP = Duration.ofSeconds(10);
-  private static final Duration LONGEST_READ = Duration.ofSeconds(20);
+  private static final Duration STEP_DURATION = Duration.ofSeconds(10);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
   private final ReplicaRegistry replicas;
   private final LongSupplier nanoTime;
@@ -108,22 +108,23 @@ public final class PointFeed {
    *
    * @param feed the stream's id, equal in all steps
    * @param among selects the points; may only test point ids
-   * @param takers number of shards among which the sink splits the points
+   * @param targetShards number of shards among which the sink splits the points
    * @return true if the sink has every write that preceded the call
    */
-  public CompletionStage<Boolean> give(
-      ReplicaId source, long feed, Filter among, int takers, Sink sink) {
+  public CompletionStage<Boolean> send(
+      ReplicaId source, long feed, Filter among, int targetShards, Sink sink) {
     progress
         .entrySet()
         .removeIf(
             one -> replicas.find(one.getKey()).filter(one.getValue().source()::equals).isEmpty());
-    return turns.take(source, () -> new Step(source, open(source), among, takers, sink).run(feed));
+    return turns.take(
+        source, () -> new Step(source, open(source), among, targetShards, sink).run(feed));
   }
 
   /** Reads from a local replica. Fails unless the replica is open and active. */
-  public <A> CompletionStage<A> read(ReplicaId source, ShardRead.Direct<A> request) {
+  public <A> CompletionStage<A> read(ReplicaId source, ShardRead.SingleThreaded<A> request) {
     return CompletableFuture.supplyAsync(
-        () -> open(source).data().readHere(request, Deadline.in("Transfer", LONGEST_READ)), reads);
+        () -> open(source).data().readSync(request, Deadline.in("Transfer", READ_TIMEOUT)), reads);
   }
 
   /** Completes when the replica has applied its whole WAL, so that reads see it. */
@@ -137,8 +138,8 @@ public final class PointFeed {
         .filter(replica -> replica.isOpen() && replica.state().isActive())
         .orElseThrow(
             () ->
-                new RefusedException(
-                    new Refusal.Precondition(
+                new RejectedException(
+                    new Rejection.Precondition(
                         "no active local replica of shard " + source.shard())));
   }
 
@@ -148,11 +149,11 @@ public final class PointFeed {
     private final Filter among;
     private final int parts;
     private final Sink sink;
-    private final ArrayDeque<Page> underWay = new ArrayDeque<>();
-    private final long untilNanos = nanoTime.getAsLong() + LONGEST_STEP.toNanos();
+    private final ArrayDeque<Page> inFlight = new ArrayDeque<>();
+    private final long untilNanos = nanoTime.getAsLong() + STEP_DURATION.toNanos();
 
-    Step(ReplicaId id, ReplicaHandle source, Filter among, int takers, Sink sink) {
-      this.parts = Math.min(takers, MOST_PARTS);
+    Step(ReplicaId id, ReplicaHandle source, Filter among, int targetShards, Sink sink) {
+      this.parts = Math.min(targetShards, MAX_PARTS);
       this.id = id;
       this.source = source;
       this.among = among;
@@ -185,15 +186,15 @@ public final class PointFeed {
       if (isLate()) {
         return taken(begun, 0).thenApply(_ -> false);
       }
-      return read(id, new ShardRead.States(after, parts == 1 ? PAGE : parts * PART, among))
+      return read(id, new ShardRead.ReadPointStates(after, parts == 1 ? PAGE : parts * PART, among))
           .thenCompose(
               page -> {
                 if (page.isEmpty()) {
                   return taken(begun, 0).thenCompose(_ -> follow(begun.followed(begun.logged())));
                 }
                 var last = page.getLast().id();
-                underWay.add(new Page(last, sink.take(page)));
-                return taken(begun, Math.ceilDiv(PAGES_UNDER_WAY - 1, parts))
+                inFlight.add(new Page(last, sink.take(page)));
+                return taken(begun, Math.ceilDiv(MAX_PAGES_IN_FLIGHT - 1, parts))
                     .thenCompose(_ -> copy(begun, last));
               });
     }
@@ -203,10 +204,10 @@ public final class PointFeed {
      * acknowledged pages, in order.
      */
     private CompletionStage<Void> taken(Progress begun, int left) {
-      if (underWay.size() <= left) {
+      if (inFlight.size() <= left) {
         return CompletableFuture.completedFuture(null);
       }
-      var page = underWay.remove();
+      var page = inFlight.remove();
       return page.taken()
           .thenCompose(
               _ -> {
@@ -222,12 +223,12 @@ public final class PointFeed {
         return CompletableFuture.completedFuture(false);
       }
       return source
-          .loggedAfter(now.logged(), PORTION_BYTES)
+          .loggedAfter(now.logged(), WAL_BATCH_BYTES)
           .thenCompose(
               logged ->
                   switch (logged) {
-                    case Missing.Operations portion -> follow(now, portion);
-                    case Missing.GivenUp() -> {
+                    case WalDelta.Operations portion -> follow(now, portion);
+                    case WalDelta.Truncated() -> {
                       // the WAL is truncated, so the next step scans all points again
                       progress.remove(id);
                       yield CompletableFuture.completedFuture(false);
@@ -235,7 +236,7 @@ public final class PointFeed {
                   });
     }
 
-    private CompletionStage<Boolean> follow(Progress before, Missing.Operations portion) {
+    private CompletionStage<Boolean> follow(Progress before, WalDelta.Operations portion) {
       var touched =
           portion.operations().stream()
               .flatMap(taken -> TouchedPoints.of(taken.update()).stream())
@@ -258,7 +259,7 @@ public final class PointFeed {
       var chosen = Filter.must(new Condition.HasId(new HashSet<>(ids)));
       return read(
               id,
-              new ShardRead.States(
+              new ShardRead.ReadPointStates(
                   null, PAGE, among.equals(Filter.ALL) ? chosen : chosen.and(among)))
           .thenCompose(
               states ->

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.digest.Digest;
+import io.sampo.storage.engine.SegmentedShard;
+import io.sampo.storage.engine.ShardDownload.Chunk;
+import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
@@ -23,13 +26,10 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
 import io.sampo.storage.segment.EngineSettings;
-import io.sampo.storage.segment.IncomingShard.Piece;
-import io.sampo.storage.segment.SegmentedShard;
-import io.sampo.storage.segment.ShardAdoption;
 import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.FrozenFiles;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -130,7 +130,9 @@ class FileCopyTest {
   }
 
   private static Digest sum(ShardEngine shard) {
-    return shard.view().readHere(new ShardRead.Sum(), Deadline.in("test", Duration.ofDays(1)));
+    return shard
+        .view()
+        .readSync(new ShardRead.ComputeDigest(), Deadline.in("test", Duration.ofDays(1)));
   }
 
   private void assertSame() {
@@ -161,7 +163,7 @@ class FileCopyTest {
   }
 
   @Test
-  void aLinkThatIsStillBrokenIsAskedForOnePiece() {
+  void aLinkThatIsStillBrokenIsAskedForOneChunk() {
     link.breakAfter = 0;
     assertThatThrownBy(() -> take(5)).hasMessageContaining("broken");
     assertThat(link.sent).as("asked for behind the one that failed").isEmpty();
@@ -235,18 +237,18 @@ class FileCopyTest {
   void whatCameGoesWhenTheReplicaIsCompleteOtherwise() {
     link.breakAfter = 10;
     assertThatThrownBy(() -> take(5)).hasMessageContaining("broken");
-    takeOver.tidy();
+    takeOver.deleteObsoleteDownloads();
     var incoming = replicas.place().resolve("incoming");
     assertThat(LocalDisk.INSTANCE.exists(incoming)).isTrue();
     replicas.complete = true;
-    takeOver.tidy();
+    takeOver.deleteObsoleteDownloads();
     assertThat(LocalDisk.INSTANCE.exists(incoming)).isFalse();
   }
 
   /** A link to the source that a test can break. */
   private final class Link implements FileClient {
-    final List<Piece> sent = new ArrayList<>();
-    Optional<FrozenFiles> frozen = Optional.empty();
+    final List<Chunk> sent = new ArrayList<>();
+    Optional<ShardSnapshotFiles> frozen = Optional.empty();
     int breakAfter = Integer.MAX_VALUE;
     private int times;
 
@@ -281,7 +283,7 @@ class FileCopyTest {
 
     @Override
     public CompletionStage<ByteBuffer> read(
-        PeerId peer, long transfer, Piece piece, ByteBuffer place, Duration limit) {
+        PeerId peer, long transfer, Chunk chunk, ByteBuffer place, Duration limit) {
       if (frozen.isEmpty()) {
         return CompletableFuture.completedFuture(place.slice(0, 0));
       }
@@ -289,10 +291,10 @@ class FileCopyTest {
         breakAfter = Integer.MAX_VALUE;
         return CompletableFuture.failedFuture(new IllegalStateException("the link is broken"));
       }
-      sent.add(piece);
-      var content = place.slice(0, piece.lengthBytes());
-      try (var file = LocalDisk.INSTANCE.open(frozen.get().folder().resolve(piece.file()))) {
-        file.read(content.duplicate(), piece.offsetBytes());
+      sent.add(chunk);
+      var content = place.slice(0, chunk.lengthBytes());
+      try (var file = LocalDisk.INSTANCE.open(frozen.get().folder().resolve(chunk.file()))) {
+        file.read(content.duplicate(), chunk.offsetBytes());
       }
       return CompletableFuture.completedFuture(content);
     }
@@ -319,7 +321,7 @@ class FileCopyTest {
     }
 
     @Override
-    public boolean isFilled(ReplicaId replica) {
+    public boolean isTransferTarget(ReplicaId replica) {
       return !complete && !dead.contains(replica);
     }
 
@@ -335,7 +337,7 @@ class FileCopyTest {
 
     @Override
     public CompletionStage<Void> adopt(ReplicaId replica, Path frozen, BooleanSupplier wanted) {
-      ShardAdoption.adopt(place(), frozen, (_, theirs) -> theirs);
+      ShardSnapshotInstaller.adopt(place(), frozen, (_, theirs) -> theirs);
       return CompletableFuture.completedFuture(null);
     }
   }

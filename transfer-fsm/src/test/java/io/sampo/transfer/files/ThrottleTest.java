@@ -35,10 +35,10 @@ class ThrottleTest {
   void whatAnOlderTransferDoesNotUseIsLeftToAYoungerOne() {
     var throttle = new Throttle(1000, now::get);
     throttle.reserve(100);
-    assertThat(throttle.during(1, () -> throttle.isTakenAhead(2))).isTrue();
-    assertThat(throttle.isTakenAhead(2)).as("when the older one is over").isFalse();
+    assertThat(throttle.during(1, () -> throttle.mustYield(2))).isTrue();
+    assertThat(throttle.mustYield(2)).as("when the older one is over").isFalse();
     now.addAndGet(TimeUnit.SECONDS.toNanos(1));
-    assertThat(throttle.during(1, () -> throttle.isTakenAhead(2))).isFalse();
+    assertThat(throttle.during(1, () -> throttle.mustYield(2))).isFalse();
   }
 
   @Test

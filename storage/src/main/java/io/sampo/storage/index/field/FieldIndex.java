@@ -20,8 +20,8 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * The payload index of one field: its values, and which rows have any value or a null. A nested
- * index stores {@link Elements} numbers instead of rows, but still returns rows. Guarded by the
- * lock of {@link FieldIndexes}.
+ * index stores {@link NestedElements} numbers instead of rows, but still returns rows. Guarded by
+ * the lock of {@link FieldIndexes}.
  */
 final class FieldIndex {
   /** Heap size of an empty index. */
@@ -36,7 +36,7 @@ final class FieldIndex {
   private final ValueIndex values;
 
   /** The elements of the enclosing array; {@code null} unless the index is nested. */
-  private final @Nullable Elements elements;
+  private final @Nullable NestedElements elements;
 
   /** Rows with something other than null and {@code []} at the path. */
   private final RoaringBitmap present;
@@ -63,7 +63,7 @@ final class FieldIndex {
       JsonPath field,
       FieldSchema schema,
       IndexMemory memory,
-      @Nullable Elements elements,
+      @Nullable NestedElements elements,
       ValueIndex values,
       RoaringBitmap present,
       RoaringBitmap nulls,
@@ -79,9 +79,9 @@ final class FieldIndex {
     path = new PathReader(NestedFields.inner(field, schema));
   }
 
-  private static @Nullable Elements elements(FieldSchema schema, IndexMemory memory) {
+  private static @Nullable NestedElements elements(FieldSchema schema, IndexMemory memory) {
     var array = NestedFields.array(schema);
-    return array == null ? null : new Elements(array, memory);
+    return array == null ? null : new NestedElements(array, memory);
   }
 
   FieldSchema schema() {
@@ -219,7 +219,7 @@ final class FieldIndex {
     return elements == null ? values.indexed().clone() : elements.rowsOf(values.indexed());
   }
 
-  @Nullable TermRows ranked(String text) {
+  @Nullable TermPostings ranked(String text) {
     return values instanceof TextIndex texts ? texts.ranked(text, elements) : null;
   }
 
@@ -252,7 +252,7 @@ final class FieldIndex {
       case INTEGER -> new NumberIndex(Kind.INTEGER, lookup(schema), range(schema), memory);
       case FLOAT -> new NumberIndex(Kind.FLOAT, false, true, memory);
       case DATETIME -> new NumberIndex(Kind.DATETIME, false, true, memory);
-      case GEO -> new PlaceIndex(memory);
+      case GEO -> new GeoIndex(memory);
       case TEXT -> new TextIndex(schema.text(), memory);
     };
   }
@@ -298,7 +298,7 @@ final class FieldIndex {
           case INTEGER -> NumberIndex.read(Kind.INTEGER, lookup(schema), range(schema), in, memory);
           case FLOAT -> NumberIndex.read(Kind.FLOAT, false, true, in, memory);
           case DATETIME -> NumberIndex.read(Kind.DATETIME, false, true, in, memory);
-          case GEO -> PlaceIndex.read(in, memory);
+          case GEO -> GeoIndex.read(in, memory);
           case TEXT -> TextIndex.read(schema.text(), in, memory);
         };
     return new FieldIndex(

@@ -6,7 +6,7 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.text.TextAnalysis;
@@ -40,10 +40,10 @@ public final class FieldIndexes {
   private static final int FORMAT = 3;
 
   /** The format without nested indexes and value counts. */
-  private static final int FORMAT_OF_ROWS = 2;
+  private static final int FORMAT_WITHOUT_NESTED = 2;
 
   /** The first format. Its datetime indexes miss some date notations and are rebuilt on load. */
-  private static final int FORMAT_WITH_FEWER_MOMENTS = 1;
+  private static final int FIRST_FORMAT = 1;
 
   /** Size limit for {@link #ofOneRow}, which has no budget. A long text can have many prefixes. */
   private static final long MAX_ONE_ROW_BYTES = Runtime.getRuntime().maxMemory() / 16;
@@ -59,7 +59,7 @@ public final class FieldIndexes {
   /**
    * The reason why an index is not loaded.
    *
-   * @param cause a {@link RefusedException} if memory was denied
+   * @param cause a {@link RejectedException} if memory was denied
    * @param neededBytes the size that the index had reached
    */
   public record Failure(RuntimeException cause, long neededBytes) {}
@@ -302,11 +302,11 @@ public final class FieldIndexes {
    * @param array the array's path, ending in {@code []}
    * @return {@code null} if the array has no nested index
    */
-  public @Nullable ElementRows elements(JsonPath array, int bound) {
+  public @Nullable NestedIndexView elements(JsonPath array, int bound) {
     for (var slot : slots.values()) {
       var index = slot.index;
       if (index != null && array.equals(NestedFields.array(index.schema()))) {
-        return new ElementRows(this, array, index, bound);
+        return new NestedIndexView(this, array, index, bound);
       }
     }
     return null;
@@ -335,12 +335,12 @@ public final class FieldIndexes {
     }
   }
 
-  <T extends @Nullable Object> T reading(Supplier<T> question) {
-    return locked(lock.readLock(), question);
+  <T extends @Nullable Object> T reading(Supplier<T> request) {
+    return locked(lock.readLock(), request);
   }
 
   /** Returns the postings of a text's terms, or {@code null} if the field has no scoring index. */
-  public @Nullable TermRows ranked(JsonPath key, String text) {
+  public @Nullable TermPostings ranked(JsonPath key, String text) {
     return query(key, index -> index.ranked(text));
   }
 
@@ -419,7 +419,7 @@ public final class FieldIndexes {
   public static FieldIndexes read(
       DataInput in, Map<JsonPath, FieldSchema> wanted, Reservation reservation) throws IOException {
     int format = in.readByte();
-    if (format < FORMAT_WITH_FEWER_MOMENTS || format > FORMAT) {
+    if (format < FIRST_FORMAT || format > FORMAT) {
       throw new IOException("payload indexes of another format");
     }
     var indexes = empty(reservation);
@@ -432,7 +432,7 @@ public final class FieldIndexes {
       boolean same =
           switch (type) {
             case TEXT -> in.readUTF().equals(schema == null ? "" : analysis(schema));
-            case DATETIME -> format != FORMAT_WITH_FEWER_MOMENTS;
+            case DATETIME -> format != FIRST_FORMAT;
             case KEYWORD, INTEGER, FLOAT, GEO, BOOL, UUID -> true;
           };
       boolean isOfNow = format == FORMAT;
@@ -450,7 +450,7 @@ public final class FieldIndexes {
         } else {
           indexes.put(field, new Slot(kept, index, null));
         }
-      } catch (RefusedException e) {
+      } catch (RejectedException e) {
         memory.release();
         if (kept != null) {
           indexes.unload(field, kept, new Failure(e, memory.usedBytes()));
@@ -461,10 +461,10 @@ public final class FieldIndexes {
     return indexes;
   }
 
-  private static <T extends @Nullable Object> T locked(Lock lock, Supplier<T> question) {
+  private static <T extends @Nullable Object> T locked(Lock lock, Supplier<T> request) {
     lock.lock();
     try {
-      return question.get();
+      return request.get();
     } finally {
       lock.unlock();
     }

@@ -1,14 +1,14 @@
 package io.sampo.storage.index.field;
 
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Heap accounting for one index. The index allocates its arrays through this class, which reserves
- * the bytes first and throws {@link RefusedException} if they do not fit; the index must then be
+ * the bytes first and throws {@link RejectedException} if they do not fit; the index must then be
  * discarded. Not thread-safe.
  */
 final class IndexMemory {
@@ -75,8 +75,8 @@ final class IndexMemory {
     return Math.clamp(length + (length >> 1) + 1L, (int) needed, MAX_ARRAY_LENGTH);
   }
 
-  private static RefusedException tooLarge(String why) {
-    return new RefusedException(new Refusal.TooLarge(why));
+  private static RejectedException tooLarge(String why) {
+    return new RejectedException(new Rejection.TooLarge(why));
   }
 
   int[] ints(int length) {

@@ -1,8 +1,8 @@
 package io.sampo.storage.index.field;
 
 import io.sampo.storage.model.JsonPath;
-import io.sampo.storage.model.Refusal;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.FieldSchema;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ public final class NestedFields {
   /**
    * Validates the {@code nested} parameter.
    *
-   * @throws RefusedException if the field is not inside the array, the array is itself nested, or
+   * @throws RejectedException if the field is not inside the array, the array is itself nested, or
    *     the index is a tenant or principal index
    */
   public static void check(JsonPath field, FieldSchema schema) {
@@ -37,19 +37,19 @@ public final class NestedFields {
     }
     var params = schema.params();
     if (Boolean.TRUE.equals(params.isTenant()) || Boolean.TRUE.equals(params.isPrincipal())) {
-      throw refused("nested `" + array + "` can't be combined with `is_tenant` or `is_principal`");
+      throw rejected("nested `" + array + "` can't be combined with `is_tenant` or `is_principal`");
     }
     if (array.steps().stream().filter(JsonPath.Step.Each.class::isInstance).count() != 1) {
-      throw refused("nested `" + array + "` must be one array, and not lie within another");
+      throw rejected("nested `" + array + "` must be one array, and not lie within another");
     }
     if (field.inside(array).isEmpty()) {
-      throw refused(
+      throw rejected(
           "field `%s` must be inside the elements of nested `%s`, like `%s.price`"
               .formatted(field, array, array));
     }
   }
 
-  private static RefusedException refused(String why) {
-    return new RefusedException(new Refusal.BadInput("Validation failed: " + why));
+  private static RejectedException rejected(String why) {
+    return new RejectedException(new Rejection.BadInput("Validation failed: " + why));
   }
 }

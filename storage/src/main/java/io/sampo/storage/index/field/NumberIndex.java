@@ -74,7 +74,7 @@ final class NumberIndex implements ValueIndex {
     return switch (kind) {
       case INTEGER -> addInteger(bytes, at);
       case FLOAT -> addFloat(bytes, at);
-      case DATETIME -> addMoment(bytes, at);
+      case DATETIME -> addDatetime(bytes, at);
     };
   }
 
@@ -94,7 +94,7 @@ final class NumberIndex implements ValueIndex {
     return !Double.isNaN(number) && addKey(key(number));
   }
 
-  private boolean addMoment(byte[] bytes, int at) {
+  private boolean addDatetime(byte[] bytes, int at) {
     if (!Cbor.isString(bytes, at)) {
       return false;
     }
@@ -140,7 +140,7 @@ final class NumberIndex implements ValueIndex {
       return set.toBitmap();
     }
     if (condition.datetimeRange() != null && kind == Kind.DATETIME) {
-      addMoments(set, condition.datetimeRange());
+      addDatetimeRange(set, condition.datetimeRange());
       return set.toBitmap();
     }
     return null;
@@ -220,7 +220,7 @@ final class NumberIndex implements ValueIndex {
     return range.lt() == null ? high : Math.min(high, predecessor(key(range.lt())));
   }
 
-  private void addMoments(RowSet set, DatetimeRange range) {
+  private void addDatetimeRange(RowSet set, DatetimeRange range) {
     long low = range.gte() == null ? Long.MIN_VALUE : range.gte();
     if (range.gt() != null) {
       low = Math.max(low, successor(range.gt()));
@@ -234,7 +234,7 @@ final class NumberIndex implements ValueIndex {
 
   /** Returns the rows in value order from {@code from}, or {@code null} without range support. */
   @Nullable OrderedRows ordered(
-      boolean ascending, @Nullable OrderValue from, int bound, @Nullable Elements elements) {
+      boolean ascending, @Nullable OrderValue from, int bound, @Nullable NestedElements elements) {
     if (!range) {
       return null;
     }
@@ -254,7 +254,7 @@ final class NumberIndex implements ValueIndex {
 
   @Override
   public boolean count(
-      @Nullable Elements elements,
+      @Nullable NestedElements elements,
       @Nullable RoaringBitmap among,
       ObjLongConsumer<FacetValue> counts) {
     if (kind != Kind.INTEGER || !lookup) {

@@ -28,7 +28,7 @@ public final class OrderedRows {
 
   OrderedRows(
       List<Run> runs,
-      @Nullable Elements elements,
+      @Nullable NestedElements elements,
       boolean ascending,
       long start,
       int bound,

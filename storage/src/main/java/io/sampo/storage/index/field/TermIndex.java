@@ -32,8 +32,8 @@ final class TermIndex implements ValueIndex {
   }
 
   private final Kind kind;
-  private final Terms terms;
-  private final RowLists rows;
+  private final TermDictionary terms;
+  private final PostingLists rows;
 
   /** Rows with at least one term, and rows with several distinct terms. */
   private final RoaringBitmap indexed;
@@ -44,11 +44,20 @@ final class TermIndex implements ValueIndex {
   private int termOfRow = -1;
 
   TermIndex(Kind kind, IndexMemory memory) {
-    this(kind, new Terms(memory), new RowLists(memory), new RoaringBitmap(), new RoaringBitmap());
+    this(
+        kind,
+        new TermDictionary(memory),
+        new PostingLists(memory),
+        new RoaringBitmap(),
+        new RoaringBitmap());
   }
 
   private TermIndex(
-      Kind kind, Terms terms, RowLists rows, RoaringBitmap indexed, RoaringBitmap several) {
+      Kind kind,
+      TermDictionary terms,
+      PostingLists rows,
+      RoaringBitmap indexed,
+      RoaringBitmap several) {
     this.kind = kind;
     this.terms = terms;
     this.rows = rows;
@@ -234,7 +243,7 @@ final class TermIndex implements ValueIndex {
 
   @Override
   public boolean count(
-      @Nullable Elements elements,
+      @Nullable NestedElements elements,
       @Nullable RoaringBitmap among,
       ObjLongConsumer<FacetValue> counts) {
     for (int term = 0; term < terms.size(); term++) {
@@ -273,8 +282,8 @@ final class TermIndex implements ValueIndex {
   static TermIndex read(Kind kind, DataInput in, IndexMemory memory) throws IOException {
     return new TermIndex(
         kind,
-        Terms.read(in, memory),
-        RowLists.read(in, memory),
+        TermDictionary.read(in, memory),
+        PostingLists.read(in, memory),
         Bitmaps.read(in),
         Bitmaps.read(in));
   }

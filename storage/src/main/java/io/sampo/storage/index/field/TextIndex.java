@@ -20,32 +20,32 @@ import org.roaringbitmap.RoaringBitmap;
  */
 final class TextIndex implements ValueIndex {
   private final TextAnalysis analysis;
-  private final Terms terms;
-  private final RowLists rows;
+  private final TermDictionary terms;
+  private final PostingLists rows;
 
   /** Rows that have a text, even one without tokens. */
   private final RoaringBitmap indexed;
 
   private final @Nullable TokenLists phrases;
-  private final @Nullable Frequencies frequencies;
+  private final @Nullable TermFrequencies frequencies;
 
   TextIndex(TextParams params, IndexMemory memory) {
     this(
         params,
-        new Terms(memory),
-        new RowLists(memory),
+        new TermDictionary(memory),
+        new PostingLists(memory),
         new RoaringBitmap(),
         Objects.equals(params.phraseMatching(), true) ? new TokenLists(memory) : null,
-        params.ranks() ? new Frequencies(memory) : null);
+        params.ranks() ? new TermFrequencies(memory) : null);
   }
 
   private TextIndex(
       TextParams params,
-      Terms terms,
-      RowLists rows,
+      TermDictionary terms,
+      PostingLists rows,
       RoaringBitmap indexed,
       @Nullable TokenLists phrases,
-      @Nullable Frequencies frequencies) {
+      @Nullable TermFrequencies frequencies) {
     analysis = new TextAnalysis(params);
     this.terms = terms;
     this.rows = rows;
@@ -163,7 +163,7 @@ final class TextIndex implements ValueIndex {
   }
 
   /** Returns the postings of a text's terms, or {@code null} if scoring is disabled. */
-  @Nullable TermRows ranked(String text, @Nullable Elements elements) {
+  @Nullable TermPostings ranked(String text, @Nullable NestedElements elements) {
     return frequencies == null
         ? null
         : frequencies.of(
@@ -193,10 +193,10 @@ final class TextIndex implements ValueIndex {
   static TextIndex read(TextParams params, DataInput in, IndexMemory memory) throws IOException {
     return new TextIndex(
         params,
-        Terms.read(in, memory),
-        RowLists.read(in, memory),
+        TermDictionary.read(in, memory),
+        PostingLists.read(in, memory),
         Bitmaps.read(in),
         in.readBoolean() ? TokenLists.read(in, memory) : null,
-        in.readBoolean() ? Frequencies.read(in, memory) : null);
+        in.readBoolean() ? TermFrequencies.read(in, memory) : null);
   }
 }

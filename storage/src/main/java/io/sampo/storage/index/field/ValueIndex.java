@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** The type-specific part of a payload index, which maps values to rows. Guarded by its owner. */
-sealed interface ValueIndex permits TermIndex, NumberIndex, PlaceIndex, TextIndex {
+sealed interface ValueIndex permits TermIndex, NumberIndex, GeoIndex, TextIndex {
 
   /** Indexes one value of a row. Returns false if the value has another type and is skipped. */
   boolean add(int row, byte[] bytes, int at);
@@ -35,7 +35,7 @@ sealed interface ValueIndex permits TermIndex, NumberIndex, PlaceIndex, TextInde
    * @return false if this index does not support facets
    */
   default boolean count(
-      @Nullable Elements elements,
+      @Nullable NestedElements elements,
       @Nullable RoaringBitmap among,
       ObjLongConsumer<FacetValue> counts) {
     return false;

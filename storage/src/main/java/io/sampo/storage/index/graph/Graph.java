@@ -11,23 +11,24 @@ import io.sampo.storage.vector.VectorRows;
  * @param space the coordinate space of all codes
  * @param copies rows without links because a linked row has the same vector
  */
-record Graph(VectorRows rows, Links links, Links entries, CodeSpace space, Copies copies) {
+record Graph(
+    VectorRows rows, Links links, Links entries, CodeSpace space, DuplicateVectors copies) {
 
   /** Creates a single-thread search that scores rows by their inline 8-bit codes, if any. */
-  Walk newWalk() {
-    var own = OwnCodes.of(this);
-    return newWalk(own == null ? new ExactComparison(rows) : new CompactComparison(own));
+  GraphWalk newWalk() {
+    var own = InlineRowCodes.of(this);
+    return newWalk(own == null ? new ExactQueryScorer(rows) : new QuantizedQueryScorer(own));
   }
 
-  Walk newWalk(Comparison comparison) {
+  GraphWalk newWalk(GraphQueryScorer comparison) {
     return links.areCoded()
-        ? new CodeWalk(space, comparison)
-        : new PlainWalk(space, comparison, Outlook.of(this));
+        ? new InlineCodeWalk(space, comparison)
+        : new PlainWalk(space, comparison, BitPrefilter.of(this));
   }
 
   /** Creates a single-thread search that scores every visited row by its original vector. */
-  Walk newExactWalk() {
-    return new PlainWalk(space, new ExactComparison(rows), null);
+  GraphWalk newExactWalk() {
+    return new PlainWalk(space, new ExactQueryScorer(rows), null);
   }
 
   int entryBlocks() {

@@ -1,9 +1,9 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.quantization.CodeSpace;
-import io.sampo.storage.quantization.CompactRows;
+import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.quantization.SignCodeTable;
 import io.sampo.storage.quantization.SignCodes;
-import io.sampo.storage.quantization.SignTable;
 import io.sampo.storage.vector.VectorRows;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,13 +19,13 @@ final class GraphBuilder {
    */
   private static final int BATCH_SHARE = 50;
 
-  private static final int SMALLEST_BATCH = 32;
+  private static final int MIN_BATCH = 32;
 
   /** Minimum number of rows with reused links. Fewer are too small a seed for later insertions. */
-  private static final int FEWEST_HEIRS = 512;
+  private static final int MIN_REUSED_ROWS = 512;
 
   private final GraphSettings settings;
-  private final Workers workers;
+  private final BuildWorkers workers;
 
   /** The distinct vectors of each group, in insertion order. */
   private final List<int[]> groups;
@@ -33,10 +33,10 @@ final class GraphBuilder {
   private final int[] all;
   private final float[] lengths;
   private final Graph graph;
-  private final Optional<Inheritance> inheritance;
-  private final Batch batch;
+  private final Optional<ReusableGraph> inheritance;
+  private final InsertionBatch batch;
   private final List<Linker> linkers = new ArrayList<>();
-  private final Workspace workspace;
+  private final BuildArena workspace;
 
   /**
    * Prepares a build.
@@ -49,32 +49,33 @@ final class GraphBuilder {
       int[] members,
       List<int[]> groups,
       GraphSettings settings,
-      Optional<Inheritance> inheritance,
-      Workers workers,
-      Workspace workspace) {
+      Optional<ReusableGraph> inheritance,
+      BuildWorkers workers,
+      BuildArena workspace) {
     this.workspace = workspace;
     this.settings = settings;
     this.workers = workers;
     this.inheritance = inheritance.filter(known -> known.isWorth(settings));
     var copies =
-        Copies.find(
+        DuplicateVectors.find(
             rows, groups, row -> this.inheritance.isPresent() && this.inheritance.get().has(row));
     // A vector with many duplicates comes early in these orders, so it becomes an entry point.
     var originals = copies.toOriginals(rows.count());
     this.groups = groups.stream().map(group -> originals.apply(spread(group))).toList();
     all = originals.apply(spread(members));
     lengths = lengths(rows);
-    var space = CodeSpace.fitting(rows.distance(), Entries.sample(rows, all), max(lengths));
+    var space = CodeSpace.fitting(rows.distance(), EntryPoints.sample(rows, all), max(lengths));
     int size = settings.coded() ? space.size() : 0;
-    long ownBytes = OwnCodes.bytes(rows, space.size(), settings.coded());
+    long ownBytes = InlineRowCodes.bytes(rows, space.size(), settings.coded());
     long stride = Links.linkBytes(settings.places(), size) + ownBytes;
     var links =
         new Links(workspace.allocate(rows.count() * stride), settings.places(), size, ownBytes);
-    long entriesBytes = Entries.blocks(all.length) * Links.linkBytes(SignCodes.BLOCK, space.size());
+    long entriesBytes =
+        EntryPoints.blocks(all.length) * Links.linkBytes(SignCodes.BLOCK, space.size());
     var entries = new Links(workspace.allocate(entriesBytes), SignCodes.BLOCK, space.size(), 0);
     graph = new Graph(rows, links, entries, space, copies);
     var isCrowded = new boolean[rows.count()];
-    batch = new Batch(settings.m());
+    batch = new InsertionBatch(settings.m());
     for (int i = 0; i < workers.threads(); i++) {
       linkers.add(new Linker(graph, settings, batch, lengths, isCrowded, workspace));
     }
@@ -140,7 +141,7 @@ final class GraphBuilder {
     }
     if (groups.size() != 1 || inheritance.isPresent()) {
       // entry points of all rows, not only of the last group or reused rows
-      Entries.write(graph, all);
+      EntryPoints.write(graph, all);
     }
     return graph;
   }
@@ -151,14 +152,14 @@ final class GraphBuilder {
     if (done == 0) {
       done = seed(order);
     }
-    var tour = Tour.of(graph, order, done, workers);
+    var tour = InsertionOrder.of(graph, order, done, workers);
     while (done < order.length) {
-      int size = Math.max(SMALLEST_BATCH, Math.min(done / 8, order.length / BATCH_SHARE));
-      int end = Math.min(order.length, done + Math.min(size, Batch.MOST));
+      int size = Math.max(MIN_BATCH, Math.min(done / 8, order.length / BATCH_SHARE));
+      int end = Math.min(order.length, done + Math.min(size, InsertionBatch.MAX_ROWS));
       tour.sort(order, done, end);
       batch.begin(order, done, end);
       workers.run(end - done, linkers, Linker::find);
-      batch.turn(end - done);
+      batch.groupByTarget(end - done);
       workers.run(batch.olds(), linkers, Linker::link);
       done = end;
     }
@@ -168,7 +169,7 @@ final class GraphBuilder {
 
   /** Links the first rows by brute force and makes them the entry points. Returns their count. */
   private int seed(int[] order) {
-    int count = Entries.write(graph, order);
+    int count = EntryPoints.write(graph, order);
     linkers.getFirst().seed(order, count);
     return count;
   }
@@ -177,15 +178,15 @@ final class GraphBuilder {
    * Copies links from the old graph and moves those rows to the front of {@code order}. Returns
    * their count, or 0 if there are too few.
    */
-  private int inherit(Inheritance from, int[] order) {
+  private int inherit(ReusableGraph from, int[] order) {
     var old = Arrays.stream(order).filter(from::has).toArray();
-    if (old.length < Math.min(order.length, FEWEST_HEIRS)) {
+    if (old.length < Math.min(order.length, MIN_REUSED_ROWS)) {
       return 0;
     }
     var others = Arrays.stream(order).filter(row -> !from.has(row)).toArray();
     System.arraycopy(old, 0, order, 0, old.length);
     System.arraycopy(others, 0, order, old.length, others.length);
-    var heirs = linkers.stream().map(_ -> new Heir(graph, from, lengths)).toList();
+    var heirs = linkers.stream().map(_ -> new LinkRepair(graph, from, lengths)).toList();
     workers.run(
         old.length,
         heirs,
@@ -194,7 +195,7 @@ final class GraphBuilder {
             heir.take(old[i]);
           }
         });
-    Entries.write(graph, old);
+    EntryPoints.write(graph, old);
     return old.length;
   }
 
@@ -207,12 +208,12 @@ final class GraphBuilder {
   }
 
   /** Adds the incoming links that {@code find} proposes, batch by batch, where slots are free. */
-  private void inBatches(int[] order, Workers.Work<Linker> find) {
-    for (int done = 0; done < order.length; done += Batch.MOST) {
-      int size = Math.min(Batch.MOST, order.length - done);
+  private void inBatches(int[] order, BuildWorkers.Work<Linker> find) {
+    for (int done = 0; done < order.length; done += InsertionBatch.MAX_ROWS) {
+      int size = Math.min(InsertionBatch.MAX_ROWS, order.length - done);
       batch.begin(order, done, done + size);
       workers.run(size, linkers, find);
-      batch.turn(size);
+      batch.groupByTarget(size);
       workers.run(batch.olds(), linkers, Linker::linkBack);
     }
   }
@@ -241,49 +242,49 @@ final class GraphBuilder {
   }
 
   /** Computes the 1-bit codes of all rows, including those outside the graph. */
-  SignTable table() {
+  SignCodeTable table() {
     var rows = graph.rows();
-    var memory = workspace.allocate(SignTable.bytes(rows.count(), graph.space().size()));
-    var table = new SignTable(memory, graph.space());
-    read(() -> new SignTable.Writer(table)::put);
+    var memory = workspace.allocate(SignCodeTable.bytes(rows.count(), graph.space().size()));
+    var table = new SignCodeTable(memory, graph.space());
+    read(() -> new SignCodeTable.Writer(table)::put);
     return table;
   }
 
   /** Writes each row's own code into its link record, if the layout has one. */
   private void putOwn() {
-    var own = OwnCodes.all(graph);
+    var own = InlineRowCodes.all(graph);
     if (own != null) {
-      read(() -> new CompactRows.Writer(own)::put);
+      read(() -> new QuantizedRows.Writer(own)::put);
     }
   }
 
   /** Quantizes all rows, or returns {@code null} if quantization is off. */
-  @Nullable CompactRows compact() {
+  @Nullable QuantizedRows compact() {
     if (settings.bits() == 0) {
       return null;
     }
-    long stride = CompactRows.strideBytes(graph.space().size(), settings.bits());
+    long stride = QuantizedRows.strideBytes(graph.space().size(), settings.bits());
     return filled(
-        new CompactRows(
+        new QuantizedRows(
             workspace.allocate(graph.rows().count() * stride), graph.space(), settings.bits()));
   }
 
   /**
    * Computes the codes that prune exact scans, or returns {@code null} if they would save little.
    */
-  @Nullable CompactRows outlines() {
+  @Nullable QuantizedRows outlines() {
     var rows = graph.rows();
-    if (!Outlines.areWorth(rows, graph.space().size())) {
+    if (!PruningCodes.areWorth(rows, graph.space().size())) {
       return null;
     }
-    long stride = CompactRows.limitedBytes(graph.space().size(), Outlines.BITS);
+    long stride = QuantizedRows.limitedBytes(graph.space().size(), PruningCodes.BITS);
     return filled(
-        CompactRows.limited(
-            workspace.allocate(rows.count() * stride), graph.space(), Outlines.BITS));
+        QuantizedRows.withErrorBounds(
+            workspace.allocate(rows.count() * stride), graph.space(), PruningCodes.BITS));
   }
 
-  private CompactRows filled(CompactRows compact) {
-    read(() -> new CompactRows.Writer(compact)::put);
+  private QuantizedRows filled(QuantizedRows compact) {
+    read(() -> new QuantizedRows.Writer(compact)::put);
     return compact;
   }
 

@@ -2,14 +2,14 @@ package io.sampo.storage.index.graph;
 
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.Extent;
+import io.sampo.storage.io.FileExtent;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.quantization.CodeSpace;
-import io.sampo.storage.quantization.CompactRows;
+import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.quantization.Rotation;
+import io.sampo.storage.quantization.SignCodeTable;
 import io.sampo.storage.quantization.SignCodes;
-import io.sampo.storage.quantization.SignTable;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// | centroid | the centroid of the {@link CodeSpace} |
 /// | entry points | {@link Links} records of 32 slots with codes, one per 32 entry points |
 /// | links | {@link Links} of all rows |
-/// | 1-bit codes | {@link SignTable} of all rows, relative to the centroid |
-/// | quantized rows | {@link CompactRows} of all rows, if quantization is on |
-/// | pruning codes | {@link Outlines} of all rows, if they speed up exact search |
-/// | duplicates | {@link Copies}, if there are any |
+/// | 1-bit codes | {@link SignCodeTable} of all rows, relative to the centroid |
+/// | quantized rows | {@link QuantizedRows} of all rows, if quantization is on |
+/// | pruning codes | {@link PruningCodes} of all rows, if they speed up exact search |
+/// | duplicates | {@link DuplicateVectors}, if there are any |
 final class GraphFile {
   private static final long CHUNK = 64L << 20;
   private static final int ALIGNMENT = 64;
@@ -96,9 +96,9 @@ final class GraphFile {
       GraphSettings settings,
       int linked,
       Graph graph,
-      SignTable table,
-      @Nullable CompactRows compact,
-      @Nullable CompactRows outlines,
+      SignCodeTable table,
+      @Nullable QuantizedRows compact,
+      @Nullable QuantizedRows outlines,
       boolean isLegacy) {}
 
   private static long aligned(long bytes) {
@@ -118,9 +118,9 @@ final class GraphFile {
       Disk disk,
       Path path,
       Graph graph,
-      SignTable table,
-      @Nullable CompactRows compact,
-      @Nullable CompactRows outlines,
+      SignCodeTable table,
+      @Nullable QuantizedRows compact,
+      @Nullable QuantizedRows outlines,
       GraphSettings settings,
       int linked) {
     var file =
@@ -147,7 +147,7 @@ final class GraphFile {
       header.set(FLOAT, MAX_LENGTH_AT, graph.space().maxLength());
       header.set(INT, COPIES_AT, graph.copies().count());
       append(file, header);
-      append(file, arena.allocateFrom(FLOAT, graph.space().middle()));
+      append(file, arena.allocateFrom(FLOAT, graph.space().centroid()));
       append(file, graph.entries().memory());
       append(file, graph.links().memory());
       append(file, table.memory());
@@ -179,7 +179,7 @@ final class GraphFile {
     file.appendHole(aligned(part.byteSize()) - part.byteSize());
   }
 
-  static AppendFile open(Disk disk, Path path, Extent extent) {
+  static AppendFile open(Disk disk, Path path, FileExtent extent) {
     return AppendFile.openSealed(disk, path, CHUNK, extent);
   }
 
@@ -217,15 +217,15 @@ final class GraphFile {
     long ownBytes = memory.get(INT, OWN_AT);
     long linksBytes = rows.count() * (Links.linkBytes(settings.places(), coded) + ownBytes);
     long tableAt = linksAt + aligned(linksBytes);
-    long tableBytes = SignTable.bytes(rows.count(), size);
+    long tableBytes = SignCodeTable.bytes(rows.count(), size);
     long compactAt =
         settings.bits() == 0 ? tableAt + tableBytes : aligned(tableAt + tableBytes, PAGES);
     long compactBytes =
-        settings.bits() == 0 ? 0 : rows.count() * CompactRows.strideBytes(size, settings.bits());
+        settings.bits() == 0 ? 0 : rows.count() * QuantizedRows.strideBytes(size, settings.bits());
     int outlineBits = memory.get(INT, OUTLINE_BITS_AT);
     long outlinesAt = aligned(compactAt + compactBytes);
     long outlinesBytes =
-        outlineBits == 0 ? 0 : rows.count() * CompactRows.limitedBytes(size, outlineBits);
+        outlineBits == 0 ? 0 : rows.count() * QuantizedRows.limitedBytes(size, outlineBits);
     long copiesBytes = (long) memory.get(INT, COPIES_AT) * Long.BYTES;
     boolean isLegacy = memory.get(INT, FITTED_AT) == 0;
     var entries = new Links(memory.asSlice(entriesAt, entriesBytes), SignCodes.BLOCK, size, 0);
@@ -241,19 +241,20 @@ final class GraphFile {
             new Links(memory.asSlice(linksAt, linksBytes), settings.places(), coded, ownBytes),
             entries,
             space,
-            new Copies(memory.asSlice(aligned(outlinesAt + outlinesBytes), copiesBytes)));
+            new DuplicateVectors(memory.asSlice(aligned(outlinesAt + outlinesBytes), copiesBytes)));
     return new Content(
         file,
         settings,
         memory.get(INT, LINKED_AT),
         graph,
-        new SignTable(memory.asSlice(tableAt, tableBytes), space),
+        new SignCodeTable(memory.asSlice(tableAt, tableBytes), space),
         settings.bits() == 0
             ? null
-            : new CompactRows(memory.asSlice(compactAt, compactBytes), space, settings.bits()),
+            : new QuantizedRows(memory.asSlice(compactAt, compactBytes), space, settings.bits()),
         outlineBits == 0
             ? null
-            : CompactRows.limited(memory.asSlice(outlinesAt, outlinesBytes), space, outlineBits),
+            : QuantizedRows.withErrorBounds(
+                memory.asSlice(outlinesAt, outlinesBytes), space, outlineBits),
         isLegacy);
   }
 }

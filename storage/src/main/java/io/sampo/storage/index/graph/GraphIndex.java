@@ -2,9 +2,9 @@ package io.sampo.storage.index.graph;
 
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.Extent;
-import io.sampo.storage.quantization.CompactRows;
-import io.sampo.storage.quantization.SignTable;
+import io.sampo.storage.io.FileExtent;
+import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.quantization.SignCodeTable;
 import io.sampo.storage.vector.VectorRows;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,20 +17,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GraphIndex {
   /** Minimum bits per dimension for estimates to be precise enough for early termination. */
-  private static final int SURE_BITS = 4;
+  private static final int MIN_EARLY_STOP_BITS = 4;
 
   /** Multiplier for ef in ACORN searches, which miss some paths. */
-  private static final int SKIPPING = 2;
+  private static final int ACORN_EF_FACTOR = 2;
 
   private final GraphFile.Content content;
 
-  private final Searches exact;
+  private final GraphSearchPool exact;
 
   /** Searches on quantized rows; {@code null} if the graph has none. */
-  private final @Nullable Searches estimating;
+  private final @Nullable GraphSearchPool estimating;
 
   /** Fallback searches on original vectors, for queries whose top rows the codes cannot rank. */
-  private final Searches withoutCodes;
+  private final GraphSearchPool withoutCodes;
 
   private final boolean isReliable;
 
@@ -39,15 +39,16 @@ public final class GraphIndex {
     var graph = content.graph();
     var compact = content.compact();
     isReliable = !content.isLegacy() || LegacyGraphs.isReliable(graph);
-    withoutCodes = Searches.asFound(graph, graph::newExactWalk);
+    withoutCodes = GraphSearchPool.asFound(graph, graph::newExactWalk);
     exact =
-        OwnCodes.of(graph) == null
-            ? Searches.asFound(graph, graph::newWalk)
-            : Searches.rescored(graph, graph::newWalk);
+        InlineRowCodes.of(graph) == null
+            ? GraphSearchPool.asFound(graph, graph::newWalk)
+            : GraphSearchPool.rescored(graph, graph::newWalk);
     estimating =
         compact == null
             ? null
-            : Searches.asFound(graph, () -> graph.newWalk(new CompactComparison(compact)));
+            : GraphSearchPool.asFound(
+                graph, () -> graph.newWalk(new QuantizedQueryScorer(compact)));
   }
 
   /** Receives the results of a search. */
@@ -62,7 +63,7 @@ public final class GraphIndex {
       VectorRows rows,
       int[] members,
       GraphSettings settings,
-      Workers workers) {
+      BuildWorkers workers) {
     return build(disk, path, rows, members, List.of(members), settings, Optional.empty(), workers);
   }
 
@@ -82,9 +83,9 @@ public final class GraphIndex {
       int[] members,
       List<int[]> groups,
       GraphSettings settings,
-      Optional<Inheritance> inheritance,
-      Workers workers) {
-    try (var workspace = Workspace.beside(disk, path)) {
+      Optional<ReusableGraph> inheritance,
+      BuildWorkers workers) {
+    try (var workspace = BuildArena.beside(disk, path)) {
       var builder =
           new GraphBuilder(rows, members, groups, settings, inheritance, workers, workspace);
       var graph = builder.build();
@@ -103,7 +104,7 @@ public final class GraphIndex {
   }
 
   /** Opens a graph that {@link #build} wrote. */
-  public static GraphIndex open(Disk disk, Path path, Extent extent, VectorRows rows) {
+  public static GraphIndex open(Disk disk, Path path, FileExtent extent, VectorRows rows) {
     return new GraphIndex(GraphFile.read(GraphFile.open(disk, path, extent), rows));
   }
 
@@ -147,19 +148,19 @@ public final class GraphIndex {
   }
 
   /** Returns the 1-bit codes of all rows, for scans. */
-  public SignTable table() {
+  public SignCodeTable table() {
     return content.table();
   }
 
   /** Returns the 8-bit codes stored with each row's links, or {@code null}. */
-  public @Nullable CompactRows ownCodes() {
-    return OwnCodes.of(content.graph());
+  public @Nullable QuantizedRows ownCodes() {
+    return InlineRowCodes.of(content.graph());
   }
 
   /** Returns the codes by which an exact scan can prune rows, or {@code null}. */
-  public @Nullable Outlines outlines() {
+  public @Nullable PruningCodes outlines() {
     var rows = content.outlines();
-    return rows == null ? null : new Outlines(rows);
+    return rows == null ? null : new PruningCodes(rows);
   }
 
   /** Estimates the single-thread cost of {@link #estimate}. */
@@ -168,7 +169,7 @@ public final class GraphIndex {
   }
 
   /** Returns the quantized rows, or {@code null} if the graph was built without quantization. */
-  public @Nullable CompactRows compact() {
+  public @Nullable QuantizedRows compact() {
     return content.compact();
   }
 
@@ -179,7 +180,7 @@ public final class GraphIndex {
    * @param ef size of the candidate list
    * @param limit maximum number of results
    */
-  public void search(float[] query, int ef, Scope scope, int limit, Hits hits) {
+  public void search(float[] query, int ef, GraphSearchScope scope, int limit, Hits hits) {
     search(exact, query, ef, scope, limit, hits);
   }
 
@@ -188,23 +189,23 @@ public final class GraphIndex {
    *
    * @param near a preprocessed vector that selects the entry points
    */
-  public void climb(
-      float[] near, Similarity similarity, int ef, Scope scope, int limit, Hits hits) {
+  public void searchBy(
+      float[] near, Similarity similarity, int ef, GraphSearchScope scope, int limit, Hits hits) {
     int most = Math.min(limit, linked());
     var _ =
-        Searches.by(graph(), similarity)
-            .search(near, Reach.of(width(ef, scope, most)), scope, most, hits);
+        GraphSearchPool.by(graph(), similarity)
+            .search(near, StopCriteria.of(width(ef, scope, most)), scope, most, hits);
   }
 
-  private static int width(int ef, Scope scope, int most) {
-    return Math.max(scope.skips() ? SKIPPING * ef : ef, most);
+  private static int width(int ef, GraphSearchScope scope, int most) {
+    return Math.max(scope.skips() ? ACORN_EF_FACTOR * ef : ef, most);
   }
 
   /**
    * Like {@link #search}, but with approximate scores from the {@linkplain #compact() quantized
    * rows}, which must exist.
    */
-  public void estimate(float[] query, int ef, Scope scope, int limit, Hits hits) {
+  public void estimate(float[] query, int ef, GraphSearchScope scope, int limit, Hits hits) {
     search(Objects.requireNonNull(estimating), query, widened(ef), scope, limit, hits);
   }
 
@@ -213,16 +214,22 @@ public final class GraphIndex {
     return settings().bits() == 1 ? ef + ef / 4 : ef;
   }
 
-  private void search(Searches searches, float[] query, int ef, Scope scope, int limit, Hits hits) {
+  private void search(
+      GraphSearchPool searches,
+      float[] query,
+      int ef,
+      GraphSearchScope scope,
+      int limit,
+      Hits hits) {
     int most = Math.min(limit, linked());
     int wanted = width(ef, scope, most);
-    var isRough = searches == estimating && settings().bits() < SURE_BITS;
+    var isRough = searches == estimating && settings().bits() < MIN_EARLY_STOP_BITS;
     var reach =
         scope.accepted() == null && !isRough
-            ? Reach.of(settings(), wanted, most, content.graph().rows().distance())
-            : Reach.of(settings().width(wanted));
+            ? StopCriteria.of(settings(), wanted, most, content.graph().rows().distance())
+            : StopCriteria.of(settings().width(wanted));
     if (!searches.search(query, reach, scope, most, hits)) {
-      var _ = withoutCodes.search(query, Reach.of(wanted), scope, most, hits);
+      var _ = withoutCodes.search(query, StopCriteria.of(wanted), scope, most, hits);
     }
   }
 }

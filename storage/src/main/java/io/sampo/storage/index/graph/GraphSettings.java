@@ -7,19 +7,19 @@ package io.sampo.storage.index.graph;
  * @param ef candidate list size during insertion ({@code ef_construct})
  * @param coded true to store neighbors' codes inline with the links. Searches then read a quarter
  *     of the bytes, but the file grows from an eighth to about 1.6 times the size of the vectors
- * @param bits bits per dimension of the {@link io.sampo.storage.quantization.CompactRows}, or 0
+ * @param bits bits per dimension of the {@link io.sampo.storage.quantization.QuantizedRows}, or 0
  *     without quantization
  * @param group hash of the grouping field if links stay within payload groups, otherwise 0
  */
 public record GraphSettings(int m, int ef, boolean coded, int bits, int group) {
   /** Upper limit for {@code m}. More links cost more than they gain on any data. */
-  private static final int MOST_LINKS = 512;
+  private static final int MAX_LINKS = 512;
 
   public GraphSettings {
     if (m < 1 || ef < 1) {
       throw new IllegalArgumentException("a graph needs links");
     }
-    m = Math.min(m, MOST_LINKS);
+    m = Math.min(m, MAX_LINKS);
   }
 
   /** Creates settings for a graph of all rows. */

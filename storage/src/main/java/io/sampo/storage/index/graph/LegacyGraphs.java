@@ -33,7 +33,7 @@ final class LegacyGraphs {
   /** Estimates the length of the longest vector, which these files do not record. */
   static float maxLength(VectorRows rows, Links entries) {
     return rows.distance().largerIsBetter()
-        ? Entries.sample(rows, sampled(entries)).maxLength()
+        ? EntryPoints.sample(rows, sampled(entries)).maxLength()
         : 0;
   }
 
@@ -44,14 +44,15 @@ final class LegacyGraphs {
       return false; // its entry point codes were computed for the dot product
     }
     var sampled = sampled(graph.entries());
-    var sample = Entries.sample(rows, sampled);
+    var sample = EntryPoints.sample(rows, sampled);
     var fitting = CodeSpace.fitting(rows.distance(), sample, graph.space().maxLength());
     boolean hasOutliers =
-        sample.radius(graph.space().middle()) > 2 * sample.radius(fitting.middle());
+        sample.radius(graph.space().centroid()) > 2 * sample.radius(fitting.centroid());
     boolean hasUnequalLengths =
         graph.space().maxLength() > MAX_LENGTH_RATIO * sample.radius(new float[rows.dimension()]);
     boolean hasCopies =
-        Copies.find(rows, List.of(Entries.rows(graph.entries())), _ -> false).count() > 1;
+        DuplicateVectors.find(rows, List.of(EntryPoints.rows(graph.entries())), _ -> false).count()
+            > 1;
     return !(fitting.isCentred()
         || hasOutliers
         || hasUnequalLengths
@@ -60,7 +61,7 @@ final class LegacyGraphs {
   }
 
   private static int[] sampled(Links entries) {
-    return Arrays.stream(Entries.rows(entries)).limit(SAMPLE).toArray();
+    return Arrays.stream(EntryPoints.rows(entries)).limit(SAMPLE).toArray();
   }
 
   private static boolean hasCrowdedRows(Graph graph, int[] sampled) {
@@ -71,7 +72,7 @@ final class LegacyGraphs {
 
   private static boolean isCrowded(Graph graph, int row) {
     var vector = graph.rows().get(row);
-    double limit = VectorSample.distance(vector, graph.space().middle()) / CROWDED;
+    double limit = VectorSample.distance(vector, graph.space().centroid()) / CROWDED;
     return IntStream.range(0, LINKS)
         .map(place -> graph.links().get(row, place))
         .anyMatch(

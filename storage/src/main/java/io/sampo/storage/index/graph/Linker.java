@@ -1,7 +1,7 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.CompactQuery;
-import io.sampo.storage.quantization.CompactRows;
+import io.sampo.storage.quantization.QuantizedQuery;
+import io.sampo.storage.quantization.QuantizedRows;
 import org.jspecify.annotations.Nullable;
 
 /** One thread's worker in a graph build: finds neighbors and writes links. */
@@ -11,16 +11,16 @@ final class Linker {
 
   private final Graph graph;
   private final GraphSettings settings;
-  private final Batch batch;
+  private final InsertionBatch batch;
 
   /** The 8-bit codes from which link codes are computed, or {@code null} without inline codes. */
-  private final @Nullable CompactRows codes;
+  private final @Nullable QuantizedRows codes;
 
-  private final Walk walk;
-  private final Walk exactWalk;
+  private final GraphWalk walk;
+  private final GraphWalk exactWalk;
   private final LinkWriter writer;
-  private final Choice codedChoice;
-  private final Choice exactChoice;
+  private final NeighborSelector codedChoice;
+  private final NeighborSelector exactChoice;
 
   /** Per row, true if codes cannot rank its neighbors. Shared, with one writer per row. */
   private final boolean[] isCrowded;
@@ -35,10 +35,10 @@ final class Linker {
   Linker(
       Graph graph,
       GraphSettings settings,
-      Batch batch,
+      InsertionBatch batch,
       float[] lengths,
       boolean[] isCrowded,
-      Workspace workspace) {
+      BuildArena workspace) {
     this.isCrowded = isCrowded;
     this.graph = graph;
     this.settings = settings;
@@ -47,9 +47,10 @@ final class Linker {
     walk = graph.newWalk();
     exactWalk = graph.newExactWalk();
     writer = new LinkWriter(graph.links(), graph.space());
-    codes = OwnCodes.of(graph);
-    codedChoice = new Choice(graph, Pairs.of(graph, workspace, settings.places()), lengths);
-    exactChoice = Choice.exact(graph, lengths);
+    codes = InlineRowCodes.of(graph);
+    codedChoice =
+        new NeighborSelector(graph, PairScorer.of(graph, workspace, settings.places()), lengths);
+    exactChoice = NeighborSelector.exact(graph, lengths);
     vector = new float[graph.rows().dimension()];
     own = new float[size];
     other = new float[size];
@@ -58,30 +59,31 @@ final class Linker {
   /** Selects neighbors for the batch rows {@code [from, to)}. */
   void find(int from, int to) {
     for (int index = from; index < to; index++) {
-      var choice = search(batch.row(index), settings.ef(), settings.buildWidth(), Scope.ALL);
+      var choice =
+          search(batch.row(index), settings.ef(), settings.buildWidth(), GraphSearchScope.ALL);
       choice.make(batch.row(index), candidates, settings.m());
       batch.put(index, choice);
     }
   }
 
   /** Collects a row's nearest candidates and returns a selector that is precise enough for them. */
-  private Choice search(int row, int count, int width, Scope scope) {
+  private NeighborSelector search(int row, int count, int width, GraphSearchScope scope) {
     graph.rows().read(row, vector);
     if (!isCrowded[row]) {
       candidates.reset(count);
-      walk.search(graph, vector, Reach.of(width), scope, candidates);
-      if (walk.canRank(candidates, CompactQuery.MIN_RANKED)) {
+      walk.search(graph, vector, StopCriteria.of(width), scope, candidates);
+      if (walk.canRank(candidates, QuantizedQuery.MIN_RANKED)) {
         return codedChoice;
       }
       isCrowded[row] = true;
     }
     candidates.reset(count);
-    exactWalk.search(graph, vector, Reach.of(count), scope, candidates);
+    exactWalk.search(graph, vector, StopCriteria.of(count), scope, candidates);
     return exactChoice;
   }
 
   /** Returns the selector for pruning an existing row: exact if any row involved is crowded. */
-  private Choice choiceFor(int old) {
+  private NeighborSelector choiceFor(int old) {
     boolean isExact = isCrowded[batch.old(old)];
     for (int i = 0; i < batch.added(old) && !isExact; i++) {
       isExact = isCrowded[batch.row(batch.newIndex(old, i))];
@@ -134,7 +136,7 @@ final class Linker {
       int count = 0;
       for (int place = 0; place < links.capacity() && count < settings.m(); place++) {
         int linked = links.get(row, place);
-        if (linked != Links.FREE && !links.lead(linked, row)) {
+        if (linked != Links.FREE && !links.hasLink(linked, row)) {
           near[count++] = linked;
         }
       }
@@ -149,12 +151,13 @@ final class Linker {
     int wide = Math.max(1, settings.ef() / 4);
     for (int index = from; index < to; index++) {
       int row = batch.row(index);
-      var choice = search(row, wide, settings.width(wide), Scope.of(other -> other != row));
+      var choice =
+          search(row, wide, settings.width(wide), GraphSearchScope.of(other -> other != row));
       choice.make(row, candidates, settings.places(), NEARER);
       int count = 0;
       for (int i = 0; i < choice.count() && count < settings.m(); i++) {
         int other = Beam.row(choice.get(i));
-        if (!links.lead(other, row)) {
+        if (!links.hasLink(other, row)) {
           near[count++] = other;
         }
       }
@@ -184,7 +187,7 @@ final class Linker {
   }
 
   /** Reselects a full row's neighbors among its current and incoming links. */
-  private void prune(int row, int old, int added, Choice choice) {
+  private void prune(int row, int old, int added, NeighborSelector choice) {
     var links = graph.links();
     int count = 0;
     room(settings.places());

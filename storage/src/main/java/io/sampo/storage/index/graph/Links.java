@@ -80,7 +80,7 @@ record Links(MemorySegment memory, int places, int size, long ownBytes) {
   }
 
   /** Returns true if {@code from} links to {@code to}. */
-  boolean lead(int from, int to) {
+  boolean hasLink(int from, int to) {
     for (int place = 0; place < capacity(); place++) {
       if (get(from, place) == to) {
         return true;

@@ -1,18 +1,18 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.quantization.CodeSpace;
-import io.sampo.storage.quantization.SignQuery;
+import io.sampo.storage.quantization.SignCodeQuery;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Beam search on a graph without inline codes. Each visited row is scored once, unless its 1-bit
  * code shows that it is too distant.
  */
-final class PlainWalk implements Walk {
-  private final SignQuery query;
-  private final Comparison comparison;
-  private final @Nullable Outlook outlook;
-  private final RowMarks met = new RowMarks();
+final class PlainWalk implements GraphWalk {
+  private final SignCodeQuery query;
+  private final GraphQueryScorer comparison;
+  private final @Nullable BitPrefilter outlook;
+  private final VisitedRows met = new VisitedRows();
   private final Beam beam = new Beam();
   private int[] near = new int[64];
   private float[] scores = new float[64];
@@ -22,14 +22,15 @@ final class PlainWalk implements Walk {
    *
    * @param outlook the 1-bit prefilter, or {@code null} if rows have no codes
    */
-  PlainWalk(CodeSpace space, Comparison comparison, @Nullable Outlook outlook) {
+  PlainWalk(CodeSpace space, GraphQueryScorer comparison, @Nullable BitPrefilter outlook) {
     this.comparison = comparison;
     this.outlook = outlook;
-    query = new SignQuery(space);
+    query = new SignCodeQuery(space);
   }
 
   @Override
-  public void search(Graph graph, float[] vector, Reach reach, Scope scope, Beam found) {
+  public void search(
+      Graph graph, float[] vector, StopCriteria reach, GraphSearchScope scope, Beam found) {
     var links = graph.links();
     int most = scope.skips() ? links.capacity() * (links.capacity() + 1) : links.capacity();
     if (near.length < most) {
@@ -42,7 +43,7 @@ final class PlainWalk implements Walk {
     if (outlook != null) {
       outlook.set(query);
     }
-    Entrance.choose(graph, vector, query, scope, reach.rows(), beam);
+    EntryPointSelector.choose(graph, vector, query, scope, reach.rows(), beam);
     int entered = beam.size();
     for (int i = 0; i < entered; i++) {
       near[i] = Beam.row(beam.get(i));
@@ -78,7 +79,7 @@ final class PlainWalk implements Walk {
   }
 
   /** Collects the accepted neighbors of a filtered-out row (ACORN). Returns the new count. */
-  private int skip(Links links, int row, Scope scope, int count) {
+  private int skip(Links links, int row, GraphSearchScope scope, int count) {
     int all = count;
     for (int place = 0; place < links.places(); place++) {
       int other = links.get(row, place);
@@ -90,7 +91,7 @@ final class PlainWalk implements Walk {
     return all;
   }
 
-  private void meet(int count, Scope scope, Beam found) {
+  private void meet(int count, GraphSearchScope scope, Beam found) {
     comparison.scores(near, count, scores);
     for (int i = 0; i < count; i++) {
       if (scores[i] > beam.floor()) {

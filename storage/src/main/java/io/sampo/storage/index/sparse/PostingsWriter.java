@@ -3,7 +3,7 @@ package io.sampo.storage.index.sparse;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.WriteBuffer;
-import io.sampo.storage.model.RefusedException;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.vector.SparseRows;
 import java.lang.foreign.Arena;
@@ -24,7 +24,7 @@ public final class PostingsWriter {
   private final SparseRows rows;
   private final int rowCount;
   private final long bufferBytes;
-  private final IndexCounts counts;
+  private final PostingCounts counts;
 
   /** Per hash slot, the next write offset in the buffer, or {@code -1} if not in this pass. */
   private long[] next = {};
@@ -33,7 +33,7 @@ public final class PostingsWriter {
   private int weighted;
 
   PostingsWriter(SparseRows rows, int rowCount, long bufferBytes, Reservation memory) {
-    this.counts = new IndexCounts(memory);
+    this.counts = new PostingCounts(memory);
     this.rows = rows;
     this.rowCount = rowCount;
     this.bufferBytes = bufferBytes;
@@ -46,7 +46,7 @@ public final class PostingsWriter {
     var file = AppendFile.create(disk, path, PostingsFile.CHUNK);
     try {
       return writer.write(file);
-    } catch (RefusedException e) {
+    } catch (RejectedException e) {
       file.close();
       throw e;
     } finally {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.quantization.SignQuery;
+import io.sampo.storage.quantization.SignCodeQuery;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.Cosine;
 import io.sampo.storage.vector.VectorRows;
@@ -35,7 +35,7 @@ class GraphIndexTest {
   private static final int ROWS = 4_000;
   private static final int QUERIES = 100;
   private static final int LIMIT = 10;
-  private static final Workers ALONE = new Workers(Runnable::run, 1, () -> false);
+  private static final BuildWorkers ALONE = new BuildWorkers(Runnable::run, 1, () -> false);
 
   @TempDir Path folder;
 
@@ -87,7 +87,7 @@ class GraphIndexTest {
   private static List<Integer> found(
       GraphIndex index, float[] query, int ef, @Nullable IntPredicate accepted) {
     var found = new ArrayList<Integer>();
-    index.search(query, ef, Scope.of(accepted), LIMIT, (row, _) -> found.add(row));
+    index.search(query, ef, GraphSearchScope.of(accepted), LIMIT, (row, _) -> found.add(row));
     return found;
   }
 
@@ -113,12 +113,15 @@ class GraphIndexTest {
     return hits / (double) (QUERIES * LIMIT);
   }
 
-  private GraphIndex build(VectorRows rows, GraphSettings settings, Workers workers) {
+  private GraphIndex build(VectorRows rows, GraphSettings settings, BuildWorkers workers) {
     return build(rows, settings, Optional.empty(), workers);
   }
 
   private GraphIndex build(
-      VectorRows rows, GraphSettings settings, Optional<Inheritance> known, Workers workers) {
+      VectorRows rows,
+      GraphSettings settings,
+      Optional<ReusableGraph> known,
+      BuildWorkers workers) {
     var members = IntStream.range(0, rows.count()).toArray();
     var file = folder.resolve(known.isPresent() ? "next" : "graph");
     return GraphIndex.build(
@@ -144,12 +147,12 @@ class GraphIndexTest {
 
   @ParameterizedTest
   @CsvSource({"COSINE, 384", "EUCLID, 128", "DOT, 100"})
-  void oneBitTellsWhichRowsNeedNoComparison(Distance distance, int dimension) {
+  void oneBitCodesRuleOutRowsBeforeScoring(Distance distance, int dimension) {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, dimension, distance);
       var graph = build(rows, new GraphSettings(8, 40, false), ALONE).graph();
-      var outlook = Objects.requireNonNull(Outlook.of(graph));
-      var rotated = new SignQuery(graph.space());
+      var outlook = Objects.requireNonNull(BitPrefilter.of(graph));
+      var rotated = new SignCodeQuery(graph.space());
       int near = 0;
       int kept = 0;
       for (int i = 0; i < QUERIES; i++) {
@@ -191,7 +194,7 @@ class GraphIndexTest {
       var rows = rows(arena, ROWS, 64, Distance.COSINE);
       var settings = new GraphSettings(24, 40, true);
       var alone = build(rows, settings, ALONE).file().extent();
-      assertThat(build(rows, settings, new Workers(threads, 4, () -> false)).file().extent())
+      assertThat(build(rows, settings, new BuildWorkers(threads, 4, () -> false)).file().extent())
           .isEqualTo(alone);
     }
   }
@@ -216,12 +219,12 @@ class GraphIndexTest {
       var settings = new GraphSettings(16, 60, true);
       var old = build(rows, settings, ALONE);
       var turned = select(arena, rows, IntStream.range(0, ROWS).map(i -> ROWS - 1 - i).toArray());
-      var known = new Inheritance(old, ROWS, row -> ROWS - 1 - row);
+      var known = new ReusableGraph(old, ROWS, row -> ROWS - 1 - row);
       var links = build(turned, settings, Optional.of(known), ALONE).graph().links();
       for (int row = 0; row < ROWS; row++) {
         for (int place = 0; place < links.capacity(); place++) {
           int linked = old.graph().links().get(row, place);
-          assertThat(linked == Links.FREE || links.lead(ROWS - 1 - row, ROWS - 1 - linked))
+          assertThat(linked == Links.FREE || links.hasLink(ROWS - 1 - row, ROWS - 1 - linked))
               .isTrue();
         }
       }
@@ -230,7 +233,7 @@ class GraphIndexTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void findsAsMuchWhenRowsHaveGoneAndCome(boolean coded) {
+  void recallHoldsAfterRowsAreRemovedAndAdded(boolean coded) {
     try (var arena = Arena.ofShared();
         var threads = Executors.newFixedThreadPool(3)) {
       var all = rows(arena, ROWS, 64, Distance.COSINE);
@@ -240,13 +243,13 @@ class GraphIndexTest {
       var kept = IntStream.range(0, ROWS).filter(row -> row >= before || row % 10 > 2).toArray();
       var rows = select(arena, all, kept);
       var known =
-          Optional.of(new Inheritance(old, kept.length, row -> Arrays.binarySearch(kept, row)));
+          Optional.of(new ReusableGraph(old, kept.length, row -> Arrays.binarySearch(kept, row)));
       assertThat(known.orElseThrow().isWorth(settings)).isTrue();
 
       var index = build(rows, settings, known, ALONE);
       assertThat(recall(index, rows, 100, _ -> true)).isGreaterThan(0.97);
       var extent = index.file().extent();
-      var helped = build(rows, settings, known, new Workers(threads, 4, () -> false));
+      var helped = build(rows, settings, known, new BuildWorkers(threads, 4, () -> false));
       assertThat(helped.file().extent()).isEqualTo(extent);
     }
   }
@@ -257,7 +260,7 @@ class GraphIndexTest {
    */
   @ParameterizedTest
   @CsvSource({"true, 10", "true, 20", "false, 10"})
-  void findsAsMuchWhenItLooksThroughOthers(boolean coded, int ef) {
+  void recallHoldsWhenFilteredOutRowsAreSkipped(boolean coded, int ef) {
     try (var arena = Arena.ofShared()) {
       var rows = rows(arena, 10_000, 64, Distance.COSINE);
       var index = build(rows, new GraphSettings(16, 100, coded), ALONE);
@@ -268,7 +271,8 @@ class GraphIndexTest {
         var query = query(rows, i);
         var nearest = nearest(rows, query, tenth);
         var found = new ArrayList<Integer>();
-        index.search(query, ef, new Scope(tenth, null, true), LIMIT, (row, _) -> found.add(row));
+        index.search(
+            query, ef, new GraphSearchScope(tenth, null, true), LIMIT, (row, _) -> found.add(row));
         assertThat(found).allMatch(tenth::test).doesNotHaveDuplicates();
         skipping += (int) found.stream().filter(nearest::contains).count();
         found.clear();
@@ -310,7 +314,8 @@ class GraphIndexTest {
       int hits = 0;
       for (int i = 0; i < QUERIES; i++) {
         var missed = new HashSet<>(nearest(rows, query(rows, i), _ -> true));
-        opened.estimate(query(rows, i), 100, Scope.ALL, LIMIT, (row, _) -> missed.remove(row));
+        opened.estimate(
+            query(rows, i), 100, GraphSearchScope.ALL, LIMIT, (row, _) -> missed.remove(row));
         hits += LIMIT - missed.size();
       }
       assertThat(hits / (double) (QUERIES * LIMIT)).isBetween(least, 1 - 1e-9);
@@ -324,8 +329,8 @@ class GraphIndexTest {
       var rows = rows(arena, ROWS, 96, Distance.COSINE);
       var settings = new GraphSettings(16, 100, true);
       var graph = build(rows, settings, ALONE).graph();
-      var endless = effort(graph, Reach.of(settings.width(100)));
-      var ended = effort(graph, Reach.of(settings, 60, LIMIT, Distance.COSINE));
+      var endless = effort(graph, StopCriteria.of(settings.width(100)));
+      var ended = effort(graph, StopCriteria.of(settings, 60, LIMIT, Distance.COSINE));
       assertThat(ended.found()).isGreaterThanOrEqualTo(endless.found());
       assertThat(ended.compared()).isLessThan(endless.compared());
     }
@@ -333,11 +338,11 @@ class GraphIndexTest {
 
   private record Effort(int found, int compared) {}
 
-  private static Effort effort(Graph graph, Reach reach) {
+  private static Effort effort(Graph graph, StopCriteria reach) {
     var compared = new int[1];
     var walk =
         graph.newWalk(
-            new ExactComparison(graph.rows()) {
+            new ExactQueryScorer(graph.rows()) {
               @Override
               public float score(int row) {
                 compared[0]++;
@@ -349,7 +354,7 @@ class GraphIndexTest {
       var query = query(graph.rows(), i);
       var best = new Beam();
       best.reset(LIMIT);
-      walk.search(graph, query, reach, Scope.ALL, best);
+      walk.search(graph, query, reach, GraphSearchScope.ALL, best);
       var expected = nearest(graph.rows(), query, _ -> true);
       found +=
           (int)
@@ -381,7 +386,7 @@ class GraphIndexTest {
     try (var arena = Arena.ofConfined()) {
       var rows = rows(arena, ROWS, 32, Distance.COSINE);
       var asked = new int[1];
-      var workers = new Workers(Runnable::run, 1, () -> ++asked[0] > 20);
+      var workers = new BuildWorkers(Runnable::run, 1, () -> ++asked[0] > 20);
       assertThatThrownBy(() -> build(rows, new GraphSettings(16, 100, true), workers))
           .isInstanceOf(CancellationException.class);
       assertThat(asked[0]).isLessThan(30);

@@ -8,7 +8,7 @@ import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.vector.SparseRows;
-import io.sampo.storage.vector.VariableRows;
+import io.sampo.storage.vector.VariableLengthRows;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +33,8 @@ class InvertedIndexTest {
   /** Creates short and long sparse rows that straddle chunk boundaries. */
   private SparseRows rows() {
     var disk = LocalDisk.INSTANCE;
-    var store = VariableRows.create(disk, folder.resolve("vectors"), folder.resolve("ends"), 4096);
+    var store =
+        VariableLengthRows.create(disk, folder.resolve("vectors"), folder.resolve("ends"), 4096);
     var content = new WriteBuffer(1);
     var ends = new WriteBuffer(1);
     for (int row = 0; row < ROWS; row++) {
@@ -78,7 +79,7 @@ class InvertedIndexTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {1 << 30, 50_000, 1})
-  void theFileSaysWhatTheIndexInMemorySays(long bufferBytes) {
+  void theOnDiskIndexMatchesTheInMemoryIndex(long bufferBytes) {
     var rows = rows();
     var growing = new GrowingIndex();
     for (int row = 0; row < ROWS; row++) {

@@ -1,8 +1,0 @@
-/**
- * The catalog of collections, aliases and replica states that Raft replicates: its state, commands,
- * events and rules. Independent of actors.
- */
-@NullMarked
-package io.sampo.cluster.catalog;
-
-import org.jspecify.annotations.NullMarked;

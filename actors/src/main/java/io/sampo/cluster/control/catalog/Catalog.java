@@ -1,0 +1,100 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.port.Scheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * This peer's copy of the catalog. It is available immediately at startup and includes every change
+ * acknowledged to this peer's callers. Any thread may read; a single thread publishes committed
+ * states.
+ */
+public final class Catalog {
+  private final List<Consumer<CatalogState>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<CatalogState>> collectionListeners = new CopyOnWriteArrayList<>();
+  private final ConcurrentSkipListMap<Long, CompletableFuture<Void>> waiting =
+      new ConcurrentSkipListMap<>();
+  private final Scheduler scheduler;
+  private volatile CatalogState state;
+
+  public Catalog(CatalogState state) {
+    this(state, SystemScheduler.INSTANCE);
+  }
+
+  /** Creates a catalog with a custom scheduler, for simulations. */
+  public Catalog(CatalogState state, Scheduler scheduler) {
+    this.state = state;
+    this.scheduler = scheduler;
+  }
+
+  public CatalogState state() {
+    return state;
+  }
+
+  /** Registers a listener for every later state. It runs on the publishing thread. */
+  public void listen(Consumer<CatalogState> listener) {
+    listeners.add(listener);
+  }
+
+  /** Registers a listener for the states in which a collection was created, changed or deleted. */
+  public void listenToCollections(Consumer<CatalogState> listener) {
+    collectionListeners.add(listener);
+  }
+
+  /**
+   * Publishes a state. An older state is ignored, and listeners are notified only if the index
+   * advances.
+   */
+  public void publish(CatalogState next) {
+    var before = state;
+    if (next.index() < before.index()) {
+      return;
+    }
+    state = next;
+    if (next.index() > before.index()) {
+      if (!next.collections().equals(before.collections())) {
+        Listeners.notifyEach(collectionListeners, next);
+      }
+      Listeners.notifyEach(listeners, next);
+      waiting
+          .headMap(next.index(), true)
+          .values()
+          .forEach(waiter -> waiter.completeAsync(() -> null, scheduler));
+      waiting.headMap(next.index(), true).clear();
+    }
+  }
+
+  /** Completes when the state satisfies the condition, or fails with a {@code TimeoutException}. */
+  public CompletionStage<Void> await(Predicate<CatalogState> condition, Duration limit) {
+    var met = new CompletableFuture<Void>();
+    Consumer<CatalogState> listener =
+        now -> {
+          if (condition.test(now)) {
+            met.completeAsync(() -> null, scheduler);
+          }
+        };
+    listeners.add(listener);
+    listener.accept(state);
+    return scheduler.within(limit, met).whenComplete((_, _) -> listeners.remove(listener));
+  }
+
+  /** Completes when the catalog reaches {@code index}, or fails with a {@code TimeoutException}. */
+  public CompletionStage<Void> await(long index, Duration limit) {
+    if (state.index() >= index) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var waiter = waiting.computeIfAbsent(index, _ -> new CompletableFuture<>());
+    if (state.index() >= index) {
+      waiter.complete(null);
+      waiting.remove(index, waiter);
+    }
+    return scheduler.within(limit, waiter.copy());
+  }
+}

@@ -1,0 +1,179 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.AliasAction;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.transfer.model.TransferMethod;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** A request to change the cluster's catalog, which the coordinator validates and commits. */
+public sealed interface CatalogCommand {
+  /**
+   * Creates a collection.
+   *
+   * @param placement the peers of each shard, chosen by the sender
+   * @param initial the state of the new replicas
+   */
+  record CreateCollection(
+      String name,
+      UUID uuid,
+      CollectionConfig config,
+      Map<ShardId, List<PeerId>> placement,
+      ReplicaState initial)
+      implements CatalogCommand {}
+
+  /** Merges a change into a collection's configuration. The name may be an alias. */
+  record UpdateCollection(String name, CollectionDiff diff) implements CatalogCommand {}
+
+  /** Deletes a collection. Aliases are not resolved. */
+  record DeleteCollection(String name) implements CatalogCommand {}
+
+  /** Applies alias actions in order. Stops at the first failure without undoing earlier actions. */
+  record ChangeAliases(List<AliasAction> actions) implements CatalogCommand {}
+
+  /** Adds a payload index to a collection's schema. */
+  record CreateIndex(String collection, JsonPath field, FieldSchema schema)
+      implements CatalogCommand {}
+
+  /** Removes a payload index from a collection's schema. */
+  record DropIndex(String collection, JsonPath field) implements CatalogCommand {}
+
+  /** Adds a named vector to a collection. */
+  record CreateVector(String collection, String name, NewVector vector) implements CatalogCommand {}
+
+  /** Removes a named vector from a collection. */
+  record DropVector(String collection, String name) implements CatalogCommand {}
+
+  /**
+   * Creates a shard key with its shards.
+   *
+   * @param placement the peers of each shard, chosen by the sender
+   * @param initial the state of the new replicas
+   */
+  record CreateShardKey(
+      String collection, ShardKey key, List<List<PeerId>> placement, ReplicaState initial)
+      implements CatalogCommand {}
+
+  /** Deletes a shard key with its shards and their points. */
+  record DropShardKey(String collection, ShardKey key) implements CatalogCommand {}
+
+  /**
+   * Changes the state of a peer's replicas, as a compare-and-set on each.
+   *
+   * @param collection the collection's id
+   * @param from the expected state; replicas in another state are skipped
+   */
+  record SetReplicaStates(
+      UUID collection, List<ShardId> shards, PeerId peer, ReplicaState from, ReplicaState to)
+      implements CatalogCommand {}
+
+  /**
+   * Marks a replica that missed a write as Dead.
+   *
+   * @param from the replica's expected state
+   * @param by the reporting peer; if it has a replica of the shard, that replica must be in sync
+   */
+  record DeclareDead(UUID collection, ShardId shard, PeerId peer, ReplicaState from, PeerId by)
+      implements CatalogCommand {}
+
+  /**
+   * Starts a transfer that creates or updates a replica from another one.
+   *
+   * @param collection the collection's id
+   * @param sync true to retain the source; false to move the replica
+   */
+  record StartTransfer(
+      UUID collection, ShardId shard, PeerId from, PeerId to, boolean sync, TransferMethod method)
+      implements CatalogCommand {}
+
+  /**
+   * Starts recovering a Dead replica, if the transfer limits allow it.
+   *
+   * @param collection the collection's id
+   * @param from a peer with an in-sync replica
+   * @param policy {@code null} means the default, which older coordinators always use
+   */
+  record RecoverReplica(
+      UUID collection, ShardId shard, PeerId from, PeerId to, @Nullable TransferPolicy policy)
+      implements CatalogCommand {}
+
+  /**
+   * Starts copying matching points into another shard that has a single replica.
+   *
+   * @param filter the filter in the peer wire format
+   */
+  record CopyPoints(
+      UUID collection, ShardId shard, PeerId from, ShardId toShard, PeerId to, String filter)
+      implements CatalogCommand {}
+
+  /** Makes a transfer's target Partial, so that it receives live writes. */
+  record OpenTransfer(UUID collection, long number) implements CatalogCommand {}
+
+  /** Completes a transfer and makes its target Active. */
+  record FinishTransfer(UUID collection, long number) implements CatalogCommand {}
+
+  /** Aborts a transfer. Its target becomes Dead, or is removed if the transfer was a move. */
+  record AbortTransfer(UUID collection, long number, String why) implements CatalogCommand {}
+
+  /** Restarts a transfer between the same replicas with another method. */
+  record ReplaceTransfer(UUID collection, long number, TransferMethod method)
+      implements CatalogCommand {}
+
+  /**
+   * Starts adding or removing one shard of a collection or shard key.
+   *
+   * @param uuid the operation's client-visible id
+   * @param up true to add a shard
+   * @param key {@code null} with automatic sharding
+   * @param peers the peers for the new shard or, when scaling down, the peer reported for the
+   *     operation
+   */
+  record StartResharding(
+      UUID collection, UUID uuid, boolean up, @Nullable ShardKey key, List<PeerId> peers)
+      implements CatalogCommand {}
+
+  /**
+   * Moves a resharding to another stage, forward or back.
+   *
+   * @param since the event index at which the expected current stage began
+   */
+  record AdvanceResharding(UUID collection, long number, long since, ReshardingStage to)
+      implements CatalogCommand {}
+
+  /** Ends a resharding whose work is done. */
+  record EndResharding(UUID collection, long number) implements CatalogCommand {}
+
+  /**
+   * Aborts a resharding.
+   *
+   * @param number the resharding's number, or 0 for the running one
+   */
+  record AbortResharding(UUID collection, long number, String why) implements CatalogCommand {}
+
+  /** Removes a replica, unless it is the last Active one. */
+  record DropReplica(UUID collection, ShardId shard, PeerId peer) implements CatalogCommand {}
+
+  /**
+   * Recreates a lost shard as a Partial replica on a peer, and marks its other replicas Dead.
+   * Rejected if another peer has an in-sync replica.
+   *
+   * @param collection the collection's id
+   */
+  record ReviveShard(UUID collection, ShardId shard, PeerId peer) implements CatalogCommand {}
+
+  /** Removes a peer. A peer that hosts replicas requires {@code force}, which drops them. */
+  record RemovePeer(PeerId peer, boolean force) implements CatalogCommand {}
+
+  /** Sets a cluster metadata key, or removes it if the value is null. */
+  record SetKey(String key, @Nullable String json) implements CatalogCommand {}
+}

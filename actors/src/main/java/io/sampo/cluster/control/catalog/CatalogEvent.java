@@ -1,0 +1,86 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.FieldSchema;
+import java.util.Map;
+import java.util.SortedMap;
+
+/** A committed change to the catalog. {@code index} numbers events consecutively from 1. */
+public sealed interface CatalogEvent {
+  long index();
+
+  /** A collection was created with its shards. */
+  record CollectionCreated(long index, CollectionEntry entry) implements CatalogEvent {}
+
+  /** A collection's configuration was replaced. */
+  record CollectionReconfigured(long index, String collection, CollectionConfig config)
+      implements CatalogEvent {}
+
+  /** A collection was deleted with its aliases. */
+  record CollectionDeleted(long index, String collection) implements CatalogEvent {}
+
+  /** A payload index was added or replaced. */
+  record IndexCreated(long index, String collection, String field, FieldSchema schema)
+      implements CatalogEvent {}
+
+  /** A payload index was dropped. */
+  record IndexDropped(long index, String collection, String field) implements CatalogEvent {}
+
+  /** A shard key was created; {@code shards} holds the replica states by shard and peer. */
+  record ShardKeyCreated(
+      long index,
+      String collection,
+      ShardKey key,
+      SortedMap<Integer, Map<Long, ReplicaState>> shards)
+      implements CatalogEvent {}
+
+  /** A shard key was deleted with its shards and their transfers. */
+  record ShardKeyDropped(long index, String collection, ShardKey key) implements CatalogEvent {}
+
+  /** An alias was created or pointed at another collection. */
+  record AliasSet(long index, String alias, String collection) implements CatalogEvent {}
+
+  /** An alias was deleted. */
+  record AliasRemoved(long index, String alias) implements CatalogEvent {}
+
+  /** A replica's state changed. */
+  record ReplicaStateSet(long index, String collection, int shard, long peer, ReplicaState state)
+      implements CatalogEvent {}
+
+  /** A transfer started, and its target entered the initial state of the transfer method. */
+  record TransferStarted(long index, String collection, TransferEntry transfer)
+      implements CatalogEvent {}
+
+  /** A transfer finished and its target became Active. The source of a move was removed. */
+  record TransferFinished(long index, String collection, long number) implements CatalogEvent {}
+
+  /** A transfer was aborted and its target became Dead. The target of a move was removed. */
+  record TransferAborted(long index, String collection, long number) implements CatalogEvent {}
+
+  /**
+   * Resharding started.
+   *
+   * @param replicas the replica states of the added shard, by peer
+   */
+  record ReshardingStarted(
+      long index, String collection, ReshardingEntry resharding, Map<Long, ReplicaState> replicas)
+      implements CatalogEvent {}
+
+  /** Resharding entered another stage. */
+  record ReshardingAdvanced(long index, String collection, ReshardingStage stage)
+      implements CatalogEvent {}
+
+  /** Resharding ended, and any shard that is not needed was removed. */
+  record ReshardingEnded(long index, String collection) implements CatalogEvent {}
+
+  /** A peer was removed from the cluster with its replicas. */
+  record PeerRemoved(long index, long peer) implements CatalogEvent {}
+
+  /** A cluster metadata key was set. */
+  record KeySet(long index, String key, String json) implements CatalogEvent {}
+
+  /** A cluster metadata key was removed. */
+  record KeyRemoved(long index, String key) implements CatalogEvent {}
+}

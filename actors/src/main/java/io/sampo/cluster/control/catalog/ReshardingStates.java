@@ -1,0 +1,74 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.ShardId;
+import java.util.ArrayList;
+import java.util.Objects;
+
+/**
+ * Keeps the complete replicas of a shard Resharding or ReshardingScaleDown while points migrate to
+ * it, and Active otherwise.
+ *
+ * <p>The transitions are explicit events in the change that causes them, so peers of every version
+ * derive the same metadata from the Raft log.
+ */
+public final class ReshardingStates {
+  private ReshardingStates() {}
+
+  /**
+   * The decision, followed by the transitions that it makes necessary.
+   *
+   * @param supported whether all peers treat these two states as complete; otherwise the replicas
+   *     are Active during the migration
+   */
+  public static CatalogDecision align(
+      CatalogState state, CatalogDecision decision, boolean supported) {
+    var collection =
+        decision.events().stream()
+            .flatMap(event -> ReplicaTransitionCheck.collection(event).stream())
+            .findAny();
+    if (collection.isEmpty()) {
+      return decision;
+    }
+    var after = state;
+    for (var event : decision.events()) {
+      after = CatalogMachine.evolve(after, event);
+    }
+    var entry = CatalogMachine.entry(after, collection.get());
+    var events = new ArrayList<>(decision.events());
+    entry
+        .shards()
+        .forEach(
+            (shard, replicas) -> {
+              var wanted = supported ? completeState(entry, shard) : ReplicaState.ACTIVE;
+              replicas.forEach(
+                  (peer, current) -> {
+                    if (current.isActive() && current != wanted) {
+                      events.add(
+                          new ReplicaStateSet(
+                              TransferRules.next(state, events),
+                              entry.name(),
+                              shard,
+                              peer,
+                              wanted));
+                    }
+                  });
+            });
+    return new CatalogDecision(events, decision.result(), decision.rejection());
+  }
+
+  private static ReplicaState completeState(CollectionEntry entry, int shard) {
+    var resharding = entry.resharding();
+    if (resharding == null || resharding.stage() != ReshardingStage.MIGRATING_POINTS) {
+      return ReplicaState.ACTIVE;
+    }
+    if (shard == resharding.shard()) {
+      return resharding.up() ? ReplicaState.RESHARDING : ReplicaState.ACTIVE;
+    }
+    return !resharding.up()
+            && Objects.equals(entry.keyOf(new ShardId(shard)).orElse(null), resharding.key())
+        ? ReplicaState.RESHARDING_SCALE_DOWN
+        : ReplicaState.ACTIVE;
+  }
+}

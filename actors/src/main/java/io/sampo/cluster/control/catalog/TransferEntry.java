@@ -1,0 +1,61 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.model.Transfer;
+import io.sampo.transfer.model.TransferMethod;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The catalog entry of a running shard transfer.
+ *
+ * @param number catalog index of the event that started the transfer
+ * @param sync whether the source keeps its replica
+ * @param toShard the target shard of {@code replicate_points}; {@code null} if the target is a
+ *     replica of the same shard
+ * @param filter selects the points for {@code toShard}; encoded as in the peer protocol
+ */
+public record TransferEntry(
+    long number,
+    int shard,
+    long from,
+    long to,
+    boolean sync,
+    TransferMethod method,
+    @Nullable Integer toShard,
+    @Nullable String filter) {
+
+  /** Creates the entry of a transfer that copies a whole replica. */
+  public TransferEntry(
+      long number, int shard, long from, long to, boolean sync, TransferMethod method) {
+    this(number, shard, from, to, sync, method, null, null);
+  }
+
+  /** Converts this entry to the input of a transfer actor. */
+  public Transfer of(CollectionEntry entry) {
+    var into = toShard;
+    return new Transfer(
+        number,
+        entry.name(),
+        entry.replica(new ShardId(shard)),
+        new PeerId(from),
+        new PeerId(to),
+        method,
+        into == null
+            ? Optional.empty()
+            : Optional.of(
+                new Transfer.Selection(
+                    entry.replica(new ShardId(into)), Objects.requireNonNullElse(filter, ""))));
+  }
+
+  /** Returns the shard of the target replica. */
+  public int target() {
+    return toShard == null ? shard : toShard;
+  }
+
+  boolean touches(int otherShard, long peer) {
+    return (shard == otherShard && from == peer) || (target() == otherShard && to == peer);
+  }
+}

@@ -1,0 +1,317 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.cluster.control.catalog.CatalogCommand.AbortTransfer;
+import io.sampo.cluster.control.catalog.CatalogCommand.FinishTransfer;
+import io.sampo.cluster.control.catalog.CatalogCommand.OpenTransfer;
+import io.sampo.cluster.control.catalog.CatalogCommand.RecoverReplica;
+import io.sampo.cluster.control.catalog.CatalogCommand.ReplaceTransfer;
+import io.sampo.cluster.control.catalog.CatalogCommand.StartTransfer;
+import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
+import io.sampo.cluster.control.catalog.CatalogEvent.TransferAborted;
+import io.sampo.cluster.control.catalog.CatalogEvent.TransferFinished;
+import io.sampo.cluster.control.catalog.CatalogEvent.TransferStarted;
+import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.model.TransferMethod;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** Validates, decides and applies the catalog's shard transfer commands. */
+final class TransferRules {
+  private TransferRules() {}
+
+  static Optional<CollectionEntry> entry(CatalogState state, UUID collection) {
+    return state.collection(collection);
+  }
+
+  /** Adds events that abort every transfer from or to the replica. */
+  static void abortAll(
+      CatalogState state,
+      CollectionEntry entry,
+      ShardId shard,
+      PeerId peer,
+      List<CatalogEvent> events) {
+    for (var transfer : entry.transfers()) {
+      if (transfer.touches(shard.value(), peer.value())) {
+        events.add(new TransferAborted(next(state, events), entry.name(), transfer.number()));
+      }
+    }
+  }
+
+  /** Returns the index of the next event after {@code events}. */
+  static long next(CatalogState state, List<CatalogEvent> events) {
+    return state.index() + events.size() + 1;
+  }
+
+  static ReplicaSet set(CollectionEntry entry, ShardId shard) {
+    var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
+    entry
+        .shards()
+        .getOrDefault(shard.value(), Map.of())
+        .forEach((peer, replica) -> states.put(new PeerId(peer), replica));
+    return new ReplicaSet(new PeerId(0), states, Set.of(), 1);
+  }
+
+  static CatalogDecision start(CatalogState state, StartTransfer start) {
+    var found = entry(state, start.collection());
+    if (found.isEmpty()) {
+      return gone();
+    }
+    var entry = found.get();
+    var shard = start.shard();
+    if (!entry.shards().containsKey(shard.value())) {
+      return reject("Shard %s of %s does not exist".formatted(shard, entry.name()));
+    }
+    if (entry.stateAt(start.from(), shard).filter(ReplicaState::mayBeSource).isEmpty()) {
+      return reject("Shard %s is not active on peer %s".formatted(shard, start.from()));
+    }
+    for (var other : entry.transfers()) {
+      if (other.touches(shard.value(), start.from().value())
+          || other.touches(shard.value(), start.to().value())) {
+        return reject(
+            "Shard %s is already involved in transfer %d -> %d"
+                .formatted(shard, other.from(), other.to()));
+      }
+    }
+    if (start.from().equals(start.to())) {
+      return reject("Shard %s cannot be transferred to its own peer".formatted(shard));
+    }
+    if (entry.stateAt(start.to(), shard).isPresent()
+        && ReplicaSetRules.isLastSource(set(entry, shard), start.to())) {
+      return reject("Peer %s has the last source of shard %s".formatted(start.to(), shard));
+    }
+    return CatalogDecision.accept(true, started(state.index() + 1, entry, start));
+  }
+
+  /** Starts copying points to another shard, whose only replica accepts writes once it has them. */
+  static CatalogDecision copyPoints(CatalogState state, CatalogCommand.CopyPoints copy) {
+    var found = entry(state, copy.collection());
+    if (found.isEmpty()) {
+      return gone();
+    }
+    var entry = found.get();
+    if (entry.stateAt(copy.from(), copy.shard()).filter(ReplicaState::mayBeSource).isEmpty()) {
+      return reject("Shard %s is not active on peer %s".formatted(copy.shard(), copy.from()));
+    }
+    if (entry.stateAt(copy.to(), copy.toShard()).isEmpty()) {
+      return reject("Peer %s has no replica of shard %s".formatted(copy.to(), copy.toShard()));
+    }
+    for (var other : entry.transfers()) {
+      if (other.touches(copy.shard().value(), copy.from().value())
+          || other.touches(copy.toShard().value(), copy.to().value())) {
+        return reject(
+            "Shard %s is already involved in transfer %d -> %d"
+                .formatted(other.shard(), other.from(), other.to()));
+      }
+    }
+    long index = state.index() + 1;
+    return CatalogDecision.accept(
+        true,
+        new TransferStarted(
+            index,
+            entry.name(),
+            new TransferEntry(
+                index,
+                copy.shard().value(),
+                copy.from().value(),
+                copy.to().value(),
+                true,
+                TransferMethod.STREAM_RECORDS,
+                copy.toShard().value(),
+                copy.filter())));
+  }
+
+  static CatalogDecision gone() {
+    return CatalogDecision.reject(new Rejection.NotFound("there is no such collection any more"));
+  }
+
+  /**
+   * Starts recovering a Dead replica. If several compete for the transfer limit, the first request
+   * wins.
+   */
+  static CatalogDecision recover(CatalogState state, RecoverReplica recover) {
+    var entry = entry(state, recover.collection()).orElse(null);
+    if (entry != null
+        && entry
+            .stateAt(recover.to(), recover.shard())
+            .filter(ReplicaState.DEAD::equals)
+            .isEmpty()) {
+      return reject(
+          "The replica of shard %s on peer %s is not dead"
+              .formatted(recover.shard(), recover.to()));
+    }
+    var policy = Objects.requireNonNullElse(recover.policy(), TransferPolicy.DEFAULT);
+    if (entry != null && !policy.allows(entry, recover.from(), recover.to())) {
+      return reject(
+          "Another transfer of %s from peer %s or to peer %s goes on"
+              .formatted(entry.name(), recover.from(), recover.to()));
+    }
+    return start(
+        state,
+        new StartTransfer(
+            recover.collection(),
+            recover.shard(),
+            recover.from(),
+            recover.to(),
+            true,
+            Objects.requireNonNullElse(policy.method(), TransferMethod.WAL_DELTA)));
+  }
+
+  static TransferStarted started(long index, CollectionEntry entry, StartTransfer start) {
+    return new TransferStarted(
+        index,
+        entry.name(),
+        new TransferEntry(
+            index,
+            start.shard().value(),
+            start.from().value(),
+            start.to().value(),
+            start.sync(),
+            start.method()));
+  }
+
+  static CatalogDecision reject(String why) {
+    return CatalogDecision.reject(new Rejection.BadRequest(why));
+  }
+
+  /** A transfer and the collection it belongs to. */
+  private record Found(CollectionEntry entry, TransferEntry transfer) {
+    Optional<ReplicaState> target() {
+      return entry.stateAt(new PeerId(transfer.to()), new ShardId(transfer.target()));
+    }
+  }
+
+  private static Optional<Found> find(CatalogState state, UUID collection, long number) {
+    return entry(state, collection)
+        .flatMap(
+            entry ->
+                entry.transfers().stream()
+                    .filter(transfer -> transfer.number() == number)
+                    .map(transfer -> new Found(entry, transfer))
+                    .findFirst());
+  }
+
+  /**
+   * Accepts a command for a transfer that has already ended, without effect, so that retries are
+   * idempotent.
+   */
+  private static CatalogDecision unknown() {
+    return CatalogDecision.accept(false);
+  }
+
+  static CatalogDecision open(CatalogState state, OpenTransfer open) {
+    return find(state, open.collection(), open.number())
+        .map(
+            found ->
+                found.target().filter(ReplicaState.RECOVERY::equals).isPresent()
+                    ? CatalogDecision.accept(
+                        true,
+                        new ReplicaStateSet(
+                            state.index() + 1,
+                            found.entry().name(),
+                            found.transfer().shard(),
+                            found.transfer().to(),
+                            ReplicaState.PARTIAL))
+                    : CatalogDecision.accept(true))
+        .orElseGet(TransferRules::unknown);
+  }
+
+  static CatalogDecision finish(CatalogState state, FinishTransfer finish) {
+    return find(state, finish.collection(), finish.number())
+        .map(
+            found ->
+                CatalogDecision.accept(
+                    true,
+                    new TransferFinished(state.index() + 1, found.entry().name(), finish.number())))
+        .orElseGet(TransferRules::unknown);
+  }
+
+  static CatalogDecision abort(CatalogState state, AbortTransfer abort) {
+    return find(state, abort.collection(), abort.number())
+        .map(
+            found ->
+                CatalogDecision.accept(
+                    true,
+                    new TransferAborted(state.index() + 1, found.entry().name(), abort.number())))
+        .orElseGet(TransferRules::unknown);
+  }
+
+  static CatalogDecision replace(CatalogState state, ReplaceTransfer replace) {
+    return find(state, replace.collection(), replace.number())
+        .map(
+            found -> {
+              var old = found.transfer();
+              var start =
+                  new CatalogCommand.StartTransfer(
+                      replace.collection(),
+                      new ShardId(old.shard()),
+                      new PeerId(old.from()),
+                      new PeerId(old.to()),
+                      old.sync(),
+                      replace.method());
+              return CatalogDecision.accept(
+                  true,
+                  new TransferAborted(state.index() + 1, found.entry().name(), old.number()),
+                  started(state.index() + 2, found.entry(), start));
+            })
+        .orElseGet(TransferRules::unknown);
+  }
+
+  static CollectionEntry started(CollectionEntry entry, TransferEntry transfer) {
+    var all = new ArrayList<>(entry.transfers());
+    all.add(transfer);
+    return entry
+        .withReplica(transfer.target(), transfer.to(), transfer.method().targetState())
+        .withTransfers(all);
+  }
+
+  static CollectionEntry finished(CollectionEntry entry, long number) {
+    var transfer = transfer(entry, number);
+    var to = new PeerId(transfer.to());
+    var now = without(entry, number);
+    if (now.stateAt(to, new ShardId(transfer.target())).isPresent()) {
+      now = now.withReplica(transfer.target(), transfer.to(), ReplicaState.ACTIVE);
+      if (!transfer.sync()) {
+        now = now.withoutReplica(transfer.shard(), transfer.from());
+      }
+    }
+    return now;
+  }
+
+  static CollectionEntry aborted(CollectionEntry entry, long number) {
+    var transfer = transfer(entry, number);
+    var now = without(entry, number);
+    if (now.stateAt(new PeerId(transfer.to()), new ShardId(transfer.target())).isEmpty()) {
+      return now;
+    }
+    if (transfer.toShard() != null) {
+      // Back to its initial state: requests use the fallback key, and the copy can be retried.
+      return now.withReplica(transfer.target(), transfer.to(), ReplicaState.PARTIAL);
+    }
+    return transfer.sync()
+        ? now.withReplica(transfer.shard(), transfer.to(), ReplicaState.DEAD)
+        : now.withoutReplica(transfer.shard(), transfer.to());
+  }
+
+  private static TransferEntry transfer(CollectionEntry entry, long number) {
+    return entry.transfers().stream()
+        .filter(transfer -> transfer.number() == number)
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("the history knows no transfer " + number));
+  }
+
+  private static CollectionEntry without(CollectionEntry entry, long number) {
+    return entry.withTransfers(
+        entry.transfers().stream().filter(transfer -> transfer.number() != number).toList());
+  }
+}

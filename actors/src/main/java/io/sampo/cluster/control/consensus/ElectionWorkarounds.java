@@ -1,0 +1,96 @@
+package io.sampo.cluster.control.consensus;
+
+import io.microraft.RaftRole;
+import io.microraft.impl.RaftNodeImpl;
+import io.microraft.impl.state.FollowerState;
+import io.microraft.impl.state.RaftState;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Works around two MicroRaft election bugs: a follower that never starts an election, and a leader
+ * that does not step down after losing its quorum. Confined to the Raft thread.
+ */
+final class ElectionWorkarounds {
+  private final RaftNodeImpl node;
+  private final Endpoint self;
+  private final FollowerProgress followers;
+  private final Set<MicroRaftWorkaround> guards;
+  private final RaftCounters counters;
+  private final RaftState state;
+
+  ElectionWorkarounds(
+      RaftNodeImpl node,
+      Endpoint self,
+      FollowerProgress followers,
+      Set<MicroRaftWorkaround> guards,
+      RaftCounters counters) {
+    this.node = node;
+    this.self = self;
+    this.followers = followers;
+    this.guards = guards;
+    this.counters = counters;
+    this.state = node.state();
+  }
+
+  /** Checks for both conditions. Called once per heartbeat interval. */
+  void beat() {
+    if (guards.contains(MicroRaftWorkaround.LOST_CANDIDACY)
+        && state.role() == RaftRole.FOLLOWER
+        && state.preCandidateState() != null) {
+      restartElection();
+    }
+    if (guards.contains(MicroRaftWorkaround.LEFT_BY_VOTERS) && hasLostQuorum()) {
+      counters.hit(MicroRaftWorkaround.LEFT_BY_VOTERS);
+      node.toFollower(state.term());
+    }
+  }
+
+  /**
+   * Returns true if this member is the leader and has not heard from a majority within the leader
+   * timeout. Covers only the cases that MicroRaft misses: learners or an even number of voters.
+   */
+  private boolean hasLostQuorum() {
+    var leader = state.leaderState();
+    var others = state.leaderElectionQuorumSize() - 1;
+    if (leader == null
+        || others == 0
+        || (state.memberCount() == state.votingMemberCount()
+            && state.leaderElectionQuorumSize() == state.logReplicationQuorumSize())) {
+      return false;
+    }
+    var heard =
+        state.remoteVotingMembers().stream()
+            .map(leader::getFollowerStateOrNull)
+            .filter(Objects::nonNull)
+            .map(FollowerState::responseTimestamp)
+            .sorted(Comparator.reverseOrder())
+            .skip(others - 1L)
+            .findFirst();
+    return heard.isEmpty() || followers.isSilentSince(heard.get());
+  }
+
+  /**
+   * Starts a pre-vote if the leader has timed out. MicroRaft skips this step while it believes that
+   * an earlier pre-vote is still running.
+   */
+  private void restartElection() {
+    var leader = state.leader();
+    if (leader != null
+        && (node.isLeaderHeartbeatTimeoutElapsed()
+            || !state.committedGroupMembers().isKnownMember(leader))) {
+      counters.hit(MicroRaftWorkaround.LOST_CANDIDACY);
+      node.leader(null);
+      if (!state.remoteVotingMembers().isEmpty()) {
+        node.runPreVote();
+      }
+    }
+    if (state.leader() == null
+        && state.remoteVotingMembers().isEmpty()
+        && state.effectiveGroupMembers().isVotingMember(self)) {
+      counters.hit(MicroRaftWorkaround.LOST_CANDIDACY);
+      node.toSingletonLeader();
+    }
+  }
+}

@@ -1,0 +1,15 @@
+package io.sampo.cluster.control.consensus;
+
+/** A change to the membership of the Raft group. */
+public sealed interface MembershipChange {
+  MemberId member();
+
+  /** Adds a non-voting member that replicates the log. At most two learners exist at a time. */
+  record AddLearner(MemberId member) implements MembershipChange {}
+
+  /** Makes a learner a voter. Rejected until the learner has caught up with the commit index. */
+  record Promote(MemberId member) implements MembershipChange {}
+
+  /** Removes a member from the group. */
+  record Remove(MemberId member) implements MembershipChange {}
+}

@@ -1,0 +1,23 @@
+package io.sampo.cluster.control.consensus;
+
+/**
+ * The single thread and clock of a Raft group. It is dedicated because it blocks on disk writes;
+ * simulations substitute a deterministic one.
+ */
+public interface RaftThread {
+  /** Queues a task in FIFO order. Thread-safe. Tasks submitted after shutdown are dropped. */
+  void execute(Runnable task);
+
+  /** Runs a task after a delay; 0 means as soon as possible. */
+  void schedule(Runnable task, long delayNanos);
+
+  /** Returns monotonic time, as {@code System.nanoTime} does. */
+  long nanoTime();
+
+  /** Shuts the thread down and drops pending tasks. May be called from the thread itself. */
+  void end();
+
+  static RaftThread named(String name) {
+    return new DedicatedThread(name);
+  }
+}

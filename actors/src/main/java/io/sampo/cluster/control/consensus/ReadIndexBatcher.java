@@ -1,0 +1,48 @@
+package io.sampo.cluster.control.consensus;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Batches leadership checks (Raft ReadIndex). A request that arrives during a round waits for the
+ * next round, because acknowledgements sent before the request do not prove current leadership.
+ * Confined to the Raft thread.
+ */
+final class ReadIndexBatcher<T> {
+  private final Consumer<List<T>> ask;
+  private List<T> waiting = new ArrayList<>();
+  private boolean asking;
+
+  /**
+   * Creates an empty batcher.
+   *
+   * @param ask starts one round for a batch of requests and calls {@link #roundCompleted} when it
+   *     ends
+   */
+  ReadIndexBatcher(Consumer<List<T>> ask) {
+    this.ask = ask;
+  }
+
+  /** Queues a request and returns true if it must wait for the round in flight. */
+  boolean add(T request) {
+    var waits = asking;
+    waiting.add(request);
+    next();
+    return waits;
+  }
+
+  void roundCompleted() {
+    asking = false;
+    next();
+  }
+
+  private void next() {
+    if (!asking && !waiting.isEmpty()) {
+      asking = true;
+      var now = waiting;
+      waiting = new ArrayList<>();
+      ask.accept(now);
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package io.sampo.cluster.control.consensus;
+
+import io.microraft.impl.log.RaftLog;
+
+/**
+ * Keeps Raft snapshots far enough apart. MicroRaft snapshots at every multiple of the interval and
+ * retains a tenth of an interval of earlier entries. It assumes that those entries exist, which is
+ * false if the previous snapshot was closer than that.
+ */
+final class SnapshotInterval {
+  private SnapshotInterval() {}
+
+  /**
+   * Returns the smallest interval of at least {@code wanted} that is safe after a snapshot at
+   * {@code snapshotIndex}.
+   */
+  static int after(long snapshotIndex, int wanted) {
+    var interval = wanted;
+    while (!leavesNoGap(interval, snapshotIndex)) {
+      interval++;
+    }
+    return interval;
+  }
+
+  /**
+   * Returns true if the next automatic snapshot is far enough from the one at {@code
+   * snapshotIndex}.
+   */
+  static boolean leavesNoGap(int interval, long snapshotIndex) {
+    return next(interval, snapshotIndex) - kept(interval) >= snapshotIndex;
+  }
+
+  /**
+   * Returns true if an extra snapshot at index {@code another} is far enough from the previous and
+   * the next one.
+   */
+  static boolean allows(int interval, long snapshotIndex, long another) {
+    return another - kept(interval) >= snapshotIndex && leavesNoGap(interval, another);
+  }
+
+  private static long next(int interval, long index) {
+    return index - index % interval + interval;
+  }
+
+  private static int kept(int interval) {
+    return RaftLog.getMaxLogEntryCountToKeepAfterSnapshot(interval);
+  }
+}

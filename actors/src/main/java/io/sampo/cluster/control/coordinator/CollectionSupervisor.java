@@ -1,0 +1,154 @@
+package io.sampo.cluster.control.coordinator;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.operations.recovery.RecoveryScheduler;
+import io.sampo.cluster.operations.resharding.ReshardingActor;
+import io.sampo.cluster.operations.resharding.ReshardingEvent;
+import io.sampo.cluster.operations.resharding.ReshardingPort;
+import io.sampo.shard.model.ReplicaState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * The Cluster Sharding entity that runs the long workflows of one collection: resharding and the
+ * recovery of Dead replicas. It reads its peer's copy of the catalog and proposes changes like any
+ * client, so it has no durable state. It passivates when the coordinator stops waking it.
+ */
+public final class CollectionSupervisor {
+  /** How often the catalog and the recovery backoffs are checked between wake-ups. */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
+
+  /** Messages of a supervisor. */
+  public sealed interface Command {
+    /** The collection has work. Acknowledged once this peer's catalog has reached that index. */
+    record Wake(long catalogIndex, ActorRef<Done> replyTo) implements Command {}
+  }
+
+  private record CaughtUp(ActorRef<Done> replyTo) implements Command {}
+
+  /** Completes passivation. */
+  enum Stop implements Command {
+    STOP
+  }
+
+  private enum Timer implements Command {
+    POLL,
+    IDLE
+  }
+
+  /**
+   * The services of the peer that hosts a supervisor.
+   *
+   * @param idleTimeout time without a wake-up after which the supervisor passivates
+   */
+  public record Dependencies(
+      Catalog catalog,
+      RecoveryScheduler.Dependencies recoveries,
+      ReshardingPort reshardings,
+      Duration idleTimeout) {}
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final UUID collection;
+  private final Dependencies dependencies;
+  private final Consumer<ActorRef<Command>> passivate;
+  private final RecoveryScheduler recoveries;
+
+  /**
+   * Returns true if the collection needs a supervisor. A running transfer counts, because it may
+   * fail.
+   */
+  static boolean hasWork(CollectionEntry entry) {
+    return entry.resharding() != null
+        || !entry.transfers().isEmpty()
+        || entry.shards().values().stream().anyMatch(set -> set.containsValue(ReplicaState.DEAD));
+  }
+
+  /** A supervisor that fails is stopped, and the next wake-up starts a new one. */
+  static Behavior<Command> create(
+      UUID collection, Dependencies dependencies, Consumer<ActorRef<Command>> passivate) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers ->
+                    Behaviors.receiveMessage(
+                        new CollectionSupervisor(
+                                context, timers, collection, dependencies, passivate)
+                            ::handle)));
+  }
+
+  private CollectionSupervisor(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      UUID collection,
+      Dependencies dependencies,
+      Consumer<ActorRef<Command>> passivate) {
+    this.context = context;
+    this.timers = timers;
+    this.collection = collection;
+    this.dependencies = dependencies;
+    this.passivate = passivate;
+    this.recoveries = new RecoveryScheduler(dependencies.recoveries());
+    context.getLog().debug("Supervisor of collection {} started", collection);
+    timers.startSingleTimer(Timer.IDLE, dependencies.idleTimeout());
+  }
+
+  private Behavior<Command> handle(Command command) {
+    switch (command) {
+      case Command.Wake(var index, var replyTo) -> {
+        // A peer whose catalog lags stays silent, so that it never acts on an old stage.
+        var self = context.getSelf();
+        dependencies
+            .catalog()
+            .await(index, dependencies.idleTimeout())
+            .thenRun(() -> self.tell(new CaughtUp(replyTo)));
+      }
+      case CaughtUp(var replyTo) -> {
+        timers.startSingleTimer(Timer.IDLE, dependencies.idleTimeout());
+        runWorkflows();
+        replyTo.tell(Done.getInstance());
+      }
+      case Timer.POLL -> runWorkflows();
+      case Timer.IDLE -> passivate.accept(context.getSelf());
+      case Stop.STOP -> {
+        return Behaviors.stopped();
+      }
+    }
+    return Behaviors.same();
+  }
+
+  private void runWorkflows() {
+    var entry = dependencies.catalog().state().collection(collection);
+    entry.ifPresent(recoveries::check);
+    var resharding = entry.flatMap(this::runResharding);
+    context.getChildren().stream()
+        .filter(child -> !resharding.equals(Optional.of(child.path().name())))
+        .forEach(context::stop);
+    timers.startSingleTimer(Timer.POLL, POLL_INTERVAL);
+  }
+
+  /** Starts or updates the child for the collection's resharding, if any, and returns its name. */
+  private Optional<String> runResharding(CollectionEntry entry) {
+    var resharding = entry.resharding();
+    if (resharding == null) {
+      return Optional.empty();
+    }
+    var name = "resharding-" + resharding.number();
+    context
+        .getChild(name)
+        .map(ActorRef::<ReshardingEvent>unsafeUpcast)
+        .orElseGet(
+            () -> context.spawn(ReshardingActor.create(entry, dependencies.reshardings()), name))
+        .tell(new ReshardingEvent.CatalogUpdated(entry));
+    return Optional.of(name);
+  }
+}

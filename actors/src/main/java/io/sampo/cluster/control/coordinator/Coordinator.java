@@ -1,0 +1,232 @@
+package io.sampo.cluster.control.coordinator;
+
+import io.sampo.cluster.control.catalog.CatalogChange;
+import io.sampo.cluster.control.catalog.CatalogMachine;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CommandOutcome;
+import io.sampo.cluster.control.catalog.ReshardingStates;
+import io.sampo.cluster.control.journal.JournalAccess;
+import io.sampo.cluster.wire.Protocol;
+import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.port.TransferPort;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.BackoffSupervisorStrategy;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.persistence.typed.JournalPersistFailed;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.RecoveryCompleted;
+import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
+import org.apache.pekko.persistence.typed.javadsl.Effect;
+import org.apache.pekko.persistence.typed.javadsl.EventHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
+import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+
+/**
+ * The single writer of the catalog: an event-sourced actor whose journal is the Raft log. It
+ * decides each command against the latest state, persists the events with the outcome, and then
+ * responds. Rejections are persisted too, so a coordinator that has been replaced unknowingly is
+ * fenced and cannot respond. It spawns a child per transfer, and wakes the {@link
+ * CollectionSupervisor} of every collection that has work.
+ */
+public final class Coordinator
+    extends EventSourcedBehavior<Coordinator.Command, CatalogChange, CatalogState> {
+
+  /** The coordinator's messages. */
+  public sealed interface Command {
+    /** Executes a request, unless it was already executed or its deadline has passed. */
+    record Execute(CoordinatorRequest request, ActorRef<Response> replyTo) implements Command {}
+  }
+
+  /**
+   * The coordinator's response to a command.
+   *
+   * @param index the catalog index that includes its effect
+   */
+  public record Response(CommandOutcome outcome, long index) {}
+
+  /** Evaluates deadlines given on other peers' clocks. */
+  @FunctionalInterface
+  public interface Clocks {
+    /** Returns true if the instant has passed on the given peer's clock. */
+    boolean hasPassed(Instant moment, PeerId onClockOf);
+  }
+
+  /** The collaborators that run transfers and wake collection supervisors in a cluster. */
+  public record Helpers(
+      TransferPort transfers, TransferMetrics metrics, SupervisorRegion supervisors) {}
+
+  private enum Tend implements Command {
+    /** A periodic tick that restarts stopped transfers and wakes the supervisors that have work. */
+    TEND
+  }
+
+  private static final Duration TEND_PERIOD = Duration.ofMillis(300);
+
+  private static final BackoffSupervisorStrategy RESTART =
+      SupervisorStrategy.restartWithBackoff(Duration.ofMillis(100), Duration.ofSeconds(1), 0.2);
+
+  /** The persistence id of the coordinator's journal. */
+  public static final String PERSISTENCE_ID = "coordinator";
+
+  private final ActorContext<Command> context;
+  private final TimerScheduler<Command> timers;
+  private final Clocks clocks;
+  private final Optional<TransferSpawner<Command>> transfers;
+  private final Optional<Supervisors> supervisors;
+  private final Optional<TransferMetrics> metrics;
+  private final PeerProtocolCheck readers;
+  private final long maxCollections;
+
+  /**
+   * Creates a coordinator that takes over the journal from any previous owner.
+   *
+   * @param helpers empty on a standalone node
+   */
+  public static Behavior<Command> create(
+      Clocks clocks, Optional<Helpers> helpers, PeerProtocolCheck readers, long maxCollections) {
+    Behavior<Command> behavior =
+        Behaviors.setup(
+            context -> {
+              JournalAccess.of(context.getSystem()).forget();
+              return Behaviors.withTimers(
+                  timers ->
+                      Behaviors.setup(
+                          inner ->
+                              new Coordinator(
+                                  inner, timers, clocks, helpers, readers, maxCollections)));
+            });
+    // Pekko does not restart a singleton that has stopped.
+    return Behaviors.supervise(behavior).onFailure(RuntimeException.class, RESTART);
+  }
+
+  private Coordinator(
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      Clocks clocks,
+      Optional<Helpers> helpers,
+      PeerProtocolCheck readers,
+      long maxCollections) {
+    super(PersistenceId.ofUniqueId(PERSISTENCE_ID), RESTART);
+    this.context = context;
+    this.timers = timers;
+    this.clocks = clocks;
+    this.transfers = helpers.map(found -> new TransferSpawner<>(context, found.transfers()));
+    this.supervisors = helpers.map(found -> new Supervisors(context, found.supervisors()));
+    this.metrics = helpers.map(Helpers::metrics);
+    this.readers = readers;
+    this.maxCollections = maxCollections;
+  }
+
+  @Override
+  public CatalogState emptyState() {
+    return CatalogState.EMPTY;
+  }
+
+  @Override
+  public String journalPluginId() {
+    return "sampo.raft-journal";
+  }
+
+  @Override
+  public String snapshotPluginId() {
+    return "sampo.raft-snapshot-store";
+  }
+
+  @Override
+  public EventHandler<CatalogState, CatalogChange> eventHandler() {
+    return CatalogMachine::evolve;
+  }
+
+  @Override
+  public SignalHandler<CatalogState> signalHandler() {
+    return newSignalHandlerBuilder()
+        .onSignal(RecoveryCompleted.instance(), this::begin)
+        .onSignal(
+            JournalPersistFailed.class,
+            (_, failed) ->
+                context
+                    .getLog()
+                    .warn(
+                        "The coordinator cannot commit a change: {}",
+                        failed.failure().getMessage()))
+        .build();
+  }
+
+  /**
+   * Starts the timers after every recovery, because a restart after a persist failure cancels them.
+   */
+  private void begin(CatalogState state) {
+    context.getLog().info("Coordinator started on this peer at catalog index {}", state.index());
+    if (transfers.isPresent()) {
+      timers.startTimerWithFixedDelay(Tend.TEND, TEND_PERIOD);
+    }
+  }
+
+  @Override
+  public CommandHandler<Command, CatalogChange, CatalogState> commandHandler() {
+    return newCommandHandlerBuilder()
+        .forAnyState()
+        .onCommand(Command.Execute.class, this::execute)
+        .onCommand(Tend.class, (state, _) -> tend(state))
+        .build();
+  }
+
+  private Effect<CatalogChange, CatalogState> execute(CatalogState state, Command.Execute execute) {
+    var request = execute.request();
+    var known = state.outcomes().of(request.id());
+    if (known.isPresent()) {
+      return Effect()
+          .none()
+          .thenRun(
+              (CatalogState now) -> execute.replyTo().tell(new Response(known.get(), now.index())));
+    }
+    if (clocks.hasPassed(request.deadline(), request.origin())) {
+      context.getLog().debug("Dropping request {}, whose deadline has passed", request.id());
+      return Effect().none();
+    }
+    var change = decide(state, request);
+    return Effect()
+        .persist(change)
+        .thenRun(
+            (CatalogState next) -> {
+              context
+                  .getLog()
+                  .debug(
+                      "Committed {} events up to catalog index {}",
+                      change.events().size(),
+                      next.index());
+              execute.replyTo().tell(new Response(change.outcome(), next.index()));
+              metrics.ifPresent(counts -> counts.count(state, change.events()));
+              follow(next);
+            });
+  }
+
+  private void follow(CatalogState state) {
+    transfers.ifPresent(children -> children.follow(state));
+    supervisors.ifPresent(entities -> entities.follow(state));
+  }
+
+  private Effect<CatalogChange, CatalogState> tend(CatalogState state) {
+    follow(state);
+    return Effect().none();
+  }
+
+  private CatalogChange decide(CatalogState state, CoordinatorRequest request) {
+    var decision = CatalogMachine.decide(state, request.command(), maxCollections);
+    boolean allUpgraded = readers.unsupportedBy(Protocol.CURRENT).isEmpty();
+    var change = ReshardingStates.align(state, decision, allUpgraded).change(request.id());
+    return ChangeLimits.rejection(state, request.command(), change, readers)
+        .map(
+            rejection ->
+                new CatalogChange(request.id(), List.of(), new CommandOutcome(false, rejection)))
+        .orElse(change);
+  }
+}

@@ -1,0 +1,69 @@
+package io.sampo.cluster.control.coordinator;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.storage.model.PeerId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.UUID;
+
+/**
+ * The JSON codec for messages between peers and the coordinator. Newer releases may only add
+ * fields.
+ */
+final class CoordinatorCodec {
+  private static final ObjectMapper JSON = CatalogCodec.newMapper();
+
+  private CoordinatorCodec() {}
+
+  /** The wire format of a {@link CoordinatorRequest}. */
+  record WireRequest(UUID id, CatalogCommand command, long origin, long deadlineMillis) {
+    static WireRequest of(CoordinatorRequest request) {
+      return new WireRequest(
+          request.id(),
+          request.command(),
+          request.origin().value(),
+          request.deadline().toEpochMilli());
+    }
+
+    CoordinatorRequest request() {
+      return new CoordinatorRequest(
+          id, command, new PeerId(origin), Instant.ofEpochMilli(deadlineMillis));
+    }
+  }
+
+  static byte[] write(CoordinatorRequest request) {
+    return json(WireRequest.of(request));
+  }
+
+  static CoordinatorRequest request(byte[] bytes) {
+    return read(bytes, WireRequest.class).request();
+  }
+
+  static byte[] write(Coordinator.Response response) {
+    return json(response);
+  }
+
+  static Coordinator.Response respond(byte[] bytes) {
+    return read(bytes, Coordinator.Response.class);
+  }
+
+  static byte[] json(Object value) {
+    try {
+      return JSON.writeValueAsBytes(value);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("no form of " + value, e);
+    }
+  }
+
+  static <T> T read(byte[] bytes, Class<T> as) {
+    try {
+      return JSON.readValue(bytes, as);
+    } catch (IOException e) {
+      throw new UncheckedIOException("a message for the coordinator cannot be read", e);
+    }
+  }
+}

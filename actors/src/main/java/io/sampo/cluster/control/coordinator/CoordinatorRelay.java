@@ -1,0 +1,80 @@
+package io.sampo.cluster.control.coordinator;
+
+import io.sampo.cluster.control.coordinator.Coordinator.Response;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.Service;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Reaches the coordinator directly through the control cluster, or else by relaying through a peer
+ * that is a member. A restarted peer can thus change metadata as soon as it serves. After a failure
+ * the next attempt takes the other route, which is safe because requests are deduplicated by id.
+ * Thread-safe.
+ */
+public final class CoordinatorRelay implements CoordinatorLocator {
+  /** Timeout of a relayed request, equal to that of the sender's attempt. */
+  private static final Duration RELAY_TIMEOUT = Duration.ofMillis(400);
+
+  private final PeerNetwork network;
+  private final CoordinatorLocator inside;
+  private final BooleanSupplier isIn;
+  private final Supplier<Optional<PeerAddress>> through;
+  private volatile boolean prefersRelay;
+
+  private CoordinatorRelay(
+      PeerNetwork network,
+      CoordinatorLocator inside,
+      BooleanSupplier isIn,
+      Supplier<Optional<PeerAddress>> through) {
+    this.network = network;
+    this.inside = inside;
+    this.isIn = isIn;
+    this.through = through;
+  }
+
+  /**
+   * Creates the relay and starts relaying other peers' requests.
+   *
+   * @param inside the direct route within the control cluster
+   * @param isIn true while this peer is a member of the control cluster
+   * @param through supplies the address of another member, if one is known
+   */
+  public static CoordinatorRelay start(
+      PeerNetwork network,
+      CoordinatorLocator inside,
+      BooleanSupplier isIn,
+      Supplier<Optional<PeerAddress>> through) {
+    network.onRequest(
+        Service.COORDINATE,
+        body ->
+            inside
+                .ask(CoordinatorCodec.request(body), RELAY_TIMEOUT)
+                .thenApply(CoordinatorCodec::write));
+    return new CoordinatorRelay(network, inside, isIn, through);
+  }
+
+  @Override
+  public CompletionStage<Response> ask(CoordinatorRequest request, Duration limit) {
+    boolean round = prefersRelay;
+    var peer = round || !isIn.getAsBoolean() ? through.get() : Optional.<PeerAddress>empty();
+    return (peer.isPresent() ? ask(peer.get(), request, limit) : inside.ask(request, limit))
+        .whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                prefersRelay = !round;
+              }
+            });
+  }
+
+  private CompletionStage<Response> ask(
+      PeerAddress peer, CoordinatorRequest request, Duration limit) {
+    return network
+        .ask(peer, Service.COORDINATE, CoordinatorCodec.write(request), limit)
+        .thenApply(CoordinatorCodec::respond);
+  }
+}

@@ -1,0 +1,42 @@
+package io.sampo.cluster.control.coordinator;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+
+/**
+ * A catalog command addressed to the coordinator.
+ *
+ * @param id an idempotency key, equal in all retries
+ * @param origin the peer whose clock defines the deadline
+ * @param deadline the latest time at which execution may start
+ */
+public record CoordinatorRequest(UUID id, CatalogCommand command, PeerId origin, Instant deadline) {
+
+  /**
+   * Sends the request to the coordinator or its proxy. Fails after the timeout, even if the actor
+   * system terminates meanwhile.
+   */
+  public CompletionStage<Coordinator.Response> ask(
+      ActorRef<Coordinator.Command> coordinator, ActorSystem<?> system, Duration limit) {
+    try {
+      return AskPattern.<Coordinator.Command, Coordinator.Response>ask(
+              coordinator,
+              replyTo -> new Coordinator.Command.Execute(this, replyTo),
+              limit,
+              system.scheduler())
+          .toCompletableFuture()
+          .orTimeout(limit.toMillis() + 1, TimeUnit.MILLISECONDS);
+    } catch (IllegalStateException e) { // the actor system has just terminated
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+}

@@ -1,0 +1,412 @@
+package io.sampo.cluster.control.formation;
+
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.formation.ControlClusterMachine.Action;
+import io.sampo.cluster.control.formation.ControlClusterMachine.Observation;
+import io.sampo.cluster.control.formation.ControlClusterMachine.Stage;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.UniqueAddress;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages this peer's membership in the control cluster, the Pekko cluster that hosts the
+ * coordinator. It restarts the actor system whenever the peer is downed. One thread carries out the
+ * decisions of {@link ControlClusterMachine} and {@link DowningRule} ten times per second, and
+ * every wait has a timeout.
+ *
+ * @param <T> the message type of the cluster singleton
+ */
+public final class ControlPlane<T> implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
+  private static final Duration PERIOD = Duration.ofMillis(100);
+  private static final Duration RAFT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(15);
+
+  /** The minimum interval between leadership transfer attempts. */
+  private static final Duration HAND_OVER_PAUSE = Duration.ofSeconds(1);
+
+  private final Dependencies<T> dependencies;
+  private final Map<Long, Long> unreachableSince = new HashMap<>();
+  private final Thread thread;
+  private volatile @Nullable Incarnation<T> current;
+  private volatile boolean closed;
+  private volatile boolean leaving;
+  private long handedOverNanos;
+  private String waitingFor = "";
+
+  /**
+   * The collaborators of the control plane.
+   *
+   * @param systems creates a new actor system
+   * @param singleton starts the singleton and its proxy in an actor system
+   * @param restarted called whenever the actor system is replaced
+   */
+  public record Dependencies<T>(
+      Supplier<ActorSystem<Void>> systems,
+      Function<ActorSystem<Void>, ActorRef<T>> singleton,
+      RaftGroup group,
+      ControlClusterLog log,
+      Liveness liveness,
+      LongSupplier nanoTime,
+      Runnable restarted) {}
+
+  /** A control plane actor system and its proxy to the singleton. */
+  public record Hosted<T>(ActorSystem<Void> system, ActorRef<T> singleton) {}
+
+  /** One incarnation of this peer's actor system in the control cluster. */
+  private static final class Incarnation<T> {
+    final Hosted<T> hosted;
+    final Cluster cluster;
+    volatile boolean quarantined;
+    volatile long formation;
+    volatile @Nullable MemberId joinedAt;
+    Stage stage = Stage.OUTSIDE;
+    volatile long stageNanos;
+
+    Incarnation(Hosted<T> hosted) {
+      this.hosted = hosted;
+      this.cluster = Cluster.get(hosted.system());
+    }
+
+    boolean isUp() {
+      return cluster.selfMember().status().equals(MemberStatus.up());
+    }
+
+    Stage check() {
+      var status = cluster.selfMember().status();
+      if (quarantined
+          || cluster.isTerminated()
+          || hosted.system().getWhenTerminated().toCompletableFuture().isDone()
+          || status.equals(MemberStatus.down())
+          || status.equals(MemberStatus.exiting())) {
+        return Stage.GONE;
+      }
+      if (status.equals(MemberStatus.up())) {
+        return Stage.UP;
+      }
+      return formation > 0 ? Stage.JOINING : Stage.OUTSIDE;
+    }
+  }
+
+  /** Starts the control plane thread and returns immediately. */
+  public static <T> ControlPlane<T> start(Dependencies<T> dependencies) {
+    return new ControlPlane<>(dependencies);
+  }
+
+  private ControlPlane(Dependencies<T> dependencies) {
+    this.dependencies = dependencies;
+    this.handedOverNanos = dependencies.nanoTime().getAsLong() - HAND_OVER_PAUSE.toNanos();
+    this.thread = Thread.ofPlatform().daemon().name("sampo-formation").start(this::run);
+  }
+
+  /** Returns the current actor system, or empty while it is starting or restarting. */
+  public Optional<Hosted<T>> hosted() {
+    return Optional.ofNullable(current).map(now -> now.hosted);
+  }
+
+  /** Returns the control plane status to include in heartbeats. */
+  public Optional<Heartbeat.Control> announced() {
+    return Optional.ofNullable(current)
+        .map(
+            now ->
+                new Heartbeat.Control(
+                    now.cluster.selfAddress().toString(),
+                    now.cluster.selfUniqueAddress().longUid(),
+                    now.formation,
+                    now.isUp()));
+  }
+
+  /** Returns true if this peer is a full member of the current control cluster. */
+  public boolean isIn() {
+    return ControlClusterMachine.isIn(seen());
+  }
+
+  /** Returns another peer that is a member of the current control cluster, if one is known. */
+  public Optional<MemberId> relayPeer() {
+    return ControlClusterMachine.relayPeer(seen());
+  }
+
+  private Observation seen() {
+    var now = current;
+    return seen(
+        now, now == null ? Stage.OUTSIDE : now.check(), dependencies.nanoTime().getAsLong());
+  }
+
+  private void run() {
+    while (!closed) {
+      try {
+        step();
+      } catch (RuntimeException e) {
+        LOG.warn("A control plane step failed and will be retried", e);
+      }
+      try {
+        Thread.sleep(PERIOD);
+      } catch (InterruptedException e) {
+        break;
+      }
+    }
+    var last = current;
+    if (last != null) {
+      if (leaving) {
+        leave(last);
+      }
+      end(last);
+    }
+  }
+
+  /** Leaves the control cluster gracefully. This times out if too few other members respond. */
+  private void leave(Incarnation<T> last) {
+    var self = last.cluster.selfMember();
+    boolean hasOthers =
+        StreamSupport.stream(last.cluster.state().getMembers().spliterator(), false)
+            .anyMatch(member -> !member.equals(self) && member.status().equals(MemberStatus.up()));
+    if (last.isUp() && hasOthers) {
+      var left = new CompletableFuture<Done>();
+      last.cluster.registerOnMemberRemoved(() -> left.complete(Done.getInstance()));
+      last.cluster.leave(self.address());
+      LOG.info(
+          await(left, LEAVE_TIMEOUT).isPresent()
+              ? "Left the control cluster"
+              : "Timed out leaving the control cluster; the other peers will detect the shutdown");
+    }
+  }
+
+  private void step() {
+    var now = current;
+    if (now == null) {
+      begin();
+      return;
+    }
+    long nanos = dependencies.nanoTime().getAsLong();
+    var stage = now.check();
+    if (stage != now.stage) {
+      LOG.info(
+          "Control cluster membership: {} -> {}, generation {}", now.stage, stage, now.formation);
+      now.stage = stage;
+      now.stageNanos = nanos;
+    }
+    var seen = seen(now, stage, nanos);
+    act(now, ControlClusterMachine.decide(seen), seen.heartbeats(), nanos);
+    if (stage == Stage.UP && seen.raft().leads()) {
+      down(now, nanos);
+    }
+  }
+
+  private Observation seen(@Nullable Incarnation<T> now, Stage stage, long nanos) {
+    var raft = dependencies.group().view();
+    Map<MemberId, Heartbeat> heartbeats = new HashMap<>();
+    raft.members()
+        .forEach(
+            member ->
+                dependencies
+                    .liveness()
+                    .heartbeat(member, nanos)
+                    .ifPresent(heartbeat -> heartbeats.put(member, heartbeat)));
+    return new Observation(
+        raft,
+        dependencies.log().latest(),
+        stage,
+        now == null ? 0 : now.formation,
+        Optional.ofNullable(now == null ? null : now.joinedAt),
+        Duration.ofNanos(now == null ? 0 : nanos - now.stageNanos),
+        heartbeats);
+  }
+
+  private void begin() {
+    var system = dependencies.systems().get();
+    var incarnation =
+        new Incarnation<>(new Hosted<>(system, dependencies.singleton().apply(system)));
+    incarnation.stageNanos = dependencies.nanoTime().getAsLong();
+    QuarantineListener.start(system, () -> incarnation.quarantined = true);
+    current = incarnation;
+    LOG.info("Started the control plane at {}", incarnation.cluster.selfAddress());
+  }
+
+  private void act(
+      Incarnation<T> now, Action action, Map<MemberId, Heartbeat> heartbeats, long nanos) {
+    switch (action) {
+      case Action.Wait(var why) -> {
+        if (!why.equals(waitingFor)) {
+          LOG.debug("Control cluster: {}", why);
+          waitingFor = why;
+        }
+      }
+      case Action.Form(var number) -> {
+        if (await(dependencies.log().form(number, RAFT_TIMEOUT)).orElse(false)) {
+          LOG.info("Forming control cluster generation {}", number);
+          join(now, number, null, now.cluster.selfAddress());
+        }
+      }
+      case Action.Join(var number, var at) -> {
+        var heartbeat = heartbeats.get(at);
+        if (heartbeat != null && heartbeat.control().isPresent()) {
+          var address = AddressFromURIString.parse(heartbeat.control().get().address());
+          LOG.info("Joining control cluster generation {} at {}", number, address);
+          join(now, number, at, address);
+        }
+      }
+      case Action.HandOver(var to) -> {
+        if (nanos - handedOverNanos >= HAND_OVER_PAUSE.toNanos()) {
+          handedOverNanos = nanos;
+          LOG.info(
+              "Transferring Raft leadership to peer {}, which is already in the control cluster",
+              to);
+          await(dependencies.group().transferLeadership(to));
+        }
+      }
+      case Action.Recycle(var why) -> {
+        LOG.info("Restarting the control plane: {}", why);
+        current = null;
+        end(now);
+        begin();
+        dependencies.restarted().run();
+      }
+    }
+  }
+
+  private void join(Incarnation<T> now, long number, @Nullable MemberId member, Address address) {
+    now.formation = number;
+    now.joinedAt = member;
+    now.cluster.join(address);
+  }
+
+  private void down(Incarnation<T> now, long nanos) {
+    var state = now.cluster.state();
+    var members = dependencies.group().view().members();
+    for (var member : state.getMembers()) {
+      long uid = member.uniqueAddress().longUid();
+      boolean unreachable = state.getUnreachable().contains(member);
+      if (unreachable) {
+        unreachableSince.putIfAbsent(uid, nanos);
+      } else {
+        unreachableSince.remove(uid);
+      }
+      if (member.uniqueAddress().equals(now.cluster.selfUniqueAddress())) {
+        continue;
+      }
+      if (member.status().equals(MemberStatus.down())) {
+        if (!unreachable) {
+          forget(now, member);
+        }
+        continue;
+      }
+      var candidate = candidate(uid, nanos);
+      var reason = DowningRule.reason(candidate, members);
+      if (reason.isPresent()) {
+        var lost = candidate.owner().orElse(dependencies.group().view().self());
+        var committed = await(dependencies.log().lost(lost, RAFT_TIMEOUT).thenApply(_ -> true));
+        var still = candidate(uid, dependencies.nanoTime().getAsLong());
+        if (committed.isPresent() && DowningRule.reason(still, members).isPresent()) {
+          drop(now, member, reason.get());
+        }
+      }
+    }
+  }
+
+  private DowningRule.Candidate candidate(long uid, long nanos) {
+    var owner = dependencies.liveness().owner(uid);
+    return new DowningRule.Candidate(
+        owner,
+        uid,
+        owner
+            .flatMap(member -> dependencies.liveness().heartbeat(member, nanos))
+            .flatMap(Heartbeat::control)
+            .map(Heartbeat.Control::uid),
+        owner.map(member -> dependencies.liveness().isLost(member, nanos)).orElse(false),
+        Optional.ofNullable(unreachableSince.get(uid))
+            .map(since -> Duration.ofNanos(nanos - since)));
+  }
+
+  /**
+   * Downs and quarantines a member. Downing alone would wait for Pekko's failure detector, whereas
+   * a quarantined member is removed at once.
+   */
+  private void drop(Incarnation<T> now, Member member, String why) {
+    LOG.info("Removing {} from the control cluster: {}", member.address(), why);
+    now.cluster.down(member.address());
+    var classic = (ExtendedActorSystem) now.hosted.system().classicSystem();
+    ((RemoteActorRefProvider) classic.provider())
+        .quarantine(
+            member.address(), scala.Option.apply((Object) member.uniqueAddress().longUid()), why);
+  }
+
+  /**
+   * Removes a member that is Down but still counts as reachable, which blocks new joins. This
+   * happens if the peer that downed it has failed, or if its quarantine missed because the member
+   * had restarted.
+   */
+  private void forget(Incarnation<T> now, Member member) {
+    var gone = member.uniqueAddress();
+    now.hosted
+        .system()
+        .classicSystem()
+        .getEventStream()
+        .publish(new QuarantinedEvent(new UniqueAddress(gone.address(), gone.longUid())));
+  }
+
+  private void end(Incarnation<T> incarnation) {
+    await(RemotingShutdown.end(incarnation.hosted.system()), TERMINATION_TIMEOUT);
+  }
+
+  private <V> Optional<V> await(CompletionStage<V> stage) {
+    return await(stage, RAFT_TIMEOUT);
+  }
+
+  private static <V> Optional<V> await(CompletionStage<V> stage, Duration limit) {
+    try {
+      return Optional.ofNullable(
+          stage.toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS));
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.debug("A control plane operation failed: {}", e.toString());
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
+
+  /** Hands the hosted singletons over to other peers, then stops as {@link #close} does. */
+  public void leave() {
+    leaving = true;
+    close();
+  }
+
+  /** Stops the current actor system without leaving; the cluster detects that later. */
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+    try {
+      thread.join(TERMINATION_TIMEOUT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.sampo.cluster.control.formation;
+
+import io.sampo.cluster.control.consensus.MemberId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/** Decides which members of the control cluster to down. Has no side effects. */
+final class DowningRule {
+  private DowningRule() {}
+
+  /**
+   * How long a member of an unknown peer may be unreachable; about the failure detector's delay.
+   */
+  private static final Duration UNKNOWN_UNREACHABLE = Duration.ofSeconds(4);
+
+  /**
+   * A member of the control cluster, as seen by the Raft leader.
+   *
+   * @param owner the peer that runs it, if a heartbeat has ever said so
+   * @param announced the actor system uid in the peer's current heartbeat, if any
+   * @param lost true if the peer counts as failed
+   * @param unreachableFor how long Pekko has considered it unreachable; empty if reachable
+   */
+  record Candidate(
+      Optional<MemberId> owner,
+      long uid,
+      Optional<Long> announced,
+      boolean lost,
+      Optional<Duration> unreachableFor) {}
+
+  /**
+   * Returns the reason to down the member, or empty if it may stay.
+   *
+   * @param members the Raft group's members
+   */
+  static Optional<String> reason(Candidate candidate, Set<MemberId> members) {
+    if (candidate.owner().isEmpty()) {
+      return candidate
+          .unreachableFor()
+          .filter(age -> age.compareTo(UNKNOWN_UNREACHABLE) > 0)
+          .map(age -> "unreachable for " + age.toSeconds() + " s");
+    }
+    var owner = candidate.owner().get();
+    if (!members.contains(owner)) {
+      return Optional.of("removed from the cluster");
+    }
+    if (candidate.lost()) {
+      return Optional.of("no heartbeat");
+    }
+    return candidate.announced().isPresent() && candidate.announced().get() != candidate.uid()
+        ? Optional.of("its control plane has restarted")
+        : Optional.empty();
+  }
+}

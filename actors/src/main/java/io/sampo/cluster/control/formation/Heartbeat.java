@@ -1,0 +1,102 @@
+package io.sampo.cluster.control.formation;
+
+import io.sampo.cluster.control.consensus.MemberId;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+
+/**
+ * The status message that every peer sends to all others several times per second.
+ *
+ * @param from the sender's Raft member id
+ * @param clockMillis the sender's wall clock
+ * @param logAgeMillis the time since its Raft thread last ran
+ * @param led true if its Raft member is healthy and knows a leader
+ * @param catalogIndex the catalog index that it has applied
+ * @param control its current control plane actor system, if any
+ * @param opensNothing true if it leaves its shards closed, as in recovery mode
+ */
+public record Heartbeat(
+    MemberId from,
+    long clockMillis,
+    long logAgeMillis,
+    boolean led,
+    long catalogIndex,
+    Optional<Control> control,
+    boolean opensNothing) {
+
+  /**
+   * Identifies a peer's control plane actor system.
+   *
+   * @param address the actor system's address
+   * @param uid distinguishes incarnations at the same address
+   * @param formation the control cluster generation that it has joined; 0 if none
+   * @param up true if it is a full member
+   */
+  public record Control(String address, long uid, long formation, boolean up) {}
+
+  private static final int FORMAT = 1;
+
+  /** Creates a heartbeat for a peer that opens its shards normally. */
+  public Heartbeat(
+      MemberId from,
+      long clockMillis,
+      long logAgeMillis,
+      boolean led,
+      long catalogIndex,
+      Optional<Control> control) {
+    this(from, clockMillis, logAgeMillis, led, catalogIndex, control, false);
+  }
+
+  /** Encodes the heartbeat. Newer formats may only append fields. */
+  public byte[] toBytes() {
+    var bytes = new ByteArrayOutputStream(96);
+    try (var out = new DataOutputStream(bytes)) {
+      out.writeByte(FORMAT);
+      out.writeLong(from.value());
+      out.writeLong(clockMillis);
+      out.writeLong(logAgeMillis);
+      out.writeBoolean(led);
+      out.writeLong(catalogIndex);
+      out.writeBoolean(control.isPresent());
+      if (control.isPresent()) {
+        var now = control.get();
+        out.writeUTF(now.address());
+        out.writeLong(now.uid());
+        out.writeLong(now.formation());
+        out.writeBoolean(now.up());
+      }
+      if (opensNothing) { // omitted otherwise, as in the first release's format
+        out.writeBoolean(true);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  /** Decodes the output of {@link #toBytes}, or returns empty if it is malformed. */
+  public static Optional<Heartbeat> read(byte[] bytes) {
+    try (var in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+      in.readByte();
+      return Optional.of(
+          new Heartbeat(
+              new MemberId(in.readLong()),
+              in.readLong(),
+              in.readLong(),
+              in.readBoolean(),
+              in.readLong(),
+              in.readBoolean()
+                  ? Optional.of(
+                      new Control(in.readUTF(), in.readLong(), in.readLong(), in.readBoolean()))
+                  : Optional.empty(),
+              in.available() > 0 && in.readBoolean()));
+    } catch (IOException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.sampo.cluster.control.formation;
+
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.Service;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends this peer's heartbeats and receives those of the others. Sending uses a dedicated
+ * high-priority thread, so that heartbeats continue under load.
+ */
+public final class HeartbeatSender implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSender.class);
+
+  /**
+   * The heartbeat interval. Several must fit into the failure timeout, but each costs a message per
+   * peer.
+   */
+  private static final Duration PERIOD = Duration.ofMillis(250);
+
+  /** The delay that coalesces several early heartbeat requests into one. */
+  private static final Duration GATHER = Duration.ofMillis(10);
+
+  private final Semaphore news = new Semaphore(0);
+  private final Thread thread;
+
+  /**
+   * Starts sending and receiving heartbeats.
+   *
+   * @param places receives each sender's member id and address
+   * @param own supplies this peer's current heartbeat
+   * @param others supplies the other peers' addresses
+   */
+  public static HeartbeatSender start(
+      PeerNetwork network,
+      Liveness liveness,
+      BiConsumer<MemberId, PeerAddress> places,
+      Supplier<Heartbeat> own,
+      Supplier<Collection<PeerAddress>> others,
+      InstantSource clock,
+      LongSupplier nanoTime) {
+    network.onMessage(
+        Service.HEARTBEAT,
+        (from, body) ->
+            Heartbeat.read(body)
+                .ifPresent(
+                    heartbeat -> {
+                      places.accept(heartbeat.from(), from);
+                      liveness.recordHeartbeat(
+                          heartbeat, nanoTime.getAsLong(), clock.instant().toEpochMilli());
+                    }));
+    return new HeartbeatSender(
+        () -> {
+          liveness.tick(nanoTime.getAsLong());
+          var body = own.get().toBytes();
+          others.get().forEach(to -> network.tell(to, Service.HEARTBEAT, body));
+        });
+  }
+
+  @SuppressWarnings("ThreadPriorityCheck") // heartbeats must continue while all cores are busy
+  private HeartbeatSender(Runnable beat) {
+    thread =
+        Thread.ofPlatform()
+            .daemon()
+            .name("sampo-heartbeats")
+            .priority(Thread.MAX_PRIORITY)
+            .start(() -> run(beat));
+  }
+
+  /**
+   * Sends the next heartbeat early, because other peers wait for its content. Thread-safe and
+   * non-blocking.
+   */
+  public void soon() {
+    news.release();
+  }
+
+  private void run(Runnable beat) {
+    while (!Thread.currentThread().isInterrupted()) {
+      try {
+        beat.run();
+      } catch (RuntimeException e) {
+        LOG.error("Failed to send heartbeats; retrying", e);
+      }
+      try {
+        if (news.tryAcquire(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
+          Thread.sleep(GATHER);
+          news.drainPermits();
+        }
+      } catch (InterruptedException e) {
+        return;
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

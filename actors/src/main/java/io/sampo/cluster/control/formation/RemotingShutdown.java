@@ -1,0 +1,46 @@
+package io.sampo.cluster.control.formation;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.PoisonPill;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Terminates actor systems that use Pekko remoting. */
+final class RemotingShutdown {
+  private static final Logger LOG = LoggerFactory.getLogger(RemotingShutdown.class);
+
+  /** The grace period for termination, which normally takes 1 to 1.5 seconds to flush messages. */
+  private static final Duration ORDERLY = Duration.ofSeconds(3);
+
+  private RemotingShutdown() {}
+
+  /**
+   * Terminates the system and completes when it has stopped. With TLS 1.2 or 1.3, about one in
+   * twenty terminations of Pekko 1.7 hangs on a connection opened at that moment and holds its
+   * port. The streams are then killed.
+   */
+  static CompletionStage<Done> end(ActorSystem<?> system) {
+    system.terminate();
+    var ended = system.getWhenTerminated();
+    CompletableFuture.delayedExecutor(ORDERLY.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(
+            () -> {
+              if (!ended.toCompletableFuture().isDone()) {
+                LOG.info(
+                    "Actor system {} did not terminate in time; killing its streams",
+                    system.name());
+                system
+                    .classicSystem()
+                    .actorSelection("/system/Materializers*")
+                    .tell(PoisonPill.getInstance(), ActorRef.noSender());
+              }
+            });
+    return ended;
+  }
+}

@@ -1,0 +1,138 @@
+package io.sampo.cluster.control.journal;
+
+import io.sampo.cluster.control.metadata.LogOperation;
+import io.sampo.cluster.control.metadata.LogResult;
+import io.sampo.cluster.control.metadata.Metadata;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.ExtensionIdProvider;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Pekko extension that gives the journal and snapshot plug-ins the Raft client and the
+ * coordinator's fencing epoch.
+ */
+public final class JournalAccess implements Extension {
+  /**
+   * Timeout of a journal operation: longer than an election, shorter than the plug-ins' circuit
+   * breaker timeout.
+   */
+  private static final Duration LIMIT = Duration.ofSeconds(6);
+
+  /**
+   * Fenced attempts after which the coordinator acquires the journal unconditionally. Attempts are
+   * about a second apart, and a replaced control plane stops within three.
+   */
+  private static final int MAX_FENCED_ATTEMPTS = 8;
+
+  private volatile @Nullable LogClient log;
+  private volatile @Nullable Metadata metadata;
+  private volatile @Nullable Long held;
+  private volatile @Nullable UUID self;
+  private volatile int rejections;
+
+  private static final class Id extends AbstractExtensionId<JournalAccess>
+      implements ExtensionIdProvider {
+    private static final Id INSTANCE = new Id();
+
+    @Override
+    public JournalAccess createExtension(ExtendedActorSystem system) {
+      return new JournalAccess();
+    }
+
+    @Override
+    public Id lookup() {
+      return INSTANCE;
+    }
+  }
+
+  public static JournalAccess of(ClassicActorSystemProvider system) {
+    return Id.INSTANCE.get(system);
+  }
+
+  /**
+   * Connects the plug-ins to the log. Must be called before the coordinator starts.
+   *
+   * @param self a unique id of this actor system
+   */
+  public void connect(LogClient log, Metadata metadata, UUID self) {
+    this.log = log;
+    this.metadata = metadata;
+    this.self = self;
+  }
+
+  /**
+   * Drops the held epoch, so that the next acquisition is unconditional. A new coordinator may take
+   * over the journal; a restarted one may not.
+   */
+  public void forget() {
+    held = null;
+    rejections = 0;
+  }
+
+  /** Acquires the journal. On completion, {@link #metadata} reflects all of its entries. */
+  CompletionStage<LogResult.Acquired> acquire() {
+    return log()
+        .submit(new LogOperation.Acquire(held, connected(self)), LIMIT)
+        .thenCompose(
+            logged ->
+                switch (logged.response()) {
+                  case LogResult.Acquired acquired -> {
+                    held = acquired.epoch();
+                    rejections = 0;
+                    yield log().awaitApplied(logged.index(), LIMIT).thenApply(_ -> acquired);
+                  }
+                  case LogResult.Fenced(var epoch) -> {
+                    rejected();
+                    yield CompletableFuture.failedFuture(
+                        new IllegalStateException("the journal was taken over, epoch " + epoch));
+                  }
+                  case LogResult.Done _, LogResult.Conflict _ ->
+                      CompletableFuture.failedFuture(
+                          new IllegalStateException("no answer to an acquisition: " + logged));
+                });
+  }
+
+  /**
+   * Counts a fenced attempt. A replaced coordinator is stopped soon, so one that survives was
+   * fenced by a departing coordinator and may acquire the journal again.
+   */
+  private synchronized void rejected() {
+    if (++rejections >= MAX_FENCED_ATTEMPTS) {
+      forget();
+    }
+  }
+
+  CompletionStage<LogClient.Logged> append(LogOperation.Append append) {
+    return log().submit(append, LIMIT);
+  }
+
+  long epoch() {
+    var epoch = held;
+    if (epoch == null) {
+      throw new IllegalStateException("the journal was not acquired");
+    }
+    return epoch;
+  }
+
+  Metadata metadata() {
+    return connected(metadata);
+  }
+
+  private LogClient log() {
+    return connected(log);
+  }
+
+  private static <T> T connected(@Nullable T value) {
+    if (value == null) {
+      throw new IllegalStateException("the journal is not connected to a log");
+    }
+    return value;
+  }
+}

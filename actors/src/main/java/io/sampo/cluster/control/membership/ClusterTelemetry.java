@@ -1,0 +1,40 @@
+package io.sampo.cluster.control.membership;
+
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response of {@code GET /cluster/telemetry}.
+ *
+ * @param collections shards by collection name; the lists are empty below details level 3
+ */
+public record ClusterTelemetry(
+    SortedMap<String, List<Shard>> collections, SortedMap<PeerId, Peer> peers) {
+  /** A shard with its optional key and its replicas on the peers that responded. */
+  public record Shard(int id, @Nullable ShardKey key, List<Replica> replicas) {}
+
+  /** The state and size that a peer reports for its replica. */
+  public record Replica(
+      PeerId peer,
+      ReplicaState state,
+      String status,
+      long optimizedPoints,
+      long vectorsBytes,
+      long payloadsBytes,
+      long points,
+      long vectors,
+      Map<String, Long> vectorsByName) {}
+
+  /** A peer, with details if it responded. */
+  public record Peer(String uri, Optional<Details> details) {}
+
+  /** The version and Raft status that a peer reports. */
+  public record Details(
+      String version, ClusterStatus.RaftInfo raft, ClusterStatus.ConsensusThread thread) {}
+}

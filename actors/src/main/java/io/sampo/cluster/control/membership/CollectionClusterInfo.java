@@ -1,0 +1,47 @@
+package io.sampo.cluster.control.membership;
+
+import io.sampo.cluster.control.catalog.ReshardingEntry;
+import io.sampo.cluster.control.catalog.TransferEntry;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardKey;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response of {@code GET /collections/{c}/cluster}. Shard keys are {@code null} with automatic
+ * sharding.
+ *
+ * @param progress the progress by transfer number, where known
+ * @param resharding the running resharding, or {@code null}
+ */
+public record CollectionClusterInfo(
+    PeerId self,
+    int shardCount,
+    List<LocalShard> local,
+    List<RemoteShard> remote,
+    List<TransferEntry> transfers,
+    Map<Long, TransferProgress> progress,
+    @Nullable ReshardingEntry resharding) {
+  /** Creates a response for a collection that is not being resharded. */
+  public CollectionClusterInfo(
+      PeerId self,
+      int shardCount,
+      List<LocalShard> local,
+      List<RemoteShard> remote,
+      List<TransferEntry> transfers,
+      Map<Long, TransferProgress> progress) {
+    this(self, shardCount, local, remote, transfers, progress, null);
+  }
+
+  CollectionClusterInfo with(Map<Long, TransferProgress> told) {
+    return new CollectionClusterInfo(self, shardCount, local, remote, transfers, told, resharding);
+  }
+
+  /** A replica on this peer. */
+  public record LocalShard(int shard, @Nullable ShardKey key, long points, ReplicaState state) {}
+
+  /** A replica on another peer. */
+  public record RemoteShard(int shard, @Nullable ShardKey key, PeerId peer, ReplicaState state) {}
+}

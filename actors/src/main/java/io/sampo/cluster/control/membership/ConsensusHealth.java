@@ -1,0 +1,40 @@
+package io.sampo.cluster.control.membership;
+
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.consensus.RaftView;
+import io.sampo.cluster.control.consensus.RaftView.Condition;
+
+/**
+ * Tracks whether this node is applying the Raft log. After a failure, Raft restarts and reports
+ * that it works until it reaches the same entry again, so it counts as healthy only once it has
+ * caught up. Thread-safe.
+ */
+public final class ConsensusHealth {
+  private final RaftGroup group;
+  private boolean recovering;
+
+  private ConsensusHealth(RaftGroup group) {
+    this.group = group;
+  }
+
+  /** Starts tracking the group. */
+  public static ConsensusHealth of(RaftGroup group) {
+    var health = new ConsensusHealth(group);
+    group.listen(health::observe);
+    return health;
+  }
+
+  public synchronized boolean isHealthy() {
+    var view = group.view();
+    observe(view);
+    return view.condition() instanceof Condition.Working && !recovering;
+  }
+
+  private synchronized void observe(RaftView view) {
+    if (view.condition() instanceof Condition.Failed) {
+      recovering = true;
+    } else if (view.leader().isPresent() && view.applied() >= view.last()) {
+      recovering = false;
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package io.sampo.cluster.control.membership;
+
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
+import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
+import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
+import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
+import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.Service;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The client side of {@link Membership}: sends a starting peer's join request. Methods block. */
+public final class JoinClient {
+  private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /**
+   * Timeout of one attempt. It is short because a request to a peer that is still starting is lost;
+   * the token makes retries idempotent.
+   */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
+
+  /**
+   * Timeout of the removal check. It delays startup only if all other peers accept connections but
+   * do not respond.
+   */
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
+
+  private final PeerNetwork network;
+  private final LongSupplier nanoTime;
+
+  /**
+   * The result of a successful join.
+   *
+   * @param hasReplicas true if the catalog lists a replica on this peer; empty if the leader does
+   *     not report that
+   */
+  public record Admitted(
+      MemberId member, MemberId leader, UUID cluster, Peers peers, Optional<Boolean> hasReplicas) {}
+
+  /** Signals that a join was rejected or timed out. */
+  public static final class JoinFailedException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    JoinFailedException(String why) {
+      super(why);
+    }
+  }
+
+  public JoinClient(PeerNetwork network, LongSupplier nanoTime) {
+    this.network = network;
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * Tries the addresses in turn until one accepts or rejects the join, or the timeout expires.
+   *
+   * @param member this peer's previous Raft member id, or null if it has no log
+   */
+  public Admitted join(
+      PeerId self,
+      String uri,
+      String version,
+      @Nullable MemberId member,
+      UUID token,
+      Collection<PeerAddress> at,
+      Duration limit)
+      throws JoinFailedException {
+    var body =
+        MembershipMessages.write(
+            new JoinRequest(
+                self.value(), uri, version, member == null ? null : member.value(), token));
+    long deadlineNanos = nanoTime.getAsLong() + limit.toNanos();
+    var last = at.isEmpty() ? "nobody is known" : "no answer";
+    while (nanoTime.getAsLong() - deadlineNanos < 0) {
+      for (var address : at) {
+        var left = Duration.ofNanos(deadlineNanos - nanoTime.getAsLong());
+        if (!left.isPositive()) {
+          break;
+        }
+        try {
+          var reply =
+              ask(address, body, left.compareTo(REQUEST_TIMEOUT) < 0 ? left : REQUEST_TIMEOUT);
+          if (reply.refusal() != null) {
+            throw new JoinFailedException(reply.refusal());
+          }
+          return new Admitted(
+              new MemberId(reply.member()),
+              new MemberId(reply.leader()),
+              reply.cluster(),
+              reply.peers(),
+              Optional.ofNullable(reply.hasReplicas()));
+        } catch (ExecutionException | TimeoutException e) {
+          var reason = e.getCause() == null ? null : e.getCause().getMessage();
+          if (reason != null) {
+            last = address + ": " + reason;
+          }
+          LOG.debug("Join request to {} failed: {}", address, e.toString());
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+          throw new JoinFailedException("interrupted");
+        }
+      }
+      pause();
+    }
+    throw new JoinFailedException(
+        "no peer let this one in within " + limit.toSeconds() + " s: " + last);
+  }
+
+  /**
+   * Asks the peers at these addresses whether the member was removed while it was down. Returns
+   * false as soon as one with a leader knows the member, and if none responds.
+   */
+  public boolean wasRemoved(MemberId member, Collection<PeerAddress> at) {
+    var body = MembershipMessages.write(new StatusRequest(member.value(), 0));
+    var removed = new CompletableFuture<Boolean>();
+    var asked =
+        at.stream()
+            .map(address -> network.ask(address, Service.STATUS, body, STATUS_TIMEOUT))
+            .map(
+                response ->
+                    response.thenAccept(
+                        bytes -> {
+                          var report = MembershipMessages.read(bytes, StatusReport.class);
+                          if (report.showsRemovalOf(member)) {
+                            removed.complete(true);
+                          } else if (report.knowsAsker() && report.leader() != null) {
+                            removed.complete(false);
+                          }
+                        }))
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.allOf(asked).whenComplete((_, _) -> removed.complete(false));
+    return removed.join();
+  }
+
+  private JoinReply ask(PeerAddress address, byte[] body, Duration limit)
+      throws ExecutionException, TimeoutException, InterruptedException {
+    return MembershipMessages.read(
+        network
+            .ask(address, Service.JOIN, body, limit)
+            .toCompletableFuture()
+            .get(limit.toMillis() + 100, TimeUnit.MILLISECONDS),
+        JoinReply.class);
+  }
+
+  private static void pause() throws JoinFailedException {
+    try {
+      Thread.sleep(PAUSE);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new JoinFailedException("interrupted");
+    }
+  }
+}

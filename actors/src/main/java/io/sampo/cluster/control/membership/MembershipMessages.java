@@ -1,0 +1,116 @@
+package io.sampo.cluster.control.membership;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.metadata.Peers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON messages for join and status requests between peers. */
+final class MembershipMessages {
+  private static final ObjectMapper JSON = CatalogCodec.newMapper();
+
+  private MembershipMessages() {}
+
+  /**
+   * A request to join the cluster or to update the peer's address.
+   *
+   * @param member its previous Raft member id, or null if it has no log
+   * @param token an idempotency key, equal in all retries of one request
+   */
+  record JoinRequest(long peer, String uri, String version, @Nullable Long member, UUID token) {}
+
+  /**
+   * The response to a join request.
+   *
+   * @param refusal the reason for rejection, or null if the other fields are valid
+   * @param member the assigned Raft member id
+   * @param leader the member that will replicate the log to the peer
+   * @param hasReplicas true if the catalog lists a replica on the peer; null from older releases
+   */
+  record JoinReply(
+      @Nullable String refusal,
+      long member,
+      long leader,
+      UUID cluster,
+      Peers peers,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean hasReplicas) {
+    static JoinReply reject(String why) {
+      return new JoinReply(why, 0, 0, new UUID(0, 0), Peers.NONE, null);
+    }
+  }
+
+  /**
+   * A request for another peer's status.
+   *
+   * @param asker the sender's Raft member id
+   * @param detailsLevel the level of collection detail
+   */
+  record StatusRequest(long asker, int detailsLevel) {}
+
+  /**
+   * A peer's status.
+   *
+   * @param knowsAsker true if the responder lists the requester as a member
+   * @param newestLife the highest incarnation of the requester that the responder knows
+   */
+  record StatusReport(
+      boolean knowsAsker,
+      int newestLife,
+      String version,
+      int term,
+      long commit,
+      long applied,
+      @Nullable Long leader,
+      @Nullable String role,
+      boolean voter,
+      @Nullable String error,
+      boolean stopped,
+      String lastUpdate,
+      Map<String, List<ReplicaReport>> replicas) {
+    /** Returns true if the responder knows that the requester has been removed. */
+    boolean showsRemovalOf(MemberId asker) {
+      return !knowsAsker && newestLife >= asker.incarnation();
+    }
+  }
+
+  /**
+   * The status of one replica.
+   *
+   * @param searchedBytes 0 from older peers
+   */
+  record ReplicaReport(
+      int shard,
+      String state,
+      String status,
+      long optimizedPoints,
+      long vectorsBytes,
+      long payloadsBytes,
+      long points,
+      long vectors,
+      Map<String, Long> vectorsByName,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long searchedBytes) {}
+
+  static byte[] write(Object form) {
+    try {
+      return JSON.writeValueAsBytes(form);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("no form of " + form, e);
+    }
+  }
+
+  static <T> T read(byte[] bytes, Class<T> as) {
+    try {
+      return JSON.readValue(bytes, as);
+    } catch (IOException e) {
+      throw new UncheckedIOException("a peer's message cannot be read", e);
+    }
+  }
+}

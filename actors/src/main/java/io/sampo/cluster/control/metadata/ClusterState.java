@@ -1,0 +1,28 @@
+package io.sampo.cluster.control.metadata;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+
+/** The complete state of the Raft state machine. Immutable. */
+public record ClusterState(
+    CatalogState catalog, Peers peers, ControlClusterGeneration formation, JournalHead journal) {
+  public static final ClusterState EMPTY =
+      new ClusterState(
+          CatalogState.EMPTY, Peers.NONE, ControlClusterGeneration.NONE, JournalHead.NONE);
+
+  /** Returns the state of a peer that has joined but has not received the log yet. */
+  public static ClusterState of(Peers peers) {
+    return EMPTY.with(peers);
+  }
+
+  public ClusterState with(Peers changed) {
+    return new ClusterState(catalog, changed, formation, journal);
+  }
+
+  ClusterState with(ControlClusterGeneration changed) {
+    return new ClusterState(catalog, peers, changed, journal);
+  }
+
+  ClusterState with(JournalHead changed) {
+    return new ClusterState(catalog, peers, formation, changed);
+  }
+}

@@ -1,0 +1,22 @@
+package io.sampo.cluster.control.metadata;
+
+import io.sampo.cluster.control.consensus.MemberId;
+
+/**
+ * The state that a joining peer uses until it has applied the log up to its own admission.
+ *
+ * <p>Earlier states are hidden from the rest of the node. They may list replicas of an earlier
+ * incarnation of the peer, collections that were deleted since, and the peer's removal. Acting on
+ * them would open or delete the wrong folders and stop consensus.
+ *
+ * @param member the value of the {@link MemberId} assigned to the peer
+ * @param peers the peer registry at admission, which the peer needs to receive the log
+ */
+public record JoinAdmission(long member, Peers peers) {
+  /** Returns the state to publish when the log has been applied up to {@code applied}. */
+  ClusterState visible(ClusterState applied) {
+    var self = new MemberId(member);
+    boolean admitted = applied.peers().nextIncarnation(self.peer()) > self.incarnation();
+    return admitted ? applied : ClusterState.of(peers);
+  }
+}

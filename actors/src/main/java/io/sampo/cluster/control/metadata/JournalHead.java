@@ -1,0 +1,26 @@
+package io.sampo.cluster.control.metadata;
+
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The position and ownership of the coordinator's journal.
+ *
+ * @param epoch the fencing token, incremented by each acquisition; only the latest may append
+ * @param holder the latest acquirer, or null before the first
+ * @param sequence the sequence number of the last change
+ * @param writer the latest appender, or null before the first
+ * @param previous the sequence number before the last append
+ */
+public record JournalHead(
+    long epoch, @Nullable UUID holder, long sequence, @Nullable UUID writer, long previous) {
+  public static final JournalHead NONE = new JournalHead(0, null, 0, null, 0);
+
+  JournalHead acquired(UUID by) {
+    return new JournalHead(epoch + 1, by, sequence, writer, previous);
+  }
+
+  JournalHead appended(UUID by, int changes) {
+    return new JournalHead(epoch, holder, sequence + changes, by, sequence);
+  }
+}

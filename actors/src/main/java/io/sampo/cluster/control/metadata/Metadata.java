@@ -1,0 +1,42 @@
+package io.sampo.cluster.control.metadata;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.Listeners;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+
+/**
+ * Holds this peer's latest applied cluster state. Thread-safe, and outlives restarts of the Raft
+ * store.
+ */
+public final class Metadata {
+  private final List<Consumer<ClusterState>> listeners = new CopyOnWriteArrayList<>();
+  private final Catalog catalog;
+  private volatile ClusterState state;
+
+  public Metadata(ClusterState state) {
+    this.state = state;
+    this.catalog = new Catalog(state.catalog());
+  }
+
+  public ClusterState state() {
+    return state;
+  }
+
+  /** Returns the catalog, the part of the state that the coordinator writes. */
+  public Catalog catalog() {
+    return catalog;
+  }
+
+  /** Registers a listener for every later state. It runs on the thread that applies the log. */
+  public void listen(Consumer<ClusterState> listener) {
+    listeners.add(listener);
+  }
+
+  void publish(ClusterState next) {
+    state = next;
+    catalog.publish(next.catalog());
+    Listeners.notifyEach(listeners, next);
+  }
+}

@@ -1,0 +1,67 @@
+package io.sampo.cluster.control.placement;
+
+import io.sampo.storage.filter.RingHash;
+import io.sampo.storage.hash.SipHash;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ShardId;
+import java.util.Arrays;
+import java.util.Collection;
+
+/**
+ * Consistent hashing of points to shards: a hundred virtual nodes per shard. Adding a shard moves
+ * points only to it, removing one only from it. The same on all peers and in all versions.
+ * Immutable.
+ */
+public final class HashRing {
+  private static final int VIRTUAL_NODES = 100;
+
+  /**
+   * Ring positions in unsigned order, with the sign bit flipped so that a signed binary search
+   * works.
+   */
+  private final long[] positions;
+
+  private final ShardId[] owners;
+
+  private record Node(long position, ShardId owner) {}
+
+  public HashRing(Collection<ShardId> shards) {
+    var nodes = new Node[shards.size() * VIRTUAL_NODES];
+    int at = 0;
+    for (var shard : shards) {
+      for (long index = 0; index < VIRTUAL_NODES; index++) {
+        long word = Integer.toUnsignedLong(shard.value()) | index << 32;
+        nodes[at++] = new Node(SipHash.of(word) ^ Long.MIN_VALUE, shard);
+      }
+    }
+    Arrays.sort(nodes, (a, b) -> Long.compare(a.position, b.position));
+    positions = Arrays.stream(nodes).mapToLong(Node::position).toArray();
+    owners = Arrays.stream(nodes).map(Node::owner).toArray(ShardId[]::new);
+  }
+
+  /** Returns the shard that owns a point. The ring must not be empty. */
+  public ShardId owner(PointId id) {
+    int found = Arrays.binarySearch(positions, RingHash.of(id));
+    int at = found >= 0 ? found : -found - 1;
+    return owners[at == owners.length ? 0 : at];
+  }
+
+  /**
+   * Returns a filter condition that matches the shard's points, for code that has no access to the
+   * ring.
+   */
+  public Condition.HashIn owns(ShardId shard) {
+    var bounds = new long[owners.length + 1];
+    int count = 0;
+    boolean inside = owners[0].equals(shard);
+    for (int i = 0; i < owners.length; i++) {
+      boolean next = owners[i + 1 == owners.length ? 0 : i + 1].equals(shard);
+      if (next != inside) {
+        bounds[count++] = positions[i];
+        inside = next;
+      }
+    }
+    return new Condition.HashIn(owners[0].equals(shard), Arrays.copyOf(bounds, count));
+  }
+}

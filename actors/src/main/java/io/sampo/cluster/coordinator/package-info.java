@@ -1,8 +1,0 @@
-/**
- * The cluster coordinator, the single writer of the catalog. It applies the catalog's rules and
- * never touches point data.
- */
-@NullMarked
-package io.sampo.cluster.coordinator;
-
-import org.jspecify.annotations.NullMarked;

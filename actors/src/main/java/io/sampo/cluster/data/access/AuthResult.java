@@ -1,0 +1,23 @@
+package io.sampo.cluster.data.access;
+
+/** The result of authenticating a client. */
+public sealed interface AuthResult {
+  /** The client sent no credentials. */
+  AuthResult WITHOUT_KEY =
+      new Unauthenticated("Must provide an API key or an Authorization bearer token");
+
+  /** The client sent an unknown key or a malformed token. */
+  AuthResult WRONG_KEY = new Unauthenticated("Invalid API key or JWT");
+
+  /** The client is authenticated with these rights. */
+  record Authenticated(Rights rights) implements AuthResult {}
+
+  /** The client is not authenticated. The message matches Qdrant's. */
+  record Unauthenticated(String text) implements AuthResult {}
+
+  /** The token is well-formed but rejected, for example because it has expired. */
+  record Rejected(String text) implements AuthResult {}
+
+  /** The token could not be checked, because its {@code value_exists} lookup failed. */
+  record LookupFailed(Throwable failure) implements AuthResult {}
+}

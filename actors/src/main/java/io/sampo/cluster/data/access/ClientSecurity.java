@@ -1,0 +1,50 @@
+package io.sampo.cluster.data.access;
+
+import io.sampo.storage.model.UsageAccount;
+import io.sampo.storage.shard.InMemoryUsageAccount;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The security and accounting settings shared by the REST and gRPC listeners.
+ *
+ * @param keys authenticates clients
+ * @param existence evaluates the {@code value_exists} claim of JWTs
+ * @param tls creates an engine per connection; empty means plaintext
+ * @param audit records every request except health checks
+ * @param reportsUsage true if responses include hardware usage
+ */
+public record ClientSecurity(
+    ApiKeys keys,
+    ValueExistsLookup existence,
+    Optional<Supplier<SSLEngine>> tls,
+    AuditLog audit,
+    boolean reportsUsage) {
+  /** Settings without authentication, TLS or auditing. */
+  public static final ClientSecurity OPEN = of(ApiKeys.NONE);
+
+  /** Returns settings with API keys only. */
+  public static ClientSecurity of(ApiKeys keys) {
+    return new ClientSecurity(
+        keys,
+        (_, _) -> CompletableFuture.completedFuture(false),
+        Optional.empty(),
+        AuditLog.NONE,
+        false);
+  }
+
+  /** Authenticates a client with {@link ApiKeys#authenticate}. */
+  public CompletionStage<AuthResult> authenticate(
+      Optional<String> apiKey, Optional<String> authorization) {
+    return keys.authenticate(apiKey, authorization, existence);
+  }
+
+  /** Returns a usage account for one request, or {@code null} if usage reporting is off. */
+  public @Nullable UsageAccount newAccount() {
+    return reportsUsage ? new InMemoryUsageAccount() : null;
+  }
+}

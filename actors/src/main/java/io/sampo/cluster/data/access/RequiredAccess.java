@@ -1,0 +1,49 @@
+package io.sampo.cluster.data.access;
+
+/** The permission that a request requires. Every REST route and gRPC method declares one. */
+public enum RequiredAccess {
+  /** Requires no authentication: health checks and version information. */
+  OPEN(false, false, false),
+  /** Requires any valid credentials; the response is filtered by the client's rights. */
+  ANY(false, false, false),
+  /** Requires read access to a collection and its points. */
+  READ(false, false, false),
+  /** Requires access to a collection's shards and snapshots. */
+  INSPECT(false, false, true),
+  /** Requires write access to a collection's points. */
+  CHANGE_POINTS(true, false, false),
+  /** Requires write access to a collection's indexes, vector names and snapshots. */
+  CHANGE_COLLECTION(true, false, true),
+  /** Requires global read access, for the node or all collections. */
+  READ_ALL(false, true, false),
+  /** Requires global manage access, to create or delete collections or change the cluster. */
+  MANAGE(true, true, false);
+
+  /** The largest body or message that an {@link #OPEN} endpoint accepts. */
+  public static final int MAX_OPEN_REQUEST_BYTES = 4096;
+
+  private final boolean changes;
+  private final boolean everywhere;
+  private final boolean beyondPoints;
+
+  RequiredAccess(boolean changes, boolean everywhere, boolean beyondPoints) {
+    this.changes = changes;
+    this.everywhere = everywhere;
+    this.beyondPoints = beyondPoints;
+  }
+
+  /** Returns true if the request modifies state. */
+  public boolean changes() {
+    return changes;
+  }
+
+  /** Returns true if the request requires global access. */
+  boolean isEverywhere() {
+    return everywhere;
+  }
+
+  /** Returns true if the request requires more than access to points. */
+  boolean isBeyondPoints() {
+    return beyondPoints;
+  }
+}

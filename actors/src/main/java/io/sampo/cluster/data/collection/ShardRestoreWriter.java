@@ -1,0 +1,174 @@
+package io.sampo.cluster.data.collection;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.placement.HashRing;
+import io.sampo.cluster.data.collection.change.LocalCollections;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.collection.routing.ShardRouter;
+import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.ShardRead;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores shards from snapshot data through ordinary logged, replicated writes. Concurrent readers
+ * see either the old or the restored version of a point, never a gap. Idempotent, so it can be
+ * repeated after a crash.
+ */
+public final class ShardRestoreWriter {
+  /** Points per write; a few megabytes with the largest vectors. */
+  private static final int PAGE = 256;
+
+  /** Writes in flight, so that WAL appends overlap with replicas applying earlier pages. */
+  private static final int MAX_PAGES_IN_FLIGHT = 4;
+
+  private static final Duration PAGE_TIMEOUT = Duration.ofMinutes(1);
+
+  private final LocalCollections collections;
+  private final RoutingTable routes;
+
+  ShardRestoreWriter(LocalCollections collections, RoutingTable routes) {
+    this.collections = collections;
+    this.routes = routes;
+  }
+
+  /**
+   * Creates a collection with a snapshot's configuration and waits until its replicas are ready.
+   */
+  public CompletionStage<Boolean> create(String collection, CollectionConfig config) {
+    return collections.create(collection, config, null);
+  }
+
+  /** Creates or replaces a payload index, bypassing strict mode, and waits for completion. */
+  public CompletionStage<UpdateResult> createFieldIndex(
+      String collection, JsonPath field, FieldSchema schema) {
+    return collections.putFieldIndex(collection, field, schema, WriteOptions.WAIT);
+  }
+
+  /** Replaces the shard's points with those of {@code from}. Blocks. */
+  public void fill(CollectionEntry entry, ShardId shard, LocalView from) {
+    fill(entry, List.of(shard), List.of(from), true);
+  }
+
+  /**
+   * Distributes the points of the sources over the shards by hash. Blocks.
+   *
+   * @param shards all shards of one shard key
+   * @param areAll true to delete points that are not in the sources
+   */
+  public void fill(
+      CollectionEntry entry, List<ShardId> shards, List<? extends LocalView> from, boolean areAll) {
+    var ring = new HashRing(shards);
+    var routers = new HashMap<ShardId, ShardRouter>();
+    shards.forEach(shard -> routers.put(shard, routes.router(entry.replica(shard))));
+    var sources = from.stream().map(LocalView::stored).toList();
+    for (var source : sources) {
+      write(source, entry.ring(), id -> Objects.requireNonNull(routers.get(ring.owner(id))));
+    }
+    if (areAll) {
+      routers.forEach(
+          (shard, router) ->
+              removeOthers(router, entry.ring(), sources, id -> ring.owner(id).equals(shard)));
+    }
+  }
+
+  private static Point whole(PointRecord read) {
+    return new Point(
+        read.id(),
+        Objects.requireNonNullElse(read.vectors(), Map.of()),
+        Objects.requireNonNullElse(read.payload(), Payload.EMPTY));
+  }
+
+  private static void write(LocalView source, long ring, Function<PointId, ShardRouter> ways) {
+    Queue<CompletableFuture<UpdateResult>> writing = new ArrayDeque<>();
+    @Nullable PointId next = null;
+    do {
+      var page = source.readSync(page(next, true), deadline());
+      next = page.size() > PAGE ? page.getLast().id() : null;
+      page.stream()
+          .limit(PAGE)
+          .map(ShardRestoreWriter::whole)
+          .collect(Collectors.groupingBy(point -> ways.apply(point.id())))
+          .forEach(
+              (router, points) ->
+                  writing.add(
+                      update(
+                          router,
+                          ring,
+                          new UpdateRequest.Upsert(
+                              points, UpdateRequest.UpdateMode.UPSERT, null, null))));
+      while (writing.size() >= MAX_PAGES_IN_FLIGHT) {
+        writing.remove().join();
+      }
+    } while (next != null);
+    writing.forEach(CompletableFuture::join);
+  }
+
+  private static void removeOthers(
+      ShardRouter router, long ring, List<LocalView> sources, Predicate<PointId> belongs) {
+    @Nullable PointId next = null;
+    do {
+      var page = router.view().read(page(next, false), deadline()).toCompletableFuture().join();
+      next = page.size() > PAGE ? page.getLast().id() : null;
+      var ids = page.stream().limit(PAGE).map(PointRecord::id).toList();
+      var known = new ShardRead.Retrieve(ids, PayloadSelector.NONE, VectorSelector.NONE);
+      var kept =
+          sources.stream()
+              .flatMap(source -> source.readSync(known, deadline()).stream())
+              .map(PointRecord::id)
+              .filter(belongs)
+              .collect(Collectors.toSet());
+      var others = ids.stream().filter(id -> !kept.contains(id)).toList();
+      if (!others.isEmpty()) {
+        update(router, ring, new UpdateRequest.Delete(new PointSelector.Ids(others), null)).join();
+      }
+    } while (next != null);
+  }
+
+  /** Builds a scroll for one page plus one point, whose id is the next page's offset. */
+  private static ShardRead.Scroll page(@Nullable PointId from, boolean whole) {
+    return new ShardRead.Scroll(
+        from,
+        PAGE + 1,
+        Filter.ALL,
+        whole ? PayloadSelector.ALL : PayloadSelector.NONE,
+        whole ? VectorSelector.ALL : VectorSelector.NONE);
+  }
+
+  private static CompletableFuture<UpdateResult> update(
+      ShardRouter router, long ring, UpdateRequest part) {
+    return router.write(ShardWrite.Points.of(part, ring), WriteOptions.WAIT);
+  }
+
+  private static Deadline deadline() {
+    return Deadline.in("restore", PAGE_TIMEOUT);
+  }
+}

@@ -1,0 +1,113 @@
+package io.sampo.cluster.data.collection.api;
+
+import io.sampo.storage.model.DistanceMatrix;
+import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.FacetRequest;
+import io.sampo.storage.model.GroupRequest;
+import io.sampo.storage.model.MatrixRequest;
+import io.sampo.storage.model.PointGroup;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.QueryRequest;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ReadRequest;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.ScrollPage;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The point operations shared by REST and gRPC. Callers validate requests first; stages fail with
+ * {@link io.sampo.storage.model.RejectedException}. Collection names may be aliases. Thread-safe.
+ *
+ * @see CollectionsApi
+ */
+public interface PointsApi {
+  /**
+   * Applies an update. The options determine whether the stage completes once it is logged or once
+   * it is applied.
+   */
+  CompletionStage<UpdateResult> update(
+      String collection, UpdateRequest request, WriteOptions options);
+
+  /** Applies updates in order. Stops at the first failure without undoing earlier updates. */
+  CompletionStage<List<UpdateResult>> updateBatch(
+      String collection, List<UpdateRequest> requests, WriteOptions options);
+
+  /** Retrieves points by id. */
+  CompletionStage<List<PointRecord>> retrieve(
+      String collection, ReadRequest.Retrieve request, ReadOptions options);
+
+  /** Returns one page of the points that match a filter. */
+  CompletionStage<ScrollPage> scroll(
+      String collection, ReadRequest.Scroll request, ReadOptions options);
+
+  /** Counts the points that match a filter. */
+  CompletionStage<Long> count(String collection, ReadRequest.Count request, ReadOptions options);
+
+  /** Runs a query and returns its top hits. */
+  CompletionStage<List<ScoredPoint>> query(
+      String collection, QueryRequest request, ReadOptions options);
+
+  /** Runs a query and groups its hits by a payload field. */
+  CompletionStage<List<PointGroup>> queryGroups(
+      String collection, GroupRequest request, ReadOptions options);
+
+  /** Returns the most frequent values of a payload field with their counts. */
+  CompletionStage<List<FacetHit>> facet(
+      String collection, FacetRequest request, ReadOptions options);
+
+  /** Returns the distance matrix of a random sample of points. */
+  CompletionStage<DistanceMatrix> matrix(
+      String collection, MatrixRequest request, ReadOptions options);
+
+  /** Runs several queries. If one fails, the whole batch fails. */
+  CompletionStage<List<List<ScoredPoint>>> queryBatch(
+      String collection, List<QueryRequest> requests, ReadOptions options);
+
+  /** Streams the result of {@link #retrieve} in pages. */
+  default CompletionStage<ResultPage<List<PointRecord>>> retrievePages(
+      String collection, ReadRequest.Retrieve request, ReadOptions options) {
+    return retrieve(collection, request, options).thenApply(ResultPage::of);
+  }
+
+  /**
+   * Streams the result of {@link #scroll} in pages. The last page holds the offset for the next
+   * request.
+   */
+  default CompletionStage<ResultPage<ScrollPage>> scrollPages(
+      String collection, ReadRequest.Scroll request, ReadOptions options) {
+    return scroll(collection, request, options).thenApply(ResultPage::of);
+  }
+
+  /** Streams the result of {@link #query} in pages. */
+  default CompletionStage<ResultPage<List<ScoredPoint>>> queryPages(
+      String collection, QueryRequest request, ReadOptions options) {
+    return query(collection, request, options).thenApply(ResultPage::of);
+  }
+
+  /** Streams the result of {@link #queryGroups} in pages. */
+  default CompletionStage<ResultPage<PageItems<PointGroup>>> queryGroupsPages(
+      String collection, GroupRequest request, ReadOptions options) {
+    return queryGroups(collection, request, options)
+        .thenApply(groups -> ResultPage.of(new PageItems<>(groups, false)));
+  }
+
+  /**
+   * Streams the result of {@link #matrix} in pages. Every page carries all ids, which can be
+   * iterated repeatedly.
+   */
+  default CompletionStage<ResultPage<DistanceMatrix>> matrixPages(
+      String collection, MatrixRequest request, ReadOptions options) {
+    return matrix(collection, request, options).thenApply(ResultPage::of);
+  }
+
+  /** Streams the result of {@link #queryBatch} in pages. */
+  default CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> queryBatchPages(
+      String collection, List<QueryRequest> requests, ReadOptions options) {
+    return queryBatch(collection, requests, options)
+        .thenApply(lists -> ResultPage.of(new PageItems<>(lists, false)));
+  }
+}

@@ -1,0 +1,98 @@
+package io.sampo.cluster.data.collection.api;
+
+import io.sampo.storage.schema.Datatype;
+import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.VectorParams;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.IntUnaryOperator;
+
+/** Qdrant's limits, defaults and validation messages, shared by REST, gRPC and snapshot restore. */
+public final class RequestLimits {
+  public static final int DEFAULT_LIMIT = 10;
+  public static final int DEFAULT_GROUP_SIZE = 3;
+  public static final int DEFAULT_MATRIX_SAMPLE = 10;
+  public static final int DEFAULT_MATRIX_LIMIT = 3;
+  public static final int MIN_MATRIX_SAMPLE = 2;
+
+  /** The smallest polygon ring is a triangle that repeats its first point. */
+  public static final int MIN_RING_POINTS = 4;
+
+  public static final Rule<Double> FRACTION = Rule.within(0.0, 1.0);
+  public static final Rule<Long> PERCENT = Rule.within(1L, 100L);
+  public static final Rule<Long> VECTOR_SIZE = Rule.within(1L, VectorParams.MAX_SIZE);
+  public static final Rule<Long> EF_CONSTRUCT = Rule.atLeast(4L);
+  public static final Rule<Long> FULL_SCAN_THRESHOLD_KB = Rule.atLeast(10L);
+  public static final Rule<Long> VACUUM_MIN_VECTORS = Rule.atLeast(100L);
+  public static final Rule<Double> QUANTILE = Rule.within(0.5, 1.0);
+  public static final Rule<Double> OVERSAMPLING = Rule.atLeast(1.0);
+  public static final Rule<Long> MMR_CANDIDATES = Rule.atMost(16_384L);
+  public static final Rule<Long> MIN_SHOULD_COUNT =
+      Rule.not(0L, "min_count must be greater than 0");
+  public static final Rule<Memory> PAYLOAD_MEMORY = notPinned("payload storage");
+  public static final Rule<Memory> DENSE_VECTOR_MEMORY = notPinned("dense vector storage");
+  public static final Rule<Datatype> SPARSE_DATATYPE =
+      (violations, path, type) -> {
+        if (type.name().startsWith("TURBO")) {
+          var name = type.name().toLowerCase(Locale.ROOT);
+          violations.add(path, "sparse vectors do not support the `" + name + "` datatype");
+        }
+      };
+
+  public static final String NO_POINTS_TO_UPDATE = "must specify points to update";
+  public static final String NO_VECTORS_TO_DELETE = "must specify vector names to delete";
+  public static final String NO_FEEDBACK = "feedback elements must be non-empty";
+  public static final String NO_FIELD_CONDITION = "At least one field condition must be specified";
+  public static final String NO_POSITIVE_EXAMPLE =
+      "At least one positive vector ID required with this strategy";
+  public static final String NO_TARGET_OR_CONTEXT = "target and/or context_pairs must be specified";
+  public static final String NO_LOOKUP_OR_RANGE =
+      "the 'lookup' and 'range' capabilities can't be both disabled";
+  public static final String SLICE_OUT_OF_RANGE =
+      "Slice index must be less than the total number of slices";
+
+  /** The exclusive limit on the total number of components in a multivector. */
+  private static final int MAX_MULTIVECTOR_SIZE = 1 << 20;
+
+  private RequestLimits() {}
+
+  /** Validates the row lengths of a multivector that has at least one row. */
+  public static Optional<String> multivectorError(int rows, IntUnaryOperator rowLength) {
+    int dimension = rowLength.applyAsInt(0);
+    int other = dimension;
+    for (int row = 0; row < rows; row++) {
+      int length = rowLength.applyAsInt(row);
+      if (length == 0) {
+        return Optional.of("all vectors must be non-empty");
+      }
+      other = other == dimension ? length : other;
+    }
+    if (other != dimension) {
+      return Optional.of(
+          "all vectors must have the same dimension, found vector with dimension " + other);
+    }
+    long total = (long) rows * dimension;
+    return total < MAX_MULTIVECTOR_SIZE
+        ? Optional.empty()
+        : Optional.of(
+            "Total size of all vectors (%d) must be less than %d"
+                .formatted(total, MAX_MULTIVECTOR_SIZE));
+  }
+
+  /** Returns true if a sparse vector has the same index twice. */
+  public static boolean hasDuplicates(int[] indices) {
+    var sorted = indices.clone();
+    Arrays.sort(sorted);
+    for (int i = 1; i < sorted.length; i++) {
+      if (sorted[i] == sorted[i - 1]) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static Rule<Memory> notPinned(String component) {
+    return Rule.not(Memory.PINNED, "`pinned` memory placement is not supported for " + component);
+  }
+}

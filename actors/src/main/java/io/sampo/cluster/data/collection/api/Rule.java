@@ -1,0 +1,40 @@
+package io.sampo.cluster.data.collection.api;
+
+/** A validation rule for one value of a request. */
+@FunctionalInterface
+public interface Rule<T> {
+  void check(Violations violations, String path, T value);
+
+  static Rule<Long> atLeast(long min) {
+    return (violations, path, value) -> violations.atLeast(path, value, min);
+  }
+
+  static Rule<Integer> atLeast(int min) {
+    return (violations, path, value) -> violations.atLeast(path, value, min);
+  }
+
+  static Rule<Double> atLeast(double min) {
+    return (violations, path, value) -> violations.atLeast(path, value, min);
+  }
+
+  static Rule<Long> atMost(long max) {
+    return (violations, path, value) -> violations.atMost(path, value, max);
+  }
+
+  static Rule<Long> within(long min, long max) {
+    return (violations, path, value) -> violations.between(path, value, min, max);
+  }
+
+  static Rule<Double> within(double min, double max) {
+    return (violations, path, value) -> violations.between(path, value, min, max);
+  }
+
+  /** Forbids one value, with a custom message. */
+  static <T> Rule<T> not(T bad, String text) {
+    return (violations, path, value) -> {
+      if (value.equals(bad)) {
+        violations.add(path, text);
+      }
+    };
+  }
+}

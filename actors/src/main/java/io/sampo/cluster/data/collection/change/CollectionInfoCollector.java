@@ -1,0 +1,152 @@
+package io.sampo.cluster.data.collection.change;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.collection.api.Optimizations;
+import io.sampo.cluster.data.collection.routing.RemoteReplicas;
+import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.strict.DataSize;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.CollectionInfo.IndexInfo;
+import io.sampo.storage.model.CollectionInfo.Status;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.shard.OptimizerReport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Collects collection info from one replica per shard. Replicas that serve reads are tried first,
+ * and within each group the local replica is preferred.
+ */
+public record CollectionInfoCollector(
+    PeerId self,
+    ReplicaRegistry replicas,
+    RemoteReplicas others,
+    PeerView peers,
+    Executor executor) {
+
+  CompletionStage<CollectionInfo> gather(CollectionEntry entry) {
+    return all(entry).thenApply(shards -> sum(entry, shards));
+  }
+
+  /** Returns the collection's point count and its vector and payload sizes. */
+  public CompletionStage<DataSize> sizes(CollectionEntry entry) {
+    return all(entry)
+        .thenApply(
+            shards ->
+                shards.stream()
+                    .map(one -> new DataSize(one.points(), one.vectorBytes(), one.payloadBytes()))
+                    .reduce(DataSize.NONE, DataSize::plus));
+  }
+
+  private CompletionStage<List<ShardStats>> all(CollectionEntry entry) {
+    var shards = new ArrayList<CompletableFuture<ShardStats>>();
+    for (var shard : entry.shardIds()) {
+      shards.add(stats(entry, shard).toCompletableFuture());
+    }
+    return CompletableFuture.allOf(shards.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> shards.stream().map(CompletableFuture::join).toList());
+  }
+
+  /**
+   * Returns the optimizer reports of the local replicas only; each replica has its own optimizer.
+   */
+  CompletionStage<Optimizations> optimizations(CollectionEntry entry) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          var reports = new TreeMap<Integer, OptimizerReport>();
+          for (var shard : entry.shardIds()) {
+            replicas
+                .find(entry.replica(shard))
+                .filter(replica -> replica.damage().isEmpty())
+                .ifPresent(replica -> reports.put(shard.value(), replica.stats().optimizer()));
+          }
+          return new Optimizations(entry.name(), reports);
+        },
+        executor);
+  }
+
+  private CompletionStage<ShardStats> stats(CollectionEntry entry, ShardId shard) {
+    var id = entry.replica(shard);
+    var local = replicas.find(id);
+    var holders = new ArrayList<PeerId>();
+    peers.alive().stream()
+        .filter(peer -> !peer.equals(self) && entry.stateAt(peer, shard).isPresent())
+        .forEach(holders::add);
+    if (local.filter(found -> found.damage().isEmpty() || holders.isEmpty()).isPresent()) {
+      holders.addFirst(self);
+    }
+    if (holders.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new RejectedException(
+              new Rejection.Internal("no peer that holds shard " + shard + " can be asked")));
+    }
+    return first(
+        servingFirst(holders, entry, shard).iterator(),
+        peer ->
+            peer.equals(self)
+                ? CompletableFuture.supplyAsync(() -> ShardStats.of(local.orElseThrow()), executor)
+                : others.stats(peer, id));
+  }
+
+  /** Sorts replicas that serve reads first, because the others may be empty, partial or stale. */
+  static List<PeerId> servingFirst(List<PeerId> holders, CollectionEntry entry, ShardId shard) {
+    return holders.stream()
+        .sorted(
+            Comparator.comparing(
+                peer -> entry.stateAt(peer, shard).filter(ReplicaState::servesReads).isEmpty()))
+        .toList();
+  }
+
+  private static CompletionStage<ShardStats> first(
+      Iterator<PeerId> holders, Function<PeerId, CompletionStage<ShardStats>> ask) {
+    return ask.apply(holders.next())
+        .exceptionallyCompose(
+            failure ->
+                holders.hasNext() ? first(holders, ask) : CompletableFuture.failedFuture(failure));
+  }
+
+  static CollectionInfo sum(CollectionEntry entry, List<ShardStats> shards) {
+    var status = Status.GREEN;
+    String error = null;
+    long points = 0;
+    long indexed = 0;
+    long segments = 0;
+    long pending = 0;
+    long deferred = 0;
+    var indexedPoints = new TreeMap<String, Long>();
+    for (var shard : shards) {
+      status = status.compareTo(shard.status()) < 0 ? shard.status() : status;
+      error = shard.optimizerError() == null ? error : shard.optimizerError();
+      points += shard.points();
+      indexed += shard.indexedVectors();
+      segments += shard.segments();
+      pending += shard.pending();
+      deferred += shard.deferred();
+      shard.indexedPoints().forEach((field, count) -> indexedPoints.merge(field, count, Long::sum));
+    }
+    var schema = new LinkedHashMap<JsonPath, IndexInfo>();
+    new TreeMap<>(entry.indexes())
+        .forEach(
+            (field, index) ->
+                schema.put(
+                    JsonPath.of(field),
+                    new IndexInfo(index, indexedPoints.getOrDefault(field, 0L))));
+    return new CollectionInfo(
+        status, error, indexed, points, segments, entry.config(), schema, pending, deferred);
+  }
+}

@@ -1,0 +1,230 @@
+package io.sampo.cluster.data.collection.change;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ReshardingEntry;
+import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.transfer.PointMover;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.UpdateResult.Status;
+import io.sampo.storage.shard.Failures;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles resharding requests. Resharding advances automatically, so a request for a later stage
+ * only waits for that stage.
+ *
+ * @param isAllowed true if resharding is enabled
+ */
+public record ReshardingRequestHandler(
+    Catalog catalog,
+    MetadataGateway gateway,
+    PeerView peers,
+    PeerId self,
+    PointMover mover,
+    Supplier<UUID> ids,
+    boolean isAllowed) {
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(2);
+
+  CompletionStage<Boolean> apply(
+      CollectionEntry entry, ReshardingChange change, @Nullable Duration timeout) {
+    return switch (change) {
+      case ReshardingChange.Start start -> {
+        if (!isAllowed) {
+          throw rejected("resharding is switched off by cluster.resharding_enabled");
+        }
+        var name = Objects.requireNonNullElseGet(start.uuid(), ids);
+        yield gateway.execute(
+            ReshardingPlanner.command(entry, start, peers.known(), peers.alive(), draining(), name),
+            timeout);
+      }
+      case ReshardingChange.Abort() ->
+          gateway.execute(
+              new CatalogCommand.AbortResharding(entry.uuid(), 0, "user request"), timeout);
+      case ReshardingChange.MigratePoints(var shard, var to) -> given(entry, shard, to);
+      case ReshardingChange.Await(var step, var shard) -> reached(entry, step, shard, timeout);
+    };
+  }
+
+  private Set<PeerId> draining() {
+    var draining = new HashSet<>(peers.alive());
+    peers.placementCandidates().forEach(draining::remove);
+    return draining;
+  }
+
+  private static CompletionStage<Boolean> given(CollectionEntry entry, ShardId shard, ShardId to) {
+    if (entry.resharding() == null) {
+      throw new RejectedException(
+          new Rejection.BadInput(
+              "can't start resharding transfer, because resharding is not in progress"));
+    }
+    for (var one : new ShardId[] {shard, to}) {
+      if (!entry.shards().containsKey(one.value())) {
+        throw rejected("Shard %s of %s does not exist".formatted(one, entry.name()));
+      }
+    }
+    return CompletableFuture.completedFuture(true);
+  }
+
+  private CompletionStage<Boolean> reached(
+      CollectionEntry entry,
+      ReshardingChange.Step step,
+      @Nullable ShardId shard,
+      @Nullable Duration timeout) {
+    var running = entry.resharding();
+    if (running == null) {
+      if (entry.ring() == 0) {
+        throw new RejectedException(ReshardingRules.notInProgress(entry));
+      }
+      // resharding finished before the request arrived
+      return CompletableFuture.completedFuture(true);
+    }
+    if (step == ReshardingChange.Step.POINTS_MIGRATED && !running.up() && shard == null) {
+      throw rejected("shard ID must be specified when resharding down");
+    }
+    return catalog
+        .await(
+            state ->
+                running(state, entry.uuid(), running.number())
+                    .map(now -> hasReached(now.stage(), step))
+                    .orElse(true),
+            Objects.requireNonNullElse(timeout, MetadataGateway.DEFAULT_TIMEOUT))
+        .exceptionallyCompose(_ -> reject(notYet(entry, running, step)))
+        .thenApply(
+            _ -> {
+              if (isAborted(entry.uuid(), running.number())) {
+                throw new RejectedException(ReshardingRules.notInProgress(entry));
+              }
+              return true;
+            })
+        .thenCompose(this::whenKnown);
+  }
+
+  /**
+   * Waits briefly until the other peers have the same catalog, so that the client does not see an
+   * older stage there.
+   */
+  private <T> CompletionStage<T> whenKnown(T response) {
+    return peers
+        .awaitCatalog(catalog.state().index(), PROPAGATION_TIMEOUT)
+        .handle((_, _) -> response); // a lagging peer is harmless
+  }
+
+  private static Optional<ReshardingEntry> running(
+      CatalogState state, UUID collection, long number) {
+    return entry(state, collection)
+        .map(CollectionEntry::resharding)
+        .filter(now -> now.number() == number);
+  }
+
+  private static Optional<CollectionEntry> entry(CatalogState state, UUID collection) {
+    return state.collection(collection);
+  }
+
+  private boolean isAborted(UUID collection, long number) {
+    var state = catalog.state();
+    return running(state, collection, number)
+        .map(now -> now.stage() == ReshardingStage.ABORTING)
+        .orElseGet(() -> entry(state, collection).filter(now -> now.ring() >= number).isEmpty());
+  }
+
+  private static boolean hasReached(ReshardingStage stage, ReshardingChange.Step step) {
+    if (stage == ReshardingStage.ABORTING) {
+      return true;
+    }
+    return switch (step) {
+      case POINTS_MIGRATED, READ_RING_COMMITTED -> stage.readsUseNewRing();
+      case WRITE_RING_COMMITTED -> stage == ReshardingStage.WRITE_HASH_RING_COMMITTED;
+      case FINISHED -> false;
+    };
+  }
+
+  private String notYet(
+      CollectionEntry entry, ReshardingEntry running, ReshardingChange.Step step) {
+    var stage =
+        running(catalog.state(), entry.uuid(), running.number())
+            .map(now -> now.stage().label())
+            .orElse("its end");
+    return switch (step) {
+      case POINTS_MIGRATED -> "points are still being migrated, resharding is at stage " + stage;
+      case READ_RING_COMMITTED, WRITE_RING_COMMITTED ->
+          "resharding goes on by itself and is at stage " + stage;
+      case FINISHED -> "resharding is not finished yet, it is at stage " + stage;
+    };
+  }
+
+  /**
+   * Deletes the points of a local shard that belong to other shards. A running resharding does this
+   * at its end, so the call then waits for it.
+   *
+   * @param wait true to respond only after the cleanup has finished
+   */
+  CompletionStage<UpdateResult> clean(
+      CollectionEntry entry, ShardId shard, boolean wait, @Nullable Duration timeout) {
+    if (entry.stateAt(self, shard).isEmpty()) {
+      throw new RejectedException(
+          new Rejection.NotFound(
+              entry.shards().containsKey(shard.value())
+                  ? "Shard " + shard + " is not a local shard not found"
+                  : "Shard " + shard + " not found not found"));
+    }
+    var running = entry.resharding();
+    var limit = Objects.requireNonNullElse(timeout, CLEANUP_TIMEOUT);
+    var cleaned =
+        running == null
+            ? clean(entry.replica(shard))
+            : catalog.await(
+                state -> running(state, entry.uuid(), running.number()).isEmpty(), limit);
+    if (!wait) {
+      return CompletableFuture.completedFuture(new UpdateResult(null, Status.ACKNOWLEDGED));
+    }
+    return cleaned
+        .toCompletableFuture()
+        .copy()
+        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+        .thenCompose(_ -> whenKnown(new UpdateResult(null, Status.COMPLETED)))
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    Failures.cause(failure) instanceof TimeoutException
+                        ? new RejectedException(new Rejection.Timeout("Shard cleanup", limit))
+                        : failure));
+  }
+
+  private CompletionStage<Void> clean(ReplicaId shard) {
+    return mover
+        .clean(shard)
+        .thenCompose(all -> all ? CompletableFuture.<Void>completedFuture(null) : clean(shard));
+  }
+
+  private static RejectedException rejected(String why) {
+    return new RejectedException(new Rejection.BadRequest(why));
+  }
+
+  private static <T> CompletionStage<T> reject(String why) {
+    return CompletableFuture.failedFuture(rejected(why));
+  }
+}

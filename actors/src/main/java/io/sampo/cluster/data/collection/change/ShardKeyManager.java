@@ -1,0 +1,151 @@
+package io.sampo.cluster.data.collection.change;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.operations.upkeep.ShardCapacity;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates and deletes shard keys. If the replicas do not become Active in time, the caller gets a
+ * timeout but the key still exists. Thread-safe.
+ */
+record ShardKeyManager(
+    Catalog catalog,
+    RoutingTable routes,
+    MetadataGateway gateway,
+    PeerView peers,
+    ShardReadinessWaiter shards,
+    ShardCapacity capacity,
+    Supplier<UUID> ids) {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardKeyManager.class);
+
+  CompletionStage<Boolean> create(
+      String collection, NewShardKey wanted, @Nullable Duration timeout) {
+    var allowed = Objects.requireNonNullElse(timeout, MetadataGateway.DEFAULT_TIMEOUT);
+    var end = peers.now().plus(allowed);
+    Supplier<Duration> left = () -> atLeastOneMilli(Duration.between(peers.now(), end));
+    CollectionEntry entry;
+    CatalogCommand.CreateShardKey command;
+    try {
+      entry =
+          catalog
+              .state()
+              .resolve(collection)
+              .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(collection)));
+      command =
+          ShardKeyPlanner.command(
+              entry,
+              wanted,
+              peers.known(),
+              peers.placementCandidates(),
+              ids.get().getLeastSignificantBits());
+      capacity.check(entry.config().params(), command.placement());
+    } catch (RejectedException e) {
+      return CompletableFuture.failedStage(e);
+    }
+    var group = ShardReadinessWaiter.Group.of(entry.uuid(), wanted.key());
+    boolean waits = wanted.initial() == null;
+    return gateway
+        .execute(command, timeout)
+        .thenCompose(
+            created ->
+                (waits ? made(group, left.get()) : CompletableFuture.<Void>completedStage(null))
+                    .thenCompose(_ -> finished(entry, wanted, group, left))
+                    .thenApply(_ -> created));
+  }
+
+  private static Duration atLeastOneMilli(Duration left) {
+    return left.compareTo(Duration.ofMillis(1)) < 0 ? Duration.ofMillis(1) : left;
+  }
+
+  private CompletionStage<Void> made(ShardReadinessWaiter.Group group, Duration limit) {
+    return shards
+        .awaitInitialized(group, limit)
+        .exceptionallyCompose(
+            _ ->
+                CompletableFuture.failedStage(
+                    new RejectedException(
+                        new Rejection.Timeout("wait for replica set state", limit))));
+  }
+
+  /**
+   * Waits until the key's replicas are open, indexed and known to all peers. A timeout is only
+   * logged, because these steps finish in the background.
+   */
+  private CompletionStage<Void> finished(
+      CollectionEntry collection,
+      NewShardKey wanted,
+      ShardReadinessWaiter.Group group,
+      Supplier<Duration> left) {
+    return shards
+        .opened(group)
+        .thenCompose(_ -> index(collection.uuid(), wanted.key(), left.get()))
+        .thenCompose(_ -> shards.awaitPropagated(left.get()))
+        .toCompletableFuture()
+        .copy()
+        .orTimeout(left.get().toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(
+            failure -> {
+              LOG.info(
+                  "Shard key {} of collection {} was created but is not ready on all peers yet: {}",
+                  wanted.key().shown(),
+                  collection.name(),
+                  failure.toString());
+              return null;
+            });
+  }
+
+  /** Creates the collection's payload indexes on the new shards that already accept writes. */
+  private CompletionStage<Void> index(UUID collection, ShardKey key, Duration limit) {
+    var responses = new ArrayList<CompletableFuture<UpdateResult>>();
+    var found = catalog.state().collection(collection);
+    var options = new WriteOptions(true, WriteOptions.Ordering.WEAK, limit);
+    found.ifPresent(
+        entry ->
+            entry.key(key).stream()
+                .flatMap(made -> made.shardIds().stream())
+                .filter(shard -> entry.hasActive(shard))
+                .forEach(
+                    shard ->
+                        entry
+                            .indexes()
+                            .forEach(
+                                (field, schema) ->
+                                    responses.add(
+                                        routes
+                                            .router(entry.replica(shard))
+                                            .write(
+                                                new ShardWrite.Schema(
+                                                    new UpdateOperation.CreateFieldIndex(
+                                                        JsonPath.of(field), schema)),
+                                                options)))));
+    return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new));
+  }
+
+  CompletionStage<Boolean> delete(String collection, ShardKey key, @Nullable Duration timeout) {
+    return gateway.execute(new CatalogCommand.DropShardKey(collection, key), timeout);
+  }
+}

@@ -1,0 +1,191 @@
+package io.sampo.cluster.data.collection.read;
+
+import io.sampo.cluster.data.collection.api.PageItems;
+import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.storage.memory.ReservationScope;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.HeapSizes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Loads the payloads and vectors of ranked hits in pages that are bounded by bytes.
+ *
+ * <p>The size of a point is not known in advance. The loader asks the shards for a window of hits,
+ * each shard loads as many as fit its share of the page, and the page ends before the first hit
+ * that was not loaded. The next window is sized by the points of this one. A window of one hit is
+ * always loaded, so every page makes progress. One page at a time.
+ */
+final class HitLoader {
+  /** Heap budget for the hits of one page; the last hit may exceed it. */
+  static final long PAGE_BYTES = 1 << 20;
+
+  private static final int MAX_WINDOW = 4096;
+
+  /**
+   * Size of the first window. It also bounds responses from older peers, which ignore the byte
+   * limit.
+   */
+  private static final int FIRST_WINDOW = 1024;
+
+  /** The factor by which a window shrinks if even its first hit was not loaded. */
+  private static final int BACKOFF = 8;
+
+  private final List<Ranking> rankings;
+  private final Supplier<Deadline> deadlines;
+
+  /**
+   * The cursor: the next hit is at {@link #position} in the ranking with index {@link #ranking}.
+   */
+  private int ranking;
+
+  private int position;
+  private int window = FIRST_WINDOW;
+  private long reservedBytes;
+
+  /**
+   * One page of hits from consecutive rankings, without points that were deleted meanwhile.
+   *
+   * @param first the index of the ranking that the first list belongs to
+   */
+  record Slices(int first, PageItems<List<ScoredPoint>> lists) {}
+
+  private HitLoader(List<Ranking> rankings, Supplier<Deadline> deadlines) {
+    this.rankings = rankings;
+    this.deadlines = deadlines;
+  }
+
+  /**
+   * Loads the first page of several rankings.
+   *
+   * @param deadlines called once per page
+   */
+  static CompletionStage<ResultPage<Slices>> pages(
+      List<Ranking> rankings, Supplier<Deadline> deadlines) {
+    return new HitLoader(rankings, deadlines).nextPage();
+  }
+
+  /** Loads the first page of one ranking. */
+  static CompletionStage<ResultPage<List<ScoredPoint>>> pages(
+      Ranking ranking, Supplier<Deadline> deadlines) {
+    return pages(List.of(ranking), deadlines)
+        .thenApply(page -> page.map(slices -> slices.lists().items().getFirst()));
+  }
+
+  /** Loads all hits of a ranking into one list. */
+  static CompletionStage<List<ScoredPoint>> all(Ranking ranking, Deadline deadline) {
+    return pages(ranking, () -> deadline)
+        .thenCompose(page -> ResultPageJoiner.hits(page, deadline.memory()));
+  }
+
+  private CompletionStage<ResultPage<Slices>> nextPage() {
+    var deadline = deadlines.get();
+    deadline.memory().shrink(reservedBytes);
+    reservedBytes = 0;
+    return CompletableFuture.completedFuture(deadline).thenCompose(this::load);
+  }
+
+  private CompletionStage<ResultPage<Slices>> load(Deadline deadline) {
+    var spans = window();
+    var missing = new IdentityHashMap<Ranking.Source, List<ScoredPoint>>(2);
+    int count = 0;
+    for (var span : spans) {
+      for (var hit : span.hits()) {
+        if (span.source().selection().isMissingIn(hit)) {
+          missing.computeIfAbsent(span.source(), _ -> new ArrayList<>()).add(hit);
+          count++;
+        }
+      }
+    }
+    if (count == 0) {
+      return page(spans, Map.of(), deadline);
+    }
+    deadline.check();
+    var scratch = ReservationScope.within(deadline.memory());
+    var loaded = Collections.synchronizedMap(new IdentityHashMap<ScoredPoint, ScoredPoint>(count));
+    var loads = new ArrayList<CompletionStage<Void>>();
+    for (var entry : missing.entrySet()) {
+      long share = count == 1 ? Deadline.ALL_CONTENT : PAGE_BYTES * entry.getValue().size() / count;
+      var source = entry.getKey();
+      loads.add(
+          source
+              .shards()
+              .with(deadline.reserving(scratch).loadingAtMost(share))
+              .load(entry.getValue(), source.selection(), loaded::put));
+    }
+    return CompletableFuture.allOf(
+            loads.stream()
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture[]::new))
+        .whenComplete((_, _) -> scratch.close())
+        .thenCompose(_ -> page(spans, loaded, deadline));
+  }
+
+  /** Returns the next {@link #window} hits, grouped by ranking. */
+  private List<Ranking> window() {
+    var spans = new ArrayList<Ranking>();
+    int left = window;
+    for (int i = ranking, from = position; i < rankings.size() && left > 0; i++, from = 0) {
+      var hits = rankings.get(i).hits();
+      int count = Math.min(left, hits.size() - from);
+      spans.add(new Ranking(hits.subList(from, from + count), rankings.get(i).source()));
+      left -= count;
+    }
+    return spans;
+  }
+
+  /** Takes hits from the window until the page is full or a hit was not loaded. */
+  private CompletionStage<ResultPage<Slices>> page(
+      List<Ranking> spans, Map<ScoredPoint, ScoredPoint> loaded, Deadline deadline) {
+    int first = ranking;
+    var lists = new ArrayList<List<ScoredPoint>>();
+    int taken = 0;
+    long bytes = 0;
+    for (var span : spans) {
+      var selection = span.source().selection();
+      var hits = new ArrayList<ScoredPoint>(span.hits().size());
+      int start = position;
+      for (var hit : span.hits()) {
+        var complete = selection.isMissingIn(hit) ? loaded.get(hit) : hit;
+        if (bytes >= PAGE_BYTES || (complete != null && selection.isMissingIn(complete))) {
+          break;
+        }
+        position++;
+        if (complete != null) {
+          hits.add(complete);
+        }
+        bytes += HeapSizes.of(complete == null ? hit : complete);
+      }
+      taken += position - start;
+      boolean isFinished = position == rankings.get(ranking).hits().size();
+      if (isFinished || position > start) {
+        lists.add(hits);
+      }
+      if (!isFinished) {
+        break;
+      }
+      ranking++;
+      position = 0;
+    }
+    if (lists.isEmpty() && ranking < rankings.size()) {
+      window = Math.max(1, window / BACKOFF);
+      return load(deadline);
+    }
+    if (taken > 0) {
+      // Size the next window for three quarters of a page, since point sizes vary.
+      window = Math.clamp(taken * PAGE_BYTES * 3 / 4 / bytes, 1, MAX_WINDOW);
+    }
+    deadline.memory().grow(bytes);
+    reservedBytes = bytes;
+    var slices = new Slices(first, new PageItems<>(lists, position > 0));
+    return CompletableFuture.completedFuture(
+        new ResultPage<>(slices, ranking < rankings.size() ? this::nextPage : null));
+  }
+}

@@ -1,0 +1,156 @@
+package io.sampo.cluster.data.collection.read;
+
+import io.sampo.cluster.data.collection.api.PageItems;
+import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.data.collection.routing.CollectionRoutes;
+import io.sampo.cluster.data.query.QueryPlan;
+import io.sampo.cluster.data.query.QueryStage;
+import io.sampo.storage.memory.ReservationScope;
+import io.sampo.storage.model.QueryRequest;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.ShardKeySelector;
+import io.sampo.storage.shard.Deadline;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a batch of queries in waves, so that its memory does not grow with its length. All queries
+ * are validated before the first one runs. Once enough hits are ranked, further queries wait until
+ * the pages of those hits have been consumed. Never blocks.
+ */
+final class QueryBatch {
+  /** A wave runs queries concurrently as long as their shards cannot return more hits than this. */
+  private static final long MAX_WAVE_HITS = 50_000;
+
+  /** No further wave starts while this many ranked hits wait to be loaded. */
+  private static final long MAX_WAITING_HITS = 100_000;
+
+  private final QueryExecutor queries;
+  private final List<Planned> planned;
+  private final PagedRead read;
+  private final Executor reads;
+
+  /** The index of the first query that has not started. */
+  private int next;
+
+  private record Planned(QueryStage stage, int offset, Ranking.Source source) {
+    long maxHits() {
+      return stage.totalLimit() * Math.max(1, source.shards().all().sources().size());
+    }
+  }
+
+  private QueryBatch(QueryExecutor queries, List<Planned> planned, PagedRead read, Executor reads) {
+    this.queries = queries;
+    this.planned = planned;
+    this.read = read;
+    this.reads = reads;
+  }
+
+  /**
+   * Starts the batch and returns its first page.
+   *
+   * @param reads the executor that starts later waves
+   */
+  static CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> run(
+      QueryExecutor queries,
+      CollectionRoutes target,
+      List<QueryRequest> requests,
+      ReadOptions options,
+      PagedRead read,
+      Executor reads) {
+    var deadline = read.deadline();
+    var shards = new HashMap<@Nullable ShardKeySelector, QueriedShards>();
+    var prepared = new ArrayList<CompletionStage<QueryExecutor.Prepared>>();
+    for (var request : requests) {
+      deadline.check();
+      prepared.add(
+          queries.prepare(
+              target,
+              request,
+              options,
+              () ->
+                  shards.computeIfAbsent(
+                      request.shardKey(),
+                      key ->
+                          new QueriedShards(
+                              target,
+                              ScatterGather.over(target.readers(key), options),
+                              deadline))));
+    }
+    return QueryExecutor.all(prepared)
+        .thenCompose(
+            all -> new QueryBatch(queries, plan(queries, all, deadline), read, reads).pages());
+  }
+
+  private static List<Planned> plan(
+      QueryExecutor queries, List<QueryExecutor.Prepared> all, Deadline deadline) {
+    var sources = new IdentityHashMap<QueriedShards, Map<ContentSelection, Ranking.Source>>();
+    var planned = new ArrayList<Planned>(all.size());
+    for (var query : all) {
+      deadline.check();
+      var source =
+          sources
+              .computeIfAbsent(query.shards(), _ -> new HashMap<>())
+              .computeIfAbsent(
+                  query.selection(), selection -> new Ranking.Source(query.shards(), selection));
+      planned.add(new Planned(queries.plan(query), QueryPlan.offset(query.request()), source));
+    }
+    return planned;
+  }
+
+  private CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> pages() {
+    var memory = ReservationScope.within(read.deadline().memory());
+    Supplier<Deadline> deadlines = () -> read.deadline().reserving(memory);
+    return CompletableFuture.completedFuture(deadlines.get())
+        .thenCompose(deadline -> rank(new ArrayList<>(), 0, deadline))
+        .thenCompose(rankings -> HitLoader.pages(rankings, deadlines))
+        .thenApply(
+            first -> {
+              var page = first.map(HitLoader.Slices::lists);
+              return next == planned.size()
+                  ? page
+                  : page.followedBy(
+                      () -> {
+                        memory.close();
+                        return pages();
+                      });
+            });
+  }
+
+  /**
+   * Runs further waves and appends their results to {@code rankings}, which holds {@code hits} hits
+   * so far.
+   */
+  private CompletionStage<List<Ranking>> rank(
+      List<Ranking> rankings, long hits, Deadline deadline) {
+    var share = deadline.loadingAtMost(HitLoader.PAGE_BYTES / Math.max(1, planned.size()));
+    var wave = new ArrayList<CompletionStage<Ranking>>();
+    for (long size = 0; next < planned.size(); next++) {
+      var query = planned.get(next);
+      size += Math.min(query.maxHits(), MAX_WAVE_HITS);
+      if (size > MAX_WAVE_HITS) {
+        break;
+      }
+      wave.add(queries.rank(query.stage(), query.offset(), query.source(), share));
+    }
+    return QueryExecutor.all(wave)
+        .thenCompose(
+            ranked -> {
+              rankings.addAll(ranked);
+              long total = hits + ranked.stream().mapToLong(one -> one.hits().size()).sum();
+              var done = CompletableFuture.completedFuture(rankings);
+              return next == planned.size() || total >= MAX_WAITING_HITS
+                  ? done
+                  : done.thenComposeAsync(_ -> rank(rankings, total, deadline), reads);
+            });
+  }
+}

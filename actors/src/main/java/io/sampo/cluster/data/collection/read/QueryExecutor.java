@@ -1,0 +1,221 @@
+package io.sampo.cluster.data.collection.read;
+
+import io.sampo.cluster.data.collection.api.PageItems;
+import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.data.collection.routing.CollectionRoutes;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.query.QueryInputs;
+import io.sampo.cluster.data.query.QueryPlan;
+import io.sampo.cluster.data.query.QueryStage;
+import io.sampo.cluster.data.query.QueryValidator;
+import io.sampo.storage.memory.ReservationScope;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Query;
+import io.sampo.storage.model.QueryRequest;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.search.QueryVectorValidator;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.HeapSizes;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Executes the stages of a query: scatters to the shards, merges their results, and loads the
+ * payloads and vectors of the top hits. Never blocks.
+ */
+public final class QueryExecutor {
+  private final RoutingTable routes;
+  private final LongSupplier seeds;
+  private final Executor reads;
+
+  /**
+   * Creates the executor over a routing table.
+   *
+   * @param seeds supplies seeds for random sampling
+   * @param reads the executor for vector scoring outside of shards
+   */
+  public QueryExecutor(RoutingTable routes, LongSupplier seeds, Executor reads) {
+    this.reads = reads;
+    this.routes = routes;
+    this.seeds = seeds;
+  }
+
+  /**
+   * A query with its input ids resolved to vectors and its shards pinned.
+   *
+   * @param without a filter that excludes the input points from the results
+   */
+  record Prepared(
+      QueryRequest request, QueriedShards shards, QueryVectorValidator vectors, Filter without) {
+    /** Returns a prepared query for another request on the same shards. */
+    Prepared of(QueryRequest other) {
+      return new Prepared(other, shards, vectors, without);
+    }
+
+    ContentSelection selection() {
+      return new ContentSelection(request.payload(), request.vectors());
+    }
+  }
+
+  public CompletionStage<ResultPage<List<ScoredPoint>>> query(
+      String collection, QueryRequest request, ReadOptions options, PagedRead read) {
+    return prepare(collection, request, options, read.deadline())
+        .thenCompose(
+            prepared ->
+                rank(
+                    plan(prepared),
+                    QueryPlan.offset(request),
+                    new Ranking.Source(prepared.shards(), prepared.selection()),
+                    read.deadline().loadingAtMost(HitLoader.PAGE_BYTES)))
+        .thenCompose(ranking -> HitLoader.pages(ranking, read::deadline));
+  }
+
+  /** Runs several queries. If one fails, the whole batch fails. */
+  public CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> batch(
+      String collection, List<QueryRequest> requests, ReadOptions options, PagedRead read) {
+    return QueryBatch.run(this, routes.of(collection), requests, options, read, reads);
+  }
+
+  /** Rejects a grouped nearest-neighbor query on a vector that does not exist. */
+  void checkGrouped(String collection, QueryRequest request) {
+    if (request.query() instanceof Query.Nearest) {
+      VectorChecks.configured(routes.of(collection).entry().config().params(), request.using());
+    }
+  }
+
+  /** Looks up the vectors that the query refers to. */
+  CompletionStage<Prepared> prepare(
+      String collection, QueryRequest request, ReadOptions options, Deadline deadline) {
+    var target = routes.of(collection);
+    return prepare(
+        target,
+        request,
+        options,
+        () ->
+            new QueriedShards(
+                target, ScatterGather.over(target.readers(request.shardKey()), options), deadline));
+  }
+
+  /** Prepares a query on the supplied shards, which are resolved only after validation. */
+  CompletionStage<Prepared> prepare(
+      CollectionRoutes target,
+      QueryRequest request,
+      ReadOptions options,
+      Supplier<QueriedShards> queried) {
+    QueryValidator.check(request);
+    VectorChecks.selected(target.entry().config().params(), request.vectors());
+    var shards = queried.get();
+    for (var lookup : QueryInputs.lookups(request)) {
+      options.checkLookup(lookup);
+      InputVectorResolver.lookedUp(routes, lookup);
+    }
+    var inputs = new InputVectorResolver(routes, target, shards.deadline());
+    var points = QueryInputs.of(request);
+    return inputs
+        .resolve(request, points)
+        .thenApply(
+            resolved ->
+                new Prepared(
+                    resolved,
+                    shards,
+                    new QueryVectorValidator(target.entry().config().params()),
+                    without(inputs, points)));
+  }
+
+  /** Plans the stages of a query. Fails if its vectors do not match the collection. */
+  QueryStage plan(Prepared prepared) {
+    return QueryPlan.of(prepared.request(), prepared.vectors(), prepared.without(), seeds);
+  }
+
+  /**
+   * Runs the stages and returns the ranked hits, with any content that needed no extra round trip.
+   * The hits' memory stays reserved; the stages' scratch memory is released.
+   */
+  CompletionStage<Ranking> rank(
+      QueryStage stage, int offset, Ranking.Source source, Deadline deadline) {
+    var scratch = ReservationScope.within(deadline.memory());
+    return run(stage, source.shards().with(deadline.reserving(scratch)), source.selection())
+        .whenComplete((_, _) -> scratch.close())
+        .thenApply(
+            hits -> {
+              // A copy, because a merged list may be a view of a longer one.
+              var kept = List.copyOf(hits.subList(Math.min(offset, hits.size()), hits.size()));
+              var ranking = new Ranking(kept, source);
+              deadline.memory().grow(ranking.heapBytes());
+              return ranking;
+            });
+  }
+
+  /**
+   * Builds a filter that excludes the query's input points, except those from other collections.
+   */
+  private static Filter without(
+      InputVectorResolver inputs, Map<QueryInputs.LookupTarget, Set<PointId>> points) {
+    var own =
+        points.entrySet().stream()
+            .filter(entry -> inputs.isOwn(entry.getKey()))
+            .flatMap(entry -> entry.getValue().stream())
+            .collect(Collectors.toUnmodifiableSet());
+    return own.isEmpty() ? Filter.ALL : Filter.mustNot(new Condition.HasId(own));
+  }
+
+  private CompletionStage<List<ScoredPoint>> run(
+      QueryStage stage, QueriedShards shards, ContentSelection selection) {
+    shards.deadline().check();
+    return switch (stage) {
+      case QueryStage.Find(var request, var limit) -> shards.find(request, limit, selection);
+      case QueryStage.Rescore(var inner, var call, var limit) ->
+          runAll(inner, shards).thenCompose(lists -> shards.rescore(lists, call, limit, selection));
+      case QueryStage.Fuse fuse -> runAll(fuse.inner(), shards).thenApply(fuse::merge);
+      case QueryStage.Compute compute ->
+          runAll(compute.inner(), shards).thenCompose(lists -> shards.compute(lists, compute));
+      case QueryStage.Diversify(var candidates, var diversity, var limit) -> {
+        var vector = new VectorSelector.Named(List.of(diversity.using()));
+        var compared = new ContentSelection(PayloadSelector.NONE, vector);
+        yield run(candidates, shards, compared)
+            .thenCompose(
+                hits ->
+                    HitLoader.all(
+                        new Ranking(hits, new Ranking.Source(shards, compared)), shards.deadline()))
+            .thenApplyAsync(hits -> diversity.choose(hits, limit, shards.deadline()), reads)
+            .thenApply(hits -> hits.stream().map(ScoredPoint::bare).toList());
+      }
+      case QueryStage.Shuffle shuffle -> runAll(shuffle.inner(), shards).thenApply(shuffle::choose);
+    };
+  }
+
+  /** Runs prefetch stages, which need only ids and scores. */
+  private CompletionStage<List<List<ScoredPoint>>> runAll(
+      List<QueryStage> stages, QueriedShards shards) {
+    var deadline = shards.deadline();
+    return all(stages.stream().map(stage -> run(stage, shards, ContentSelection.NONE)).toList())
+        .thenApply(
+            lists -> {
+              // The outer stage copies every hit into its own maps and lists.
+              deadline.check();
+              deadline
+                  .memory()
+                  .grow(lists.stream().mapToLong(List::size).sum() * HeapSizes.RANKED_HIT_BYTES);
+              return lists;
+            });
+  }
+
+  /** Collects the results of all stages in order. Fails if any stage fails. */
+  static <T> CompletionStage<List<T>> all(List<CompletionStage<T>> stages) {
+    var futures = stages.stream().map(CompletionStage::toCompletableFuture).toList();
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());
+  }
+}

@@ -1,0 +1,27 @@
+package io.sampo.cluster.data.collection.read;
+
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.shard.HeapSizes;
+import java.util.List;
+
+/** Hits in their final order, some of which may still lack their payload and vectors. */
+record Ranking(List<ScoredPoint> hits, Source source) {
+  /**
+   * The shards and selection for loading missing content. Rankings that share an instance load
+   * together.
+   */
+  record Source(QueriedShards shards, ContentSelection selection) {}
+
+  static Ranking ofRecords(List<PointRecord> points, Source source) {
+    return new Ranking(points.stream().map(ScoredPoint::unscored).toList(), source);
+  }
+
+  long heapBytes() {
+    long bytes = 0;
+    for (var hit : hits) {
+      bytes += HeapSizes.of(hit);
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,104 @@
+package io.sampo.cluster.data.collection.read;
+
+import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Retries a read if resharding changed the hash ring while it ran, because the shards that it
+ * queried may have lost or gained points.
+ */
+public record ReshardingAwareReads(RoutingTable routes, PeerView peers, Scheduler scheduler) {
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /**
+   * Waits at most three seconds for missed metadata; the peer then responds based on its own
+   * catalog.
+   */
+  private static final int MAX_POLLS = 150;
+
+  /**
+   * Bounds the retries, so that consecutive reshardings cannot keep a slow read running forever.
+   */
+  private static final int MAX_ATTEMPTS = 4;
+
+  /**
+   * Runs a read and retries it if the hash ring changed meanwhile.
+   *
+   * @param read resolves its shards on each call; may throw a rejection
+   */
+  public <T> CompletionStage<T> read(String collection, Supplier<CompletionStage<T>> read) {
+    return read(collection, read, MAX_ATTEMPTS);
+  }
+
+  /**
+   * Runs a paged read. Only the first page is retried; later pages fail if the hash ring has
+   * changed.
+   */
+  public <T> CompletionStage<ResultPage<T>> pages(
+      String collection, Supplier<CompletionStage<ResultPage<T>>> read) {
+    return read(
+        collection,
+        () -> {
+          long version = routes.readVersion(collection);
+          return read.get()
+              .thenApply(
+                  first ->
+                      first.intercept(
+                          load ->
+                              load.get()
+                                  .thenApply(
+                                      page -> {
+                                        if (routes.readVersion(collection) != version) {
+                                          throw resharded(collection);
+                                        }
+                                        return page;
+                                      })));
+        });
+  }
+
+  private static RejectedException resharded(String collection) {
+    return new RejectedException(
+        new Rejection.ShardUnavailable(
+            "the number of shards of " + collection + " has changed during the read"));
+  }
+
+  private <T> CompletionStage<T> read(
+      String collection, Supplier<CompletionStage<T>> read, int attempts) {
+    if (attempts == 0) {
+      return CompletableFuture.failedFuture(resharded(collection));
+    }
+    long version = routes.readVersion(collection);
+    CompletionStage<T> response;
+    try {
+      response = read.get();
+    } catch (RejectedException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return response
+        .handle((_, _) -> MAX_POLLS)
+        .thenCompose(this::informed)
+        .thenCompose(
+            _ ->
+                routes.readVersion(collection) == version
+                    ? response
+                    : read(collection, read, attempts - 1));
+  }
+
+  /**
+   * Waits while this peer may have missed metadata. Resharding does not wait for peers that are
+   * paused or down.
+   */
+  private CompletionStage<Void> informed(int polls) {
+    return polls > 0 && peers.mayHaveMissedMetadata()
+        ? scheduler.pause(POLL).thenCompose(_ -> informed(polls - 1))
+        : CompletableFuture.completedFuture(null);
+  }
+}

@@ -1,0 +1,83 @@
+package io.sampo.cluster.data.collection.read;
+
+import io.sampo.cluster.data.collection.routing.ReadShard;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardView;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Sends a read to several shards in parallel. Local shards are pinned as of the start of the read.
+ */
+public record ScatterGather(List<Source> sources) {
+
+  /** Estimated heap for the request, task and futures of one shard's read. */
+  private static final long PENDING_READ_BYTES = 512;
+
+  /** Points are spread unevenly, so a shard may load this many times its even share. */
+  private static final int SHARE_SLACK = 4;
+
+  /** A shard and the view through which it is read. */
+  public record Source(ReadShard shard, ShardView view) {}
+
+  public ScatterGather {
+    sources = List.copyOf(sources);
+  }
+
+  /** Opens a view of each shard. Fails if a shard has no available replica. */
+  public static ScatterGather over(Collection<ReadShard> shards, ReadOptions options) {
+    return new ScatterGather(
+        shards.stream()
+            .map(shard -> new Source(shard, shard.router().retryingView(options)))
+            .toList());
+  }
+
+  /**
+   * Scales the deadline's byte limit for a shard that is expected to hold {@code part} of {@code
+   * whole} points.
+   */
+  static Deadline share(Deadline deadline, int part, int whole) {
+    long bytes = deadline.maxContentBytes();
+    return bytes == Deadline.ALL_CONTENT || (long) SHARE_SLACK * part >= whole
+        ? deadline
+        : deadline.loadingAtMost(bytes * SHARE_SLACK * part / whole);
+  }
+
+  /**
+   * Reads all shards concurrently and returns the results in shard order. Remote requests are sent
+   * first, so that they overlap with local reads.
+   *
+   * @param named attaches the shard key to a shard's result
+   */
+  public <A> CompletionStage<List<A>> ask(
+      Function<Source, ShardRead<A>> request,
+      BiFunction<ReadShard, A, A> named,
+      Deadline deadline) {
+    deadline.memory().grow(sources.size() * PENDING_READ_BYTES);
+    var share = share(deadline, 1, sources.size());
+    var responses = new TreeMap<Integer, CompletableFuture<A>>();
+    for (boolean remote : new boolean[] {true, false}) {
+      for (int i = 0; i < sources.size(); i++) {
+        var source = sources.get(i);
+        if (source.view().isRemote() == remote) {
+          responses.put(
+              i,
+              source
+                  .view()
+                  .read(source.shard().restrictToOwned(request.apply(source)), share)
+                  .thenApply(response -> named.apply(source.shard(), response))
+                  .toCompletableFuture());
+        }
+      }
+    }
+    return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
+        .thenApply(_ -> responses.values().stream().map(CompletableFuture::join).toList());
+  }
+}

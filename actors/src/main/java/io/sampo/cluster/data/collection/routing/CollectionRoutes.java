@@ -1,0 +1,188 @@
+package io.sampo.cluster.data.collection.routing;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.operations.resharding.ReshardingRings;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.ShardKeySelector;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps the shard keys and point ids of one collection to shards. Immutable, except for the routers
+ * that it holds.
+ */
+public final class CollectionRoutes {
+  private final CollectionEntry entry;
+  private final Function<ReplicaId, ReplicaSet> sets;
+  private final List<ShardKeyRing> rings;
+  private final List<ShardKeyRing> writing;
+  private final Map<ShardKey, ShardKeyRing> byKey = new HashMap<>();
+  private final Map<ShardId, ShardRouter> routers = new LinkedHashMap<>();
+
+  /**
+   * Builds the routes for a catalog entry.
+   *
+   * @param sets returns the current replica set of a shard
+   */
+  CollectionRoutes(
+      CollectionEntry entry,
+      Function<ShardId, ShardRouter> router,
+      Function<ReplicaId, ReplicaSet> sets) {
+    this.entry = entry;
+    this.sets = sets;
+    var division = ReshardingRings.of(entry);
+    this.rings = rings(entry, division, ReshardingRings::readers);
+    this.writing =
+        division.filter(now -> !now.readers().equals(now.writers())).isPresent()
+            ? rings(entry, division, ReshardingRings::writers)
+            : rings;
+    for (var ring : rings) {
+      if (ring.key() != null) {
+        byKey.put(ring.key(), ring);
+      }
+    }
+    entry.shardIds().forEach(shard -> routers.put(shard, router.apply(shard)));
+  }
+
+  private static List<ShardKeyRing> rings(
+      CollectionEntry entry,
+      Optional<ReshardingRings> division,
+      Function<ReshardingRings, List<ShardId>> shards) {
+    return entry.isKeyed()
+        ? entry.keys().stream()
+            .map(key -> ring(key.key(), key.shardIds(), division, shards))
+            .toList()
+        : List.of(ring(null, entry.shardIds(), division, shards));
+  }
+
+  private static ShardKeyRing ring(
+      @Nullable ShardKey key,
+      List<ShardId> all,
+      Optional<ReshardingRings> division,
+      Function<ReshardingRings, List<ShardId>> shards) {
+    return division
+        .filter(now -> Objects.equals(now.change().key(), key))
+        .map(
+            now ->
+                now.hidesPoints()
+                    ? ShardKeyRing.hiding(key, shards.apply(now))
+                    : ShardKeyRing.of(key, shards.apply(now)))
+        .orElseGet(() -> ShardKeyRing.of(key, all));
+  }
+
+  public CollectionEntry entry() {
+    return entry;
+  }
+
+  /** Returns the routers of all shards. */
+  public Collection<ShardRouter> all() {
+    return routers.values();
+  }
+
+  public ShardRouter router(ShardId shard) {
+    var router = routers.get(shard);
+    if (router == null) {
+      throw new IllegalArgumentException("no shard " + shard + " in " + entry.name());
+    }
+    return router;
+  }
+
+  /** Returns the shard that owns a point; {@code key} is {@code null} with automatic sharding. */
+  public ShardId owner(@Nullable ShardKey key, PointId id) {
+    return ring(key).owner(id);
+  }
+
+  private ShardKeyRing ring(@Nullable ShardKey key) {
+    var ring = key == null ? rings.getFirst() : byKey.get(key);
+    if (ring == null) {
+      throw new IllegalArgumentException("no key " + key + " in " + entry.name());
+    }
+    return ring;
+  }
+
+  /** Returns the shards that a read with this shard key selector must query. */
+  public List<ReadShard> readers(@Nullable ShardKeySelector selector) {
+    return selected(selector).stream()
+        .flatMap(ring -> ring.shards().stream().map(shard -> reader(ring, shard)))
+        .filter(shard -> isAsked(selector, shard.shard()))
+        .toList();
+  }
+
+  /** Groups point ids by the shard that owns them, once for each selected shard key. */
+  public Map<ReadShard, List<PointId>> holders(
+      @Nullable ShardKeySelector selector, Collection<PointId> ids) {
+    var byShard = new LinkedHashMap<ReadShard, List<PointId>>();
+    for (var ring : selected(selector)) {
+      for (var id : ids) {
+        var shard = ring.owner(id);
+        if (isAsked(selector, shard)) {
+          byShard.computeIfAbsent(reader(ring, shard), _ -> new ArrayList<>()).add(id);
+        }
+      }
+    }
+    return byShard;
+  }
+
+  private ReadShard reader(ShardKeyRing ring, ShardId shard) {
+    return new ReadShard(ring.key(), shard, router(shard), ring.own().get(shard));
+  }
+
+  private List<ShardKeyRing> selected(@Nullable ShardKeySelector selector) {
+    return selector == null
+        ? rings
+        : ShardKeyResolver.readers(selector, this::replicas).stream().map(this::ring).toList();
+  }
+
+  /**
+   * Returns false for a shard key without an Active replica if the read names no key, so that a key
+   * being created does not block such reads.
+   */
+  private boolean isAsked(@Nullable ShardKeySelector selector, ShardId shard) {
+    return selector != null || !entry.isKeyed() || entry.hasActive(shard);
+  }
+
+  /** Returns the hash ring of each shard key that a write selects; never empty. */
+  public List<ShardKeyRing> writers(@Nullable ShardKeySelector selector) {
+    if (selector != null) {
+      return ShardKeyResolver.writers(selector, this::replicas).stream().map(this::writer).toList();
+    }
+    if (entry.isKeyed()) {
+      throw new RejectedException(new Rejection.BadInput("Shard key not specified"));
+    }
+    return writing;
+  }
+
+  /**
+   * Returns the write hash ring of a shard key; {@code key} is {@code null} with automatic
+   * sharding.
+   */
+  public ShardKeyRing writer(@Nullable ShardKey key) {
+    return writing.stream()
+        .filter(ring -> Objects.equals(ring.key(), key))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.BadInput(
+                        "Shard key %s not found".formatted(key == null ? "" : key.shown()))));
+  }
+
+  private Optional<List<ReplicaSet>> replicas(ShardKey key) {
+    return Optional.ofNullable(byKey.get(key))
+        .map(ring -> ring.shards().stream().map(entry::replica).map(sets).toList());
+  }
+}

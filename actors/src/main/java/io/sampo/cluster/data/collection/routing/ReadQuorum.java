@@ -1,0 +1,37 @@
+package io.sampo.cluster.data.collection.routing;
+
+import io.sampo.storage.model.ReadOptions.Consistency;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replica responses that a read consistency level requires.
+ *
+ * @param responses the number of responses to wait for
+ * @param majority true if a majority of the responses must match; false if all must
+ */
+public record ReadQuorum(int responses, boolean majority) {
+  /** The default: a single response. */
+  public static final ReadQuorum ONE = new ReadQuorum(1, false);
+
+  /**
+   * Returns the requirement for a consistency level; {@code replicas} counts replicas in any state.
+   */
+  public static ReadQuorum of(@Nullable Consistency consistency, int replicas) {
+    return switch (consistency) {
+      case null -> ONE;
+      case Consistency.Factor(var factor) ->
+          new ReadQuorum(Math.clamp(factor, 1, Math.max(1, replicas)), false);
+      case Consistency.Level(var name) ->
+          switch (name) {
+            case MAJORITY -> new ReadQuorum(replicas, true);
+            case QUORUM -> new ReadQuorum(replicas / 2 + 1, false);
+            case ALL -> new ReadQuorum(replicas, false);
+          };
+    };
+  }
+
+  /** Returns how many of {@code came} responses must match. */
+  public int threshold(int came) {
+    return majority ? came / 2 + 1 : came;
+  }
+}

@@ -1,0 +1,108 @@
+package io.sampo.cluster.data.collection.routing;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.cluster.operations.resharding.ReshardingRings;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.UpdateRequest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Fences writes during resharding, based on the local catalog. It rejects writes routed with an
+ * outdated hash ring and writes to points whose ownership is being switched. Thread-safe.
+ */
+public final class ReshardingWriteFence {
+  private final Catalog catalog;
+  private volatile CachedRings known = new CachedRings(-1, Map.of());
+
+  /** The collections that are or were resharded, cached for one catalog index. */
+  private record CachedRings(long index, Map<UUID, RingState> collections) {}
+
+  private record RingState(long ring, Optional<ReshardingRings> division) {}
+
+  public ReshardingWriteFence(Catalog catalog) {
+    this.catalog = catalog;
+  }
+
+  boolean admits(ReplicaId shard, ShardWrite write) {
+    var divided = known(catalog.state()).get(shard.collection());
+    return switch (write) {
+      case ShardWrite.Points(var part, var ring) ->
+          divided == null
+              ? ring == null
+              : Objects.requireNonNullElse(ring, 0L) == divided.ring()
+                  && divided.division().filter(now -> holds(now, shard, part)).isEmpty();
+      case ShardWrite.Schema _ -> true;
+      case ShardWrite.Moved(var number, var points) ->
+          points.stream().noneMatch(ReshardingWriteFence::isAlive)
+              || (divided != null
+                  && divided
+                      .division()
+                      .map(ReshardingRings::change)
+                      .filter(change -> change.number() == number)
+                      .filter(change -> change.stage() != ReshardingStage.ABORTING)
+                      .isPresent());
+    };
+  }
+
+  private Map<UUID, RingState> known(CatalogState state) {
+    var now = known;
+    if (now.index() != state.index()) {
+      var collections = new HashMap<UUID, RingState>();
+      for (var entry : state.collections().values()) {
+        if (entry.resharding() != null || entry.ring() != 0) {
+          collections.put(entry.uuid(), new RingState(entry.ring(), ReshardingRings.of(entry)));
+        }
+      }
+      now = new CachedRings(state.index(), Map.copyOf(collections));
+      known = now;
+    }
+    return now.collections();
+  }
+
+  private static boolean isAlive(PointState state) {
+    return state.stamps().alive();
+  }
+
+  /** Returns true if the write must wait until its points have switched shards. */
+  private static boolean holds(ReshardingRings now, ReplicaId shard, UpdateRequest part) {
+    return now.change().stage().holdsWrites()
+        && now.concerns(shard.shard())
+        && ids(part).map(ids -> ids.stream().anyMatch(now::moves)).orElse(true);
+  }
+
+  /** Returns the point ids of a request, or empty if it selects points by filter. */
+  private static Optional<List<PointId>> ids(UpdateRequest request) {
+    return switch (request) {
+      case UpdateRequest.Upsert(var points, _, _, _) ->
+          Optional.of(points.stream().map(Point::id).toList());
+      case UpdateRequest.UpdateVectors(var points, _, _) ->
+          Optional.of(points.stream().map(PointVectors::id).toList());
+      case UpdateRequest.DeleteVectors(var ids, var filter, _, _) ->
+          filter == null && ids != null ? Optional.of(ids) : Optional.empty();
+      case UpdateRequest.Delete(var selector, _) -> ids(selector);
+      case UpdateRequest.SetPayload(_, var selector, _, _) -> ids(selector);
+      case UpdateRequest.OverwritePayload(_, var selector, _) -> ids(selector);
+      case UpdateRequest.DeletePayload(_, var selector, _) -> ids(selector);
+      case UpdateRequest.ClearPayload(var selector, _) -> ids(selector);
+    };
+  }
+
+  private static Optional<List<PointId>> ids(PointSelector selector) {
+    return switch (selector) {
+      case PointSelector.Ids(var ids) -> Optional.of(ids);
+      case PointSelector.Matching _ -> Optional.empty();
+    };
+  }
+}

@@ -1,0 +1,119 @@
+package io.sampo.cluster.data.collection.routing;
+
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.ShardKeySelector;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Resolves a shard key selector, including its fallback, from the replica states of each key.
+ * Unknown keys are rejected. Has no side effects.
+ */
+final class ShardKeyResolver {
+  private ShardKeyResolver() {}
+
+  /** Looks up the replica sets of a key's shards, or empty if the key does not exist. */
+  @FunctionalInterface
+  interface Keys {
+    Optional<List<ReplicaSet>> of(ShardKey key);
+  }
+
+  /** Returns the distinct keys that a read must query; empty if the selector is empty. */
+  static List<ShardKey> readers(ShardKeySelector selector, Keys keys) {
+    var fallback = fallback(selector);
+    if (fallback.isEmpty()) {
+      return named(selector, keys, Rejection.BadRequest::new);
+    }
+    var target = selector.keys().getFirst();
+    return isUsable(keys.of(target), ReplicaState::servesReads)
+        ? List.of(target)
+        : List.of(insteadOf(target, fallback.get(), keys));
+  }
+
+  /** Returns the distinct keys that receive a write; never empty. */
+  static List<ShardKey> writers(ShardKeySelector selector, Keys keys) {
+    var fallback = fallback(selector);
+    if (fallback.isEmpty()) {
+      if (selector.keys().isEmpty()) {
+        throw new RejectedException(new Rejection.BadInput("Empty shard keys selection"));
+      }
+      return named(selector, keys, Rejection.BadInput::new);
+    }
+    var target = selector.keys().getFirst();
+    if (isUsable(keys.of(target), ReplicaState::isActive) || isAboutToLead(keys.of(target))) {
+      return List.of(target);
+    }
+    var instead = insteadOf(target, fallback.get(), keys);
+    boolean alsoTarget =
+        keys.of(target).orElse(List.of()).stream().anyMatch(ShardKeyResolver::isRead);
+    return alsoTarget ? List.of(target, instead) : List.of(instead);
+  }
+
+  private static Optional<ShardKey> fallback(ShardKeySelector selector) {
+    var fallback = Optional.ofNullable(selector.fallback());
+    if (fallback.isPresent() && selector.keys().size() != 1) {
+      throw new RejectedException(
+          new Rejection.BadInput("A fallback shard key needs exactly one target shard key"));
+    }
+    return fallback;
+  }
+
+  private static List<ShardKey> named(
+      ShardKeySelector selector, Keys keys, Function<String, Rejection> rejection) {
+    for (var key : selector.keys()) {
+      if (keys.of(key).isEmpty()) {
+        throw new RejectedException(
+            rejection.apply("Shard key %s not found".formatted(key.shown())));
+      }
+    }
+    return selector.keys().stream().distinct().toList();
+  }
+
+  /** Returns true if every shard has an enabled replica in an acceptable state. */
+  private static boolean isUsable(Optional<List<ReplicaSet>> shards, Predicate<ReplicaState> good) {
+    return shards
+        .filter(sets -> !sets.isEmpty())
+        .filter(sets -> sets.stream().allMatch(set -> hasGood(set, good)))
+        .isPresent();
+  }
+
+  private static boolean hasGood(ReplicaSet set, Predicate<ReplicaState> good) {
+    return set.states().entrySet().stream()
+        .anyMatch(entry -> good.test(entry.getValue()) && set.isEnabled(entry.getKey()));
+  }
+
+  /**
+   * Returns true if the key is receiving the last points from its fallback. A write must then wait
+   * at the target, because a write to the fallback would miss the copy.
+   */
+  private static boolean isAboutToLead(Optional<List<ReplicaSet>> shards) {
+    return shards.orElse(List.of()).stream()
+        .anyMatch(set -> List.copyOf(set.states().values()).equals(List.of(ReplicaState.RECOVERY)));
+  }
+
+  /** Returns true if all replicas are ActiveRead: they serve reads but are not Active yet. */
+  private static boolean isRead(ReplicaSet set) {
+    return !set.states().isEmpty()
+        && set.states().values().stream().allMatch(ReplicaState.ACTIVE_READ::equals);
+  }
+
+  private static ShardKey insteadOf(ShardKey target, ShardKey fallback, Keys keys) {
+    if (keys.of(fallback).isPresent()) {
+      return fallback;
+    }
+    var neither =
+        "Neither target shard key %s nor fallback shard key %s "
+            .formatted(target.shown(), fallback.shown());
+    boolean exists = keys.of(target).filter(sets -> !sets.isEmpty()).isPresent();
+    throw new RejectedException(
+        exists
+            ? new Rejection.ShardUnavailable(neither + "have active replicas")
+            : new Rejection.NotFound(neither + "exist not found"));
+  }
+}

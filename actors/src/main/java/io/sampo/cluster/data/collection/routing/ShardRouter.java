@@ -1,0 +1,211 @@
+package io.sampo.cluster.data.collection.routing;
+
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ReplicaDeactivator;
+import io.sampo.shard.replication.ReplicaSets;
+import io.sampo.shard.replication.WriteCoordinator;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.ReadWatermark;
+import io.sampo.storage.shard.ShardView;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Routes reads and writes for one shard to its local or remote replicas. */
+public final class ShardRouter {
+  /** Limits forwarding, which could loop while peers disagree about the replica states. */
+  private static final int MAX_HOPS = 3;
+
+  /**
+   * The collaborators shared by all routers of a peer.
+   *
+   * @param here looks up a local replica, including damaged ones
+   */
+  public record Dependencies(
+      Function<ReplicaId, Optional<ReplicaHandle>> here,
+      RemoteReplicas others,
+      ReplicaSets sets,
+      PeerView peers,
+      WriteCoordinator lead,
+      ReplicaDeactivator deactivation,
+      ReshardingWriteFence gate,
+      Scheduler scheduler) {}
+
+  /** The error on a removed peer, whose catalog receives no more updates. */
+  static final Rejection REMOVED = new Rejection.Internal("this peer was removed from its cluster");
+
+  private final ReplicaId id;
+  private final Dependencies dependencies;
+  private final AtomicInteger turn = new AtomicInteger();
+
+  public ShardRouter(ReplicaId id, Dependencies dependencies) {
+    this.id = id;
+    this.dependencies = dependencies;
+  }
+
+  /** Returns a current view of one replica. Fails if no replica can serve reads. */
+  public ShardView view() {
+    return view(ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Returns a current view with the requested read consistency. Fails if too few replicas are
+   * available.
+   */
+  public ShardView view(ReadOptions options) {
+    if (dependencies.peers().isRemoved()) {
+      throw new RejectedException(REMOVED);
+    }
+    var consistency = options.consistency();
+    var affinity = options.affinity();
+    var spread = dependencies.sets().spread(id);
+    var set = dependencies.sets().of(id);
+    var own = dependencies.here().apply(id).filter(_ -> mayServe(set));
+    var local = own.flatMap(ReplicaHandle::view);
+    if (consistency == null && affinity == null && spread.more() == 0 && local.isPresent()) {
+      return local.get();
+    }
+    var need = ReadQuorum.of(consistency, set.states().size());
+    var views = new ArrayList<ShardView>();
+    for (var peer :
+        ReplicaSetRules.readers(
+            set, order(set, affinity), dependencies.peers()::isAlive, affinity == null)) {
+      if (peer.equals(set.self())) {
+        local
+            .<ShardView>map(view -> view)
+            .or(
+                () ->
+                    own.filter(replica -> replica.damage().isEmpty()).map(StartingReplicaView::new))
+            .ifPresent(views::add);
+      } else {
+        views.add(dependencies.others().view(peer, id));
+      }
+    }
+    if (views.isEmpty()) {
+      var damaged = dependencies.here().apply(id).filter(replica -> replica.damage().isPresent());
+      if (damaged.isPresent()) {
+        return damaged.get().data();
+      }
+    }
+    long coming = set.states().values().stream().filter(ReplicaState.INITIALIZING::equals).count();
+    boolean mayResponse =
+        coming > 0 || set.states().values().stream().anyMatch(ReplicaState::servesReads);
+    if (views.isEmpty() && mayResponse && need.responses() <= Math.max(1, coming)) {
+      throw new RejectedException(
+          new Rejection.ShardUnavailable(
+              "shard " + id.shard() + " cannot answer: no peer that holds it can be asked"));
+    }
+    if (views.size() + coming < need.responses()) {
+      throw new RejectedException(
+          new Rejection.Internal(
+              "The replica set for shard %s on peer %s does not have enough active replicas"
+                  .formatted(id.shard(), set.self())));
+    }
+    return new ReplicaSetView(
+        views, new ReadQuorum(Math.min(need.responses(), views.size()), need.majority()), spread);
+  }
+
+  /** Returns a view for a client's read, which retries briefly during failover. */
+  public ShardView retryingView(ReadOptions options) {
+    var serving =
+        dependencies.sets().of(id).states().values().stream().anyMatch(ReplicaState::servesReads);
+    if (!serving) {
+      return view(options);
+    }
+    try {
+      var now = view(options);
+      return now instanceof LocalView ? now : retrying(() -> now, options);
+    } catch (RejectedException e) {
+      if (e.rejection() instanceof Rejection.ShardUnavailable) {
+        return retrying(() -> view(options), options);
+      }
+      throw e;
+    }
+  }
+
+  private ShardView retrying(Supplier<ShardView> first, ReadOptions options) {
+    return new RetryingView(first, () -> view(options), dependencies.scheduler());
+  }
+
+  /**
+   * Returns true if the catalog lets the local replica serve reads. The replica's own state can be
+   * stale, for example if a full disk prevents it from persisting a change.
+   */
+  private static boolean mayServe(ReplicaSet set) {
+    var own = set.states().get(set.self());
+    return own != null && own.servesReads();
+  }
+
+  /**
+   * Orders replicas round-robin, with peers that are busy with recovery last. Reads with the same
+   * affinity key always get the same order.
+   */
+  private List<PeerId> order(ReplicaSet set, @Nullable String affinity) {
+    var peers = new ArrayList<>(set.states().keySet());
+    if (affinity != null) {
+      peers.sort(Comparator.comparingInt(peer -> (peer + "/" + affinity).hashCode()));
+    } else if (!peers.isEmpty()) {
+      Collections.rotate(peers, Math.floorMod(turn.getAndIncrement(), peers.size()));
+      peers.sort(Comparator.comparing(dependencies.sets().recovering(id)::contains));
+    }
+    return peers;
+  }
+
+  /** Returns the live peers whose replicas serve reads. */
+  public List<PeerId> readers() {
+    var set = dependencies.sets().of(id);
+    return set.states().entrySet().stream()
+        .filter(replica -> replica.getValue().servesReads())
+        .map(Map.Entry::getKey)
+        .filter(set::isEnabled)
+        .filter(peer -> peer.equals(set.self()) || dependencies.peers().isAlive(peer))
+        .toList();
+  }
+
+  /** Fetches which writes are visible on a peer's replica. */
+  public CompletionStage<ReadWatermark> visibility(PeerId peer) {
+    if (!peer.equals(dependencies.sets().self())) {
+      return dependencies.others().visibility(peer, id);
+    }
+    return CompletableFuture.completedStage(
+        dependencies
+            .here()
+            .apply(id)
+            .map(own -> own.data().visibility())
+            .orElse(ReadWatermark.ALL));
+  }
+
+  /** Routes a write to a leader replica, which replicates it to the others. */
+  public CompletableFuture<UpdateResult> write(ShardWrite write, WriteOptions options) {
+    return write(write, options, MAX_HOPS, Optional.empty());
+  }
+
+  /** Routes a write that another peer has forwarded. */
+  public CompletableFuture<UpdateResult> write(
+      ShardWrite write, WriteOptions options, int hops, Optional<ForwardingDeadline> handover) {
+    return new WritePath(id, dependencies, write, options, hops, handover)
+        .attempt()
+        .toCompletableFuture();
+  }
+}

@@ -1,0 +1,164 @@
+package io.sampo.cluster.data.collection.routing;
+
+import io.sampo.shard.model.UpdateInput;
+import io.sampo.storage.engine.NestedEditResolver;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.PointVectors;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.ShardRead;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates an update request into a draft operation for one shard. If the operation depends on
+ * stored data (a filter, an upsert mode or a nested payload path), the draft resolves it later
+ * against the replica.
+ */
+final class UpdateDrafts {
+  /**
+   * Timeout for resolving a filter on one shard. A slower update is rejected rather than partly
+   * applied.
+   */
+  private static final Duration RESOLVE_LIMIT = Duration.ofSeconds(60);
+
+  private UpdateDrafts() {}
+
+  /** Returns the draft for a request that contains only this shard's points. */
+  static UpdateInput of(UpdateRequest request) {
+    return switch (request) {
+      case UpdateRequest.Upsert(var points, var mode, var filter, _) ->
+          mode == UpdateRequest.UpdateMode.UPSERT && filter == null
+              ? new UpdateInput.Resolved(new UpdateOperation.Upsert(points))
+              : new UpdateInput.Conditional((view, memory) -> upsert(view, points, mode, filter));
+      case UpdateRequest.Delete(var points, _) -> byIds(points, UpdateOperation.DeletePoints::new);
+      case UpdateRequest.UpdateVectors(var points, var filter, _) ->
+          filter == null
+              ? new UpdateInput.Resolved(new UpdateOperation.UpdateVectors(points))
+              : new UpdateInput.Conditional((view, memory) -> updateVectors(view, points, filter));
+      case UpdateRequest.DeleteVectors(var ids, var filter, var names, _) ->
+          filter == null
+              ? new UpdateInput.Resolved(
+                  new UpdateOperation.DeleteVectors(ids == null ? List.of() : ids, names))
+              : new UpdateInput.Conditional(
+                  (view, memory) -> deleteVectors(view, ids, filter, names, memory));
+      case UpdateRequest.SetPayload(var payload, var points, var key, _) ->
+          key == null
+              ? byIds(points, ids -> new UpdateOperation.SetPayload(ids, payload, null))
+              : new UpdateInput.Conditional(
+                  (view, memory) ->
+                      NestedEditResolver.set(
+                          view, ids(view, points, memory), payload, key, memory));
+      case UpdateRequest.OverwritePayload(var payload, var points, _) ->
+          byIds(points, ids -> new UpdateOperation.OverwritePayload(ids, payload));
+      case UpdateRequest.DeletePayload(var keys, var points, _) ->
+          NestedEditResolver.isNested(keys)
+              ? new UpdateInput.Conditional(
+                  (view, memory) ->
+                      NestedEditResolver.delete(view, ids(view, points, memory), keys, memory))
+              : byIds(points, ids -> new UpdateOperation.DeletePayload(ids, keys));
+      case UpdateRequest.ClearPayload(var points, _) ->
+          byIds(points, UpdateOperation.ClearPayload::new);
+    };
+  }
+
+  private static UpdateInput byIds(
+      PointSelector points, Function<List<PointId>, UpdateOperation> operation) {
+    return switch (points) {
+      case PointSelector.Ids(var ids) -> new UpdateInput.Resolved(operation.apply(ids));
+      case PointSelector.Matching _ ->
+          new UpdateInput.Conditional((view, memory) -> operation.apply(ids(view, points, memory)));
+    };
+  }
+
+  private static List<PointId> ids(LocalView view, PointSelector points, Reservation memory) {
+    return switch (points) {
+      case PointSelector.Ids(var ids) -> ids;
+      case PointSelector.Matching(var filter) ->
+          view.readSync(new ShardRead.MatchingIds(filter), deadline().reserving(memory));
+    };
+  }
+
+  private static UpdateOperation upsert(
+      LocalView view, List<Point> points, UpdateRequest.UpdateMode mode, @Nullable Filter filter) {
+    var ids = points.stream().map(Point::id).toList();
+    var existing = existing(view, ids);
+    var matching = filter == null ? existing : matching(view, existing, filter);
+    var taken =
+        points.stream()
+            .filter(
+                point ->
+                    switch (mode) {
+                      case UPSERT ->
+                          !existing.contains(point.id()) || matching.contains(point.id());
+                      case INSERT_ONLY -> !existing.contains(point.id());
+                      case UPDATE_ONLY -> matching.contains(point.id());
+                    })
+            .toList();
+    return new UpdateOperation.Upsert(taken);
+  }
+
+  /**
+   * Skips existing points that do not match the filter. Missing points are retained, so that the
+   * update reports them.
+   */
+  private static UpdateOperation updateVectors(
+      LocalView view, List<PointVectors> points, Filter filter) {
+    var existing = existing(view, points.stream().map(PointVectors::id).toList());
+    var matching = matching(view, existing, filter);
+    return new UpdateOperation.UpdateVectors(
+        points.stream()
+            .filter(point -> !existing.contains(point.id()) || matching.contains(point.id()))
+            .toList());
+  }
+
+  private static UpdateOperation deleteVectors(
+      LocalView view,
+      @Nullable List<PointId> ids,
+      Filter filter,
+      List<String> names,
+      Reservation memory) {
+    var all =
+        new ArrayList<>(
+            view.readSync(new ShardRead.MatchingIds(filter), deadline().reserving(memory)));
+    if (ids != null) {
+      all.addAll(ids);
+    }
+    return new UpdateOperation.DeleteVectors(all, names);
+  }
+
+  private static Set<PointId> existing(LocalView view, List<PointId> ids) {
+    var found = new HashSet<PointId>();
+    var read = new ShardRead.Retrieve(ids, PayloadSelector.NONE, VectorSelector.NONE);
+    view.readSync(read, deadline()).stream().map(PointRecord::id).forEach(found::add);
+    return found;
+  }
+
+  private static Set<PointId> matching(LocalView view, Set<PointId> ids, Filter filter) {
+    return ids.isEmpty()
+        ? Set.of()
+        : new HashSet<>(
+            view.readSync(
+                new ShardRead.MatchingIds(Filter.must(new Condition.HasId(ids)).and(filter)),
+                deadline()));
+  }
+
+  private static Deadline deadline() {
+    return Deadline.in("Resolving the filter of an update", RESOLVE_LIMIT);
+  }
+}

@@ -1,0 +1,137 @@
+package io.sampo.cluster.data.collection.routing;
+
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.WriteOptions.Ordering;
+
+/// Decides what {@link WritePath} does when a candidate leader has not applied a write. The first
+/// matching row applies; an empty cell matches everything.
+///
+/// | failure | more candidates | condition | action |
+/// |---|---|---|---|
+/// | `PERMANENT` | | | `FAIL` |
+/// | `LOCAL_NOT_READY`, `LOCAL_NOT_SERVING`, `REMOTE_NOT_SERVING` | yes | | `DEFER` |
+/// | `LOCAL_DAMAGED`, `REMOTE_FAILED` | yes | | `SKIP` |
+/// | `LOCAL_NOT_READY`, `LOCAL_DAMAGED` | no | active, another peer failed | `AWAIT_LOCAL` |
+/// | `LOCAL_NOT_READY`, `LOCAL_DAMAGED` | no | inactive, strong ordering | `FORWARD_AS_MEDIUM` |
+/// | `LOCAL_NOT_READY`, `LOCAL_NOT_SERVING` | no | | `RESTART` |
+/// | `LOCAL_DAMAGED` | no | | `FAIL` |
+/// | `REMOTE_NOT_SERVING` | no | weak ordering, or not active | `RESTART` |
+/// | `REMOTE_FAILED` | no | weak ordering | `FAIL` |
+/// | `REMOTE_NOT_SERVING`, `REMOTE_FAILED` | no | | `DEACTIVATE_LEADER` |
+final class WriteRetryRules {
+  private WriteRetryRules() {}
+
+  /** The reason why a candidate leader has not applied the write. */
+  enum Failure {
+    /** The error would recur at any leader. */
+    PERMANENT,
+    /** The local replica does not lead writes, for example because it is starting. */
+    LOCAL_NOT_READY,
+    /** The local replica cannot be opened. */
+    LOCAL_DAMAGED,
+    /** The local replica was deactivated or moved after it had received the write. */
+    LOCAL_NOT_SERVING,
+    /** The remote peer responded that its replica does not serve writes. */
+    REMOTE_NOT_SERVING,
+    /** The remote peer returned a transient error or did not respond. */
+    REMOTE_FAILED;
+
+    /** Classifies an error of the local replica. */
+    static Failure ofLocal(Throwable error) {
+      return ReplicaNotServingException.matches(error) ? LOCAL_NOT_SERVING : PERMANENT;
+    }
+
+    /** Classifies the error of a forwarded write. */
+    static Failure ofRemote(Throwable error) {
+      if (error instanceof PointsMovedException
+          || (error instanceof RejectedException rejected && isPermanent(rejected.rejection()))) {
+        return PERMANENT;
+      }
+      return ReplicaNotServingException.matches(error) ? REMOTE_NOT_SERVING : REMOTE_FAILED;
+    }
+
+    private static boolean isPermanent(Rejection error) {
+      // An overloaded leader is healthy, and another leader would replicate the write to it anyway.
+      return error instanceof Rejection.Overloaded
+          || !(error.isTransient() || error instanceof Rejection.Precondition);
+    }
+  }
+
+  /** The candidate's replica according to the catalog. */
+  enum LeaderState {
+    /** The replica may lead writes. */
+    ACTIVE,
+    /** The replica exists but must not lead writes. */
+    INACTIVE,
+    /** The replica has been moved or dropped. */
+    REMOVED
+  }
+
+  /** The next step of the write. */
+  enum Action {
+    /** Tries the next candidate, and this one once more after all others. */
+    DEFER,
+    /** Tries the next candidate, and drops this one. */
+    SKIP,
+    /** Tries the local replica again after a pause, but not the peers that have failed. */
+    AWAIT_LOCAL,
+    /** Looks up the candidates again after a pause. */
+    RESTART,
+    /**
+     * Forwards the write with medium ordering. All strong writes pass through this peer, so the
+     * next leader receives them in one order.
+     */
+    FORWARD_AS_MEDIUM,
+    /** Fails the write and has the leader marked Dead, so that the next write gets another one. */
+    DEACTIVATE_LEADER,
+    /** Fails the write. */
+    FAIL
+  }
+
+  /**
+   * Returns the action of the first matching row.
+   *
+   * @param hasNext whether more candidates remain
+   * @param failedElsewhere whether another peer has returned an error for this write
+   */
+  static Action decide(
+      Failure failure,
+      boolean hasNext,
+      Ordering ordering,
+      LeaderState leader,
+      boolean failedElsewhere) {
+    return switch (failure) {
+      case PERMANENT -> Action.FAIL;
+      case LOCAL_NOT_READY ->
+          hasNext ? Action.DEFER : lastIsLocal(ordering, leader, failedElsewhere, Action.RESTART);
+      case LOCAL_DAMAGED ->
+          hasNext ? Action.SKIP : lastIsLocal(ordering, leader, failedElsewhere, Action.FAIL);
+      case LOCAL_NOT_SERVING -> hasNext ? Action.DEFER : Action.RESTART;
+      case REMOTE_NOT_SERVING -> {
+        if (hasNext) {
+          yield Action.DEFER;
+        }
+        yield ordering == Ordering.WEAK || leader != LeaderState.ACTIVE
+            ? Action.RESTART
+            : Action.DEACTIVATE_LEADER;
+      }
+      case REMOTE_FAILED -> {
+        if (hasNext) {
+          yield Action.SKIP;
+        }
+        yield ordering == Ordering.WEAK ? Action.FAIL : Action.DEACTIVATE_LEADER;
+      }
+    };
+  }
+
+  private static Action lastIsLocal(
+      Ordering ordering, LeaderState leader, boolean failedElsewhere, Action otherwise) {
+    if (leader == LeaderState.ACTIVE && failedElsewhere) {
+      return Action.AWAIT_LOCAL;
+    }
+    return leader == LeaderState.INACTIVE && ordering == Ordering.STRONG
+        ? Action.FORWARD_AS_MEDIUM
+        : otherwise;
+  }
+}

@@ -1,0 +1,72 @@
+package io.sampo.cluster.data.collection.write;
+
+import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.UpdateInput;
+import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The entry point for internal writes: forwarded updates, resharding migration and local schema
+ * repair.
+ */
+public final class LocalUpdates {
+  private final RoutingTable routes;
+  private final ReplicaRegistry replicas;
+
+  public LocalUpdates(RoutingTable routes, ReplicaRegistry replicas) {
+    this.routes = routes;
+    this.replicas = replicas;
+  }
+
+  /** Continues a write that another peer has forwarded. */
+  public CompletionStage<UpdateResult> write(
+      ReplicaId id,
+      ShardWrite write,
+      WriteOptions options,
+      int hops,
+      Optional<ForwardingDeadline> handover) {
+    if (!(write instanceof ShardWrite.Points)) {
+      return routes.router(id).write(write, options, hops, handover);
+    }
+    return replicas
+        .backlog()
+        .admit(id.collection(), options.timeout())
+        .thenCompose(_ -> routes.router(id).write(write, options, hops, handover));
+  }
+
+  /**
+   * Merges migrated points into all replicas of their new shard.
+   *
+   * @param resharding the number of the resharding operation
+   */
+  public CompletionStage<Void> merge(ReplicaId id, long resharding, List<PointState> points) {
+    return routes
+        .router(id)
+        .write(new ShardWrite.Moved(resharding, points), WriteOptions.WAIT)
+        .thenApply(_ -> null);
+  }
+
+  /** Applies a missed schema change to the local replica only. */
+  public CompletionStage<Long> repair(ReplicaId id, UpdateOperation operation) {
+    return replicas
+        .find(id)
+        .orElseThrow(
+            () ->
+                new RejectedException(
+                    new Rejection.Precondition("no local replica of shard " + id.shard())))
+        .submit(new UpdateInput.Local(operation), false)
+        .here()
+        .logged();
+  }
+}

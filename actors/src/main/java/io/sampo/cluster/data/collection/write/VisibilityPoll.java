@@ -1,0 +1,91 @@
+package io.sampo.cluster.data.collection.write;
+
+import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.shard.ReadWatermark;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Polls the replicas of a shard until everything that they had applied at the start is visible to
+ * clients. Points deferred later do not extend the wait, so it also ends under continuous writes.
+ * An unresponsive replica is polled for as long as it serves reads.
+ */
+final class VisibilityPoll {
+  private static final Duration MIN_BACKOFF = Duration.ofMillis(5);
+
+  /** Maximum poll interval; short compared with the index build being awaited. */
+  private static final Duration MAX_BACKOFF = Duration.ofMillis(200);
+
+  private final Supplier<List<PeerId>> readers;
+  private final Function<PeerId, CompletionStage<ReadWatermark>> visibility;
+  private final Scheduler scheduler;
+  private final Duration timeout;
+  private final long startNanos;
+  private final Map<PeerId, ReadWatermark> first = new ConcurrentHashMap<>();
+  private final Set<PeerId> done = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+
+  /**
+   * Prepares a poll without starting it.
+   *
+   * @param readers returns the peers whose replicas currently serve reads
+   * @param visibility fetches the visibility of one peer's replica
+   */
+  VisibilityPoll(
+      Supplier<List<PeerId>> readers,
+      Function<PeerId, CompletionStage<ReadWatermark>> visibility,
+      Scheduler scheduler,
+      Duration timeout) {
+    this.readers = readers;
+    this.visibility = visibility;
+    this.scheduler = scheduler;
+    this.timeout = timeout;
+    startNanos = scheduler.nanoTime();
+  }
+
+  /** Polls at least once, and completes with {@code false} on timeout. */
+  CompletionStage<Boolean> start() {
+    poll(MIN_BACKOFF);
+    return result;
+  }
+
+  private void poll(Duration backoff) {
+    var asked =
+        readers.get().stream()
+            .filter(peer -> !done.contains(peer))
+            .map(this::ask)
+            .toArray(CompletableFuture[]::new);
+    var _ = CompletableFuture.allOf(asked).whenComplete((_, _) -> next(backoff));
+  }
+
+  private CompletableFuture<Void> ask(PeerId peer) {
+    return CompletableFuture.completedFuture(peer)
+        .thenCompose(visibility)
+        .thenAccept(
+            now -> {
+              if (now.covers(first.computeIfAbsent(peer, _ -> now))) {
+                done.add(peer);
+              }
+            });
+  }
+
+  private void next(Duration backoff) {
+    if (done.containsAll(readers.get())) {
+      result.complete(true);
+    } else if (Duration.ofNanos(scheduler.nanoTime() - startNanos).compareTo(timeout) >= 0) {
+      result.complete(false);
+    } else {
+      var doubled = backoff.multipliedBy(2);
+      scheduler.later(
+          backoff, () -> poll(doubled.compareTo(MAX_BACKOFF) < 0 ? doubled : MAX_BACKOFF));
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.sampo.cluster.data.hosting;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.UpdateOperation;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reconciles the payload indexes of local replicas with the catalog, for changes missed while the
+ * peer was down or in recovery mode. It runs a few seconds after each catalog change, so that the
+ * original request normally applies the change first.
+ */
+public final class PayloadIndexReconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(PayloadIndexReconciler.class);
+  private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  private final Catalog catalog;
+  private final ReplicaRegistry replicas;
+  private final LocalUpdates updates;
+  private final PeerId self;
+  private final Executor executor;
+  private final AtomicBoolean waiting = new AtomicBoolean();
+
+  public PayloadIndexReconciler(
+      Catalog catalog,
+      ReplicaRegistry replicas,
+      LocalUpdates updates,
+      PeerId self,
+      Executor executor) {
+    this.catalog = catalog;
+    this.replicas = replicas;
+    this.updates = updates;
+    this.self = self;
+    this.executor = executor;
+  }
+
+  /** Schedules a reconciliation. Calls are coalesced until it starts. */
+  public void schedule() {
+    if (waiting.compareAndSet(false, true)) {
+      CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, executor)
+          .execute(this::reconcileAll);
+    }
+  }
+
+  private void reconcileAll() {
+    waiting.set(false);
+    for (var entry : catalog.state().collections().values()) {
+      for (var shard : entry.shardIds()) {
+        if (entry.stateAt(self, shard).isPresent()) {
+          reconcile(entry, shard);
+        }
+      }
+    }
+  }
+
+  private void reconcile(CollectionEntry entry, ShardId shard) {
+    var id = entry.replica(shard);
+    var replica = replicas.find(id).filter(found -> found.view().isPresent());
+    if (replica.isEmpty()) {
+      return;
+    }
+    var made = replica.get().info().indexedPoints().keySet();
+    entry
+        .indexes()
+        .forEach(
+            (field, schema) -> {
+              var path = JsonPath.of(field);
+              if (!made.contains(path)) {
+                LOG.info(
+                    "Creating the missing payload index {} on shard {} of collection {}",
+                    field,
+                    shard,
+                    entry.name());
+                repair(id, new UpdateOperation.CreateFieldIndex(path, schema));
+              }
+            });
+    // Read after the replica, since an index enters the catalog before it reaches any shard.
+    var wanted = catalog.state().collection(entry.uuid()).orElse(entry).indexes().keySet();
+    for (var field : made) {
+      if (wanted.stream().map(JsonPath::of).noneMatch(field::equals)) {
+        LOG.info(
+            "Dropping the deleted payload index {} from shard {} of collection {}",
+            field.text(),
+            shard,
+            entry.name());
+        repair(id, new UpdateOperation.DeleteFieldIndex(field));
+      }
+    }
+  }
+
+  private void repair(ReplicaId id, UpdateOperation operation) {
+    try {
+      updates.repair(id, operation);
+    } catch (RejectedExecutionException _) {
+      LOG.debug("Skipping a payload index repair because the node is stopping");
+    }
+  }
+}

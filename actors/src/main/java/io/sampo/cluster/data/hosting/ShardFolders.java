@@ -1,0 +1,24 @@
+package io.sampo.cluster.data.hosting;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.storage.io.FileNames;
+import io.sampo.storage.model.ShardId;
+import java.nio.file.Path;
+
+/**
+ * The folder layout of a node's shards: {@code collections/<folder>/<shard>}, where the folder is
+ * the {@linkplain FileNames#portable portable encoding} of the collection's name.
+ */
+public record ShardFolders(Path storage) {
+  Path collections() {
+    return storage.resolve("collections");
+  }
+
+  Path of(CollectionEntry entry) {
+    return collections().resolve(FileNames.portable(entry.name()));
+  }
+
+  Path of(CollectionEntry entry, ShardId shard) {
+    return of(entry).resolve(shard.toString());
+  }
+}

@@ -1,0 +1,125 @@
+package io.sampo.cluster.data.query;
+
+import io.sampo.storage.model.DistanceMatrix;
+import io.sampo.storage.model.DistanceMatrix.Cell;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.vector.Scores;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Computes the distance matrix API's result: each sampled point's nearest neighbors among the
+ * sample. Cells are numbered row by row and computed in blocks of rows, with only the latest block
+ * in memory. Not thread-safe.
+ */
+public final class DistanceMatrixComputer {
+  /** Estimated heap for one {@link Cell} and its list slots. */
+  public static final long CELL_BYTES = 32;
+
+  /** A matrix up to this size is computed completely before its first cell is returned. */
+  private static final int BLOCK_CELLS = 1 << 20;
+
+  private static final int PAGE_CELLS = 1 << 14;
+
+  private final List<PointId> ids;
+  private final List<VectorValue> values;
+  private final Distance distance;
+  private final int cellsPerRow;
+  private final int[] columns;
+  private final float[] scores;
+
+  /**
+   * The number of the first cell in {@link #columns} and {@link #scores}, or -1 before the first
+   * block.
+   */
+  private long blockStart = -1;
+
+  /**
+   * Prepares a matrix with up to {@code limit} neighbors per point. Fewer than two points give an
+   * empty matrix.
+   *
+   * @param points the sample, with the vector {@code using} loaded
+   */
+  public DistanceMatrixComputer(
+      List<ScoredPoint> points, String using, Distance distance, int limit, Reservation memory) {
+    var sorted =
+        points.size() < 2
+            ? List.<ScoredPoint>of()
+            : points.stream().sorted(Comparator.comparing(ScoredPoint::id)).toList();
+    this.ids = List.copyOf(sorted.stream().map(ScoredPoint::id).toList());
+    this.values = sorted.stream().map(point -> vector(point, using)).toList();
+    this.distance = distance;
+    cellsPerRow = Math.max(1, Math.min(limit, ids.size() - 1));
+    int blockCells = Math.min(ids.size(), Math.max(1, BLOCK_CELLS / cellsPerRow)) * cellsPerRow;
+    memory.grow(
+        (long) blockCells * (Integer.BYTES + Float.BYTES)
+            + Math.min(blockCells, PAGE_CELLS) * CELL_BYTES);
+    columns = new int[blockCells];
+    scores = new float[blockCells];
+  }
+
+  /** Returns the total number of cells. */
+  public long size() {
+    return (long) ids.size() * cellsPerRow;
+  }
+
+  /** Returns all ids and one page of cells, starting at cell number {@code from}. */
+  public DistanceMatrix page(long from, Deadline deadline) {
+    var cells = new ArrayList<Cell>();
+    if (from < size()) {
+      long start = from - from % columns.length;
+      if (start != blockStart) {
+        compute(start, deadline);
+      }
+      long end = Math.min(size(), Math.min(from + PAGE_CELLS, start + columns.length));
+      for (long cell = from; cell < end; cell++) {
+        int at = (int) (cell - start);
+        cells.add(new Cell((int) (cell / cellsPerRow), columns[at], scores[at]));
+      }
+    }
+    return new DistanceMatrix(ids, cells);
+  }
+
+  private void compute(long start, Deadline deadline) {
+    blockStart = -1;
+    var similarities = new float[ids.size()];
+    var keys = new long[ids.size()];
+    try (var vectors = new VectorSet(distance, values)) {
+      int at = 0;
+      for (int row = (int) (start / cellsPerRow); row < ids.size() && at < columns.length; row++) {
+        vectors.compare(row, similarities, deadline);
+        for (int column = 0; column < keys.length; column++) {
+          keys[column] = column == row ? Long.MAX_VALUE : sortKey(similarities[column], column);
+        }
+        Arrays.sort(keys);
+        for (int i = 0; i < cellsPerRow; i++, at++) {
+          columns[at] = (int) keys[i];
+          scores[at] = Scores.displayed(distance, similarities[columns[at]]);
+        }
+      }
+    }
+    blockStart = start;
+  }
+
+  /**
+   * Packs a key that sorts by descending similarity and then by column, which is in the low 32
+   * bits.
+   */
+  private static long sortKey(float similarity, int column) {
+    int bits = Float.floatToIntBits(-similarity);
+    bits ^= (bits >> 31) & Integer.MAX_VALUE;
+    return ((long) bits << Integer.SIZE) | column;
+  }
+
+  private static VectorValue vector(ScoredPoint point, String using) {
+    return Objects.requireNonNull(Objects.requireNonNull(point.vectors()).get(using));
+  }
+}

@@ -1,0 +1,88 @@
+package io.sampo.cluster.data.query;
+
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ScoredPoint;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+
+/**
+ * A method for fusing several ranked lists into one, by summing a per-list score for each point.
+ */
+public sealed interface Fusion {
+  /** Returns each hit's contribution to the fused score; {@code list} is the index of its list. */
+  float[] scores(List<ScoredPoint> hits, int list);
+
+  /**
+   * Reciprocal rank fusion (RRF).
+   *
+   * @param weights one weight per list; empty means 1 for all
+   */
+  record ReciprocalRank(long k, List<Float> weights) implements Fusion {
+    private static final long DEFAULT_K = 2;
+
+    public static final ReciprocalRank DEFAULT = new ReciprocalRank(DEFAULT_K, List.of());
+
+    public ReciprocalRank {
+      weights = List.copyOf(weights);
+    }
+
+    @Override
+    public float[] scores(List<ScoredPoint> hits, int list) {
+      float weight = weights.isEmpty() ? 1 : weights.get(list);
+      var scores = new float[hits.size()];
+      for (int rank = 0; weight > 0 && rank < scores.length; rank++) {
+        scores[rank] = 1 / ((rank + 1) / weight + k - 1);
+      }
+      return scores;
+    }
+  }
+
+  /**
+   * Distribution-based score fusion (DBSF): normalizes each list's scores to the range of their
+   * mean ± 3 standard deviations.
+   */
+  record DistributionBased() implements Fusion {
+    private static final float UNDECIDED = 0.5f;
+
+    @Override
+    public float[] scores(List<ScoredPoint> hits, int list) {
+      double mean = hits.stream().mapToDouble(ScoredPoint::score).average().orElse(0);
+      double squares = 0;
+      for (var hit : hits) {
+        squares += (hit.score() - mean) * (hit.score() - mean);
+      }
+      double deviation = hits.size() < 2 ? 0 : Math.sqrt(squares / (hits.size() - 1));
+      var scores = new float[hits.size()];
+      for (int i = 0; i < scores.length; i++) {
+        scores[i] =
+            deviation == 0
+                ? UNDECIDED
+                : (float) ((hits.get(i).score() - mean + 3 * deviation) / (6 * deviation));
+      }
+      return scores;
+    }
+  }
+
+  /**
+   * Fuses the lists, best first. A point that is in several lists takes all fields but the score
+   * from its first hit.
+   */
+  default List<ScoredPoint> merge(List<List<ScoredPoint>> lists) {
+    var sums = new LinkedHashMap<PointId, ScoredPoint>();
+    for (int list = 0; list < lists.size(); list++) {
+      var hits = lists.get(list);
+      var scores = scores(hits, list);
+      for (int i = 0; i < scores.length; i++) {
+        sums.merge(
+            hits.get(i).id(),
+            hits.get(i).with(scores[i]),
+            (known, other) -> known.with(known.score() + other.score()));
+      }
+    }
+    var merged = new ArrayList<>(sums.values());
+    merged.sort(Comparator.comparingDouble(hit -> -hit.score()));
+    return merged;
+  }
+}

@@ -1,0 +1,242 @@
+package io.sampo.cluster.data.query;
+
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Condition.Match;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PointGroup;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.shard.HeapSizes;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the groups of a grouped query in rounds with growing limits. Early rounds discover
+ * enough groups and later rounds fill them. It stops when no further hit can improve the result, so
+ * the groups are exact.
+ *
+ * <p>A query with a prefetch sees only the prefetch's candidates, so a higher limit finds no more.
+ * Each of its rounds takes all candidates and excludes the hits of earlier rounds, and the number
+ * of rounds is bounded as in Qdrant. Not thread-safe.
+ */
+public final class GroupCollector {
+  /** The factor by which the limit grows in each round. */
+  private static final int GROWTH = 4;
+
+  private static final int MAX_LIMIT = Integer.MAX_VALUE - 1;
+
+  /** With a prefetch, the maximum number of rounds to discover groups, and again to fill them. */
+  private static final int MAX_PREFETCH_ROUNDS = 5;
+
+  /** Estimated heap per group through to the response, excluding its hits and id text. */
+  private static final long GROUP_BYTES = 400;
+
+  private final JsonPath groupBy;
+  private final GroupIds ids;
+  private final int wanted;
+  private final int size;
+  private final boolean overPrefetch;
+  private final Reservation memory;
+  private final Map<PointGroup.Id, Map<PointId, ScoredPoint>> groups = new LinkedHashMap<>();
+
+  /** The ids returned by earlier rounds; used only with a prefetch. */
+  private final Set<PointId> seen = new HashSet<>();
+
+  private int limit;
+  private int rounds;
+
+  /** The number of rounds spent filling groups rather than discovering them. */
+  private int fillRounds;
+
+  private boolean isFilling;
+  private boolean isExhausted;
+
+  /**
+   * Starts grouping by a payload field.
+   *
+   * @param wanted the number of groups, each with up to {@code size} hits
+   */
+  public GroupCollector(
+      JsonPath groupBy, int wanted, int size, boolean overPrefetch, Reservation memory) {
+    this.groupBy = groupBy;
+    this.wanted = wanted;
+    this.size = size;
+    this.overPrefetch = overPrefetch;
+    this.memory = memory;
+    ids = new GroupIds(groupBy);
+    limit = overPrefetch ? MAX_LIMIT : times(wanted, size);
+  }
+
+  private static int times(int one, int other) {
+    return (int) Math.min(MAX_LIMIT, (long) one * other);
+  }
+
+  /** Returns the query limit for the current round. */
+  public int limit() {
+    return limit;
+  }
+
+  /** Returns true if another round cannot change the result. */
+  public boolean isDone() {
+    return isExhausted || ((isFilling || groups.size() >= wanted) && unfilled().isEmpty());
+  }
+
+  /** Returns the filter that the current round adds to the query's own. */
+  public Filter filter() {
+    return seen.isEmpty()
+        ? groupFilter()
+        : groupFilter().and(Filter.mustNot(new Condition.HasId(Set.copyOf(seen))));
+  }
+
+  private Filter groupFilter() {
+    if (isFilling) {
+      return new Filter(matches(unfilled()), null, null, null);
+    }
+    if (rounds == 0 && !overPrefetch) {
+      return Filter.ALL;
+    }
+    var others = others(full());
+    return others.isEmpty()
+        ? Filter.mustNot(new Condition.IsEmpty(groupBy))
+        : new Filter(null, others, null, null);
+  }
+
+  /**
+   * Adds the next hits of the current round. They must be ordered best first and include the {@code
+   * group_by} field.
+   */
+  public void add(List<ScoredPoint> hits) {
+    for (var hit : hits) {
+      if (overPrefetch && seen.add(hit.id())) {
+        memory.grow(HeapSizes.HIT_BYTES);
+      }
+      var bare = hit.bare();
+      for (var id : ids.of(Objects.requireNonNullElse(hit.payload(), Payload.EMPTY))) {
+        var group = group(id);
+        if (group != null && group.size() < size && group.putIfAbsent(hit.id(), bare) == null) {
+          memory.grow(HeapSizes.RANKED_HIT_BYTES);
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns a group's hits, creating the group if there is room, or {@code null} if enough better
+   * groups exist.
+   */
+  private @Nullable Map<PointId, ScoredPoint> group(PointGroup.Id id) {
+    if (groups.size() < wanted && !groups.containsKey(id)) {
+      memory.grow(
+          GROUP_BYTES + (id instanceof PointGroup.Id.Text(var text) ? 2L * text.length() : 0));
+      groups.put(id, new LinkedHashMap<>());
+    }
+    return groups.get(id);
+  }
+
+  /** Ends the round, for which the query returned {@code found} hits. */
+  public void endRound(int found) {
+    rounds++;
+    fillRounds += isFilling ? 1 : 0;
+    isExhausted = overPrefetch ? found == 0 || fillRounds == MAX_PREFETCH_ROUNDS : found < limit;
+    isFilling = groups.size() >= wanted || (overPrefetch && rounds >= MAX_PREFETCH_ROUNDS);
+    limit = times(limit, GROWTH);
+  }
+
+  /**
+   * Returns the groups, ordered by their best hit.
+   *
+   * @param order the query's order; needed with a prefetch, where a later round may find better
+   *     hits
+   */
+  public List<PointGroup> groups(Comparator<ScoredPoint> order) {
+    var result = new ArrayList<PointGroup>(groups.size());
+    groups.forEach(
+        (id, group) -> {
+          var hits = new ArrayList<>(group.values());
+          if (overPrefetch) {
+            hits.sort(order);
+          }
+          result.add(new PointGroup(id, hits, null));
+        });
+    if (overPrefetch && size > 0) {
+      result.sort(Comparator.comparing(group -> group.hits().getFirst(), order));
+    }
+    return result;
+  }
+
+  private Set<PointGroup.Id> full() {
+    var full = new HashSet<PointGroup.Id>();
+    groups.forEach(
+        (id, hits) -> {
+          if (hits.size() == size) {
+            full.add(id);
+          }
+        });
+    return full;
+  }
+
+  private List<PointGroup.Id> unfilled() {
+    return groups.entrySet().stream()
+        .filter(group -> group.getValue().size() < size)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns conditions that match points with at least one value outside the known groups. */
+  private List<Condition> others(Set<PointGroup.Id> known) {
+    var conditions = new ArrayList<Condition>();
+    var texts = texts(known);
+    var numbers = numbers(known);
+    if (!texts.isEmpty()) {
+      conditions.add(Condition.Field.match(groupBy.text(), new Match.ExceptKeyword(texts)));
+    }
+    if (!numbers.isEmpty()) {
+      conditions.add(Condition.Field.match(groupBy.text(), new Match.ExceptInt(numbers)));
+    }
+    return conditions;
+  }
+
+  private List<Condition> matches(Collection<PointGroup.Id> wanted) {
+    var conditions = new ArrayList<Condition>();
+    var texts = texts(wanted);
+    var numbers = numbers(wanted);
+    if (!texts.isEmpty()) {
+      conditions.add(Condition.Field.match(groupBy.text(), new Match.AnyKeyword(texts)));
+    }
+    if (!numbers.isEmpty()) {
+      conditions.add(Condition.Field.match(groupBy.text(), new Match.AnyInt(numbers)));
+    }
+    return conditions;
+  }
+
+  private static Set<String> texts(Collection<PointGroup.Id> ids) {
+    var texts = new HashSet<String>();
+    for (var id : ids) {
+      if (id instanceof PointGroup.Id.Text(var value)) {
+        texts.add(value);
+      }
+    }
+    return texts;
+  }
+
+  private static Set<Long> numbers(Collection<PointGroup.Id> ids) {
+    var numbers = new HashSet<Long>();
+    for (var id : ids) {
+      if (id instanceof PointGroup.Id.Int(var value)) {
+        numbers.add(value);
+      }
+    }
+    return numbers;
+  }
+}

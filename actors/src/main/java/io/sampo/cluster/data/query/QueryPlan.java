@@ -1,0 +1,329 @@
+package io.sampo.cluster.data.query;
+
+import io.sampo.storage.formula.Formula;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Query;
+import io.sampo.storage.model.Query.Mmr;
+import io.sampo.storage.model.QueryRequest;
+import io.sampo.storage.model.QueryRequest.Prefetch;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.SearchParams;
+import io.sampo.storage.model.VectorInput;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.payload.Payloads;
+import io.sampo.storage.search.QueryVectorValidator;
+import io.sampo.storage.shard.ExampleSearch;
+import io.sampo.storage.shard.QueryExamples;
+import io.sampo.storage.shard.TextSearch;
+import io.sampo.storage.shard.VectorSearch;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Translates a query, with its input ids already resolved to vectors, into a tree of stages. */
+public final class QueryPlan {
+  private static final float DEFAULT_DIVERSITY = 0.5f;
+  private static final float DEFAULT_K = 1.2f;
+  private static final float DEFAULT_B = 0.75f;
+
+  private final QueryVectorValidator vectors;
+  private final LongSupplier seeds;
+
+  private QueryPlan(QueryVectorValidator vectors, LongSupplier seeds) {
+    this.vectors = vectors;
+    this.seeds = seeds;
+  }
+
+  /**
+   * Plans a query, and rejects vectors that do not match the collection.
+   *
+   * @param without an extra filter that excludes the input points
+   * @param seeds supplies seeds for random sampling
+   */
+  public static QueryStage of(
+      QueryRequest request, QueryVectorValidator vectors, Filter without, LongSupplier seeds) {
+    return new QueryPlan(vectors, seeds)
+        .stage(
+            new Prefetch(
+                request.prefetch(),
+                request.query(),
+                request.using(),
+                and(without, request.filter()),
+                request.params(),
+                request.scoreThreshold(),
+                wanted(request),
+                null));
+  }
+
+  /**
+   * Rewrites a query for one round of grouping.
+   *
+   * @param filter an additional filter for this round
+   * @param groupSize the factor applied to prefetch limits
+   */
+  public static QueryRequest round(QueryRequest request, Filter filter, int limit, int groupSize) {
+    return new QueryRequest(
+        larger(request.prefetch(), groupSize),
+        request.query(),
+        request.using(),
+        and(filter, request.filter()),
+        request.params(),
+        request.scoreThreshold(),
+        limit,
+        0,
+        request.payload(),
+        request.vectors(),
+        request.lookupFrom(),
+        request.shardKey());
+  }
+
+  private static List<Prefetch> larger(List<Prefetch> prefetches, int times) {
+    return prefetches.stream()
+        .map(
+            inner ->
+                new Prefetch(
+                    larger(inner.prefetch(), times),
+                    inner.query(),
+                    inner.using(),
+                    inner.filter(),
+                    inner.params(),
+                    inner.scoreThreshold(),
+                    (int) Math.min(Integer.MAX_VALUE - 1L, (long) inner.limit() * times),
+                    inner.lookupFrom()))
+        .toList();
+  }
+
+  /**
+   * Returns the limit plus the offset, which is skipped last. As in Qdrant, MMR selects no extra
+   * hits for the offset.
+   */
+  private static int wanted(QueryRequest request) {
+    if (request.query() instanceof Query.Nearest(_, var mmr) && mmr != null) {
+      return request.limit();
+    }
+    return (int) Math.min(Integer.MAX_VALUE - 1L, (long) request.limit() + offset(request));
+  }
+
+  /**
+   * Returns the number of top hits to skip. It is 0 for a plain random sample, which has no order.
+   */
+  public static int offset(QueryRequest request) {
+    return request.query() instanceof Query.Sample && request.prefetch().isEmpty()
+        ? 0
+        : request.offset();
+  }
+
+  /**
+   * Plans one stage. Its filter is pushed down into its prefetches, where the shards are searched.
+   */
+  private QueryStage stage(Prefetch asked) {
+    var inner =
+        asked.prefetch().stream().map(prefetch -> stage(within(prefetch, asked.filter()))).toList();
+    int limit = asked.limit();
+    return switch (asked.query()) {
+      case Query.Fuse(var how) ->
+          new QueryStage.Fuse(inner, fusion(how), asked.scoreThreshold(), limit);
+      case Query.Rrf(var k, var weights) ->
+          new QueryStage.Fuse(
+              inner,
+              new Fusion.ReciprocalRank(
+                  k == null ? Fusion.ReciprocalRank.DEFAULT.k() : k,
+                  Objects.requireNonNullElse(weights, List.of())),
+              asked.scoreThreshold(),
+              limit);
+      case Query.Sample _ when !inner.isEmpty() ->
+          new QueryStage.Shuffle(inner, seeds.getAsLong(), limit);
+      case null -> asking(asked, inner);
+      case Query.Nearest(_, var mmr) -> nearest(asked, inner, mmr);
+      case Query.Formula formula -> computed(asked, inner, formula);
+      case Query.Recommend _,
+          Query.Discover _,
+          Query.Context _,
+          Query.RelevanceFeedback _,
+          Query.Ordered _,
+          Query.Text _,
+          Query.Sample _ ->
+          asking(asked, inner);
+    };
+  }
+
+  private QueryStage asking(Prefetch asked, List<QueryStage> inner) {
+    var request = request(asked);
+    return inner.isEmpty()
+        ? new QueryStage.Find(request, asked.limit())
+        : new QueryStage.Rescore(inner, request, asked.limit());
+  }
+
+  /**
+   * Plans a nearest-neighbor search with optional MMR, whose candidate limit defaults to the
+   * query's limit.
+   */
+  private QueryStage nearest(Prefetch asked, List<QueryStage> inner, @Nullable Mmr mmr) {
+    if (mmr == null) {
+      return asking(asked, inner);
+    }
+    var limit = mmr.candidatesLimit();
+    int candidates = limit == null ? asked.limit() : Math.clamp(limit, 0, Integer.MAX_VALUE);
+    var found =
+        asking(
+            new Prefetch(
+                asked.prefetch(),
+                asked.query(),
+                asked.using(),
+                asked.filter(),
+                asked.params(),
+                asked.scoreThreshold(),
+                candidates,
+                null),
+            inner);
+    float share = Objects.requireNonNullElse(mmr.diversity(), DEFAULT_DIVERSITY);
+    return new QueryStage.Diversify(
+        found,
+        new MmrReranker(asked.using(), vectors.distance(asked.using()), share),
+        asked.limit());
+  }
+
+  private static QueryStage computed(Prefetch asked, List<QueryStage> inner, Query.Formula query) {
+    var defaults = Payloads.encode(query.defaults());
+    // Compile the formula now, so that an invalid one is rejected even without candidates.
+    Formula.of(query.expression(), defaults);
+    return new QueryStage.Compute(
+        inner, query.expression(), defaults, asked.scoreThreshold(), asked.limit());
+  }
+
+  private static Fusion fusion(Query.Fusion how) {
+    return switch (how) {
+      case RRF -> Fusion.ReciprocalRank.DEFAULT;
+      case DBSF -> new Fusion.DistributionBased();
+    };
+  }
+
+  private ShardQuery request(Prefetch asked) {
+    var filter = Objects.requireNonNullElse(asked.filter(), Filter.ALL);
+    return switch (asked.query()) {
+      case null -> new ShardQuery.ById(filter);
+      case Query.Ordered(var order) -> new ShardQuery.Ordered(order, filter);
+      case Query.Sample _ -> new ShardQuery.Sampled(seeds.getAsLong(), filter);
+      case Query.Nearest(var input, _) -> nearest(asked, value(asked, input), filter);
+      case Query.Recommend recommend -> recommend(asked, recommend, filter);
+      case Query.Discover(var target, var pairs) ->
+          byExamples(
+              asked, new QueryExamples.Discover(value(asked, target), pairs(asked, pairs)), filter);
+      case Query.Context(var pairs) ->
+          byExamples(asked, new QueryExamples.Context(pairs(asked, pairs)), filter);
+      case Query.RelevanceFeedback(var target, var feedback, var a, var b, var c) ->
+          byExamples(
+              asked,
+              new QueryExamples.Feedback(value(asked, target), rated(asked, feedback), a, b, c),
+              filter);
+      case Query.Text(var text, var k, var b) ->
+          new ShardQuery.Ranked(
+              new TextSearch(
+                  JsonPath.of(asked.using()),
+                  text,
+                  Objects.requireNonNullElse(k, DEFAULT_K),
+                  Objects.requireNonNullElse(b, DEFAULT_B),
+                  filter,
+                  Objects.requireNonNullElse(asked.params().idfCorpus(), Filter.ALL),
+                  asked.scoreThreshold(),
+                  asked.limit()));
+      case Query.Fuse _, Query.Rrf _, Query.Formula _ ->
+          throw new IllegalStateException("asks no shard: " + asked);
+    };
+  }
+
+  private ShardQuery recommend(Prefetch asked, Query.Recommend query, Filter filter) {
+    var positive = values(asked, query.positive());
+    var negative = values(asked, query.negative());
+    return switch (query.strategy()) {
+      case AVERAGE_VECTOR -> {
+        if (positive.isEmpty()) {
+          throw new RejectedException(
+              new Rejection.BadInput(
+                  "Positive vectors should not be empty with `average` strategy"));
+        }
+        yield nearest(asked, AverageVector.of(positive, negative), filter);
+      }
+      case BEST_SCORE -> byExamples(asked, new QueryExamples.BestScore(positive, negative), filter);
+      case SUM_SCORES -> byExamples(asked, new QueryExamples.SumScores(positive, negative), filter);
+    };
+  }
+
+  private static ShardQuery byExamples(Prefetch asked, QueryExamples examples, Filter filter) {
+    return new ShardQuery.ByExamples(
+        new ExampleSearch(
+            asked.using(),
+            examples,
+            filter,
+            asked.params(),
+            asked.scoreThreshold(),
+            asked.limit()));
+  }
+
+  private List<VectorValue> values(Prefetch asked, List<VectorInput> inputs) {
+    return inputs.stream().map(input -> value(asked, input)).toList();
+  }
+
+  private List<QueryExamples.Pair> pairs(Prefetch asked, List<Query.ContextPair> pairs) {
+    return pairs.stream()
+        .map(
+            pair ->
+                new QueryExamples.Pair(
+                    value(asked, pair.positive()), value(asked, pair.negative())))
+        .toList();
+  }
+
+  private List<QueryExamples.Rated> rated(Prefetch asked, List<Query.Feedback> feedback) {
+    return feedback.stream()
+        .map(item -> new QueryExamples.Rated(value(asked, item.example()), item.score()))
+        .toList();
+  }
+
+  private ShardQuery nearest(Prefetch asked, VectorValue vector, Filter filter) {
+    // Prefetch results are few, so rescore them exactly.
+    var params = asked.prefetch().isEmpty() ? asked.params() : exact(asked.params());
+    return new ShardQuery.Nearest(
+        new VectorSearch(
+            asked.using(), vector, filter, params, asked.scoreThreshold(), asked.limit()),
+        vectors.distance(asked.using()).largerIsBetter());
+  }
+
+  private static SearchParams exact(SearchParams params) {
+    return new SearchParams(null, true, false, null, null, params.idfCorpus());
+  }
+
+  private VectorValue value(Prefetch asked, VectorInput input) {
+    var value =
+        switch (input) {
+          case VectorInput.Raw(var given) -> given;
+          case VectorInput.OfPoint(var id) ->
+              throw new IllegalArgumentException("the vector of " + id + " was not looked up");
+        };
+    vectors.check(asked.using(), value);
+    return value;
+  }
+
+  private static Prefetch within(Prefetch asked, @Nullable Filter outer) {
+    return outer == null
+        ? asked
+        : new Prefetch(
+            asked.prefetch(),
+            asked.query(),
+            asked.using(),
+            and(outer, asked.filter()),
+            asked.params(),
+            asked.scoreThreshold(),
+            asked.limit(),
+            asked.lookupFrom());
+  }
+
+  private static Filter and(Filter one, @Nullable Filter other) {
+    if (other == null || other.equals(Filter.ALL)) {
+      return one;
+    }
+    return one.equals(Filter.ALL) ? other : one.and(other);
+  }
+}

@@ -1,0 +1,155 @@
+package io.sampo.cluster.data.query;
+
+import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.FacetValue;
+import io.sampo.storage.model.OrderBy;
+import io.sampo.storage.model.OrderValue;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.ScrollPage;
+import io.sampo.storage.shard.SampleOrder;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** Merges per-shard results into one result. */
+public final class ShardResultMerger {
+  private ShardResultMerger() {}
+
+  /**
+   * Returns the top hits, best first. Ties go to the larger id, or to the smaller id if lower
+   * scores are better.
+   */
+  public static List<ScoredPoint> best(
+      List<List<ScoredPoint>> shards, boolean largerIsBetter, int limit) {
+    if (shards.size() == 1) {
+      return first(shards.getFirst(), limit);
+    }
+    Comparator<ScoredPoint> order =
+        largerIsBetter
+            ? byScore(true).thenComparing(ScoredPoint::id, Comparator.reverseOrder())
+            : byScore(false).thenComparing(ScoredPoint::id);
+    return distinct(shards, order, ScoredPoint::id, limit);
+  }
+
+  /**
+   * Returns the best-first comparator for a query's hits. For unordered queries, all hits compare
+   * equal.
+   */
+  static Comparator<ScoredPoint> order(ShardQuery request) {
+    return switch (request) {
+      case ShardQuery.Nearest nearest -> byScore(nearest.largerIsBetter());
+      case ShardQuery.Scored _ -> byScore(true);
+      case ShardQuery.Ordered(var order, _) -> {
+        Comparator<ScoredPoint> ascending =
+            Comparator.comparing(
+                hit -> Objects.requireNonNull(hit.orderValue()), ShardResultMerger::compare);
+        yield order.direction() == OrderBy.Direction.ASC ? ascending : ascending.reversed();
+      }
+      case ShardQuery.ById _, ShardQuery.Sampled _ -> (_, _) -> 0;
+    };
+  }
+
+  static Comparator<ScoredPoint> byScore(boolean largerIsBetter) {
+    return Comparator.comparingDouble(hit -> largerIsBetter ? -hit.score() : hit.score());
+  }
+
+  /** Merges scroll pages in id order. Each shard must have been read with {@code limit + 1}. */
+  public static ScrollPage page(List<List<PointRecord>> shards, int limit) {
+    int withNext = (int) Math.min(limit + 1L, Integer.MAX_VALUE);
+    var merged =
+        shards.size() == 1
+            ? first(shards.getFirst(), withNext)
+            : distinct(shards, Comparator.comparing(PointRecord::id), PointRecord::id, withNext);
+    return merged.size() > limit
+        ? new ScrollPage(merged.subList(0, limit), merged.get(limit).id())
+        : new ScrollPage(merged, null);
+  }
+
+  /**
+   * Sums the shards' facet counts and returns the most frequent values. Several shards must each
+   * report all their values.
+   */
+  public static List<FacetHit> facets(List<List<FacetHit>> shards, int limit) {
+    if (shards.size() == 1) {
+      return first(shards.getFirst(), limit);
+    }
+    var counts = new HashMap<FacetValue, Long>();
+    for (var hits : shards) {
+      hits.forEach(hit -> counts.merge(hit.value(), hit.count(), Long::sum));
+    }
+    return counts.entrySet().stream()
+        .map(entry -> new FacetHit(entry.getKey(), entry.getValue()))
+        .sorted(FacetHit.ORDER)
+        .limit(limit)
+        .toList();
+  }
+
+  /** Returns the first distinct hits in the pseudo-random order defined by the seed. */
+  public static List<ScoredPoint> sampled(List<List<ScoredPoint>> lists, long seed, int limit) {
+    var order = Comparator.comparingLong((ScoredPoint hit) -> SampleOrder.place(seed, hit.id()));
+    return distinct(lists, order, ScoredPoint::id, limit);
+  }
+
+  /**
+   * Merges by order value and then by id, both in the given direction. A point appears once per
+   * value.
+   */
+  public static List<PointRecord> ordered(
+      List<List<PointRecord>> shards, OrderBy.Direction direction, int limit) {
+    if (shards.size() == 1) {
+      return first(shards.getFirst(), limit);
+    }
+    Comparator<PointRecord> ascending =
+        Comparator.comparing(
+                (PointRecord point) -> Objects.requireNonNull(point.orderValue()),
+                ShardResultMerger::compare)
+            .thenComparing(PointRecord::id);
+    return shards.stream()
+        .flatMap(List::stream)
+        .sorted(direction == OrderBy.Direction.ASC ? ascending : ascending.reversed())
+        .limit(limit)
+        .toList();
+  }
+
+  private static int compare(OrderValue a, OrderValue b) {
+    if (a instanceof OrderValue.Int(var left) && b instanceof OrderValue.Int(var right)) {
+      return Long.compare(left, right);
+    }
+    return Double.compare(real(a), real(b));
+  }
+
+  private static double real(OrderValue value) {
+    return switch (value) {
+      case OrderValue.Int(var number) -> number;
+      case OrderValue.Real(var number) -> number;
+    };
+  }
+
+  private static <T> List<T> distinct(
+      List<List<T>> lists, Comparator<T> order, Function<T, PointId> id, int limit) {
+    var all = new ArrayList<T>();
+    lists.forEach(all::addAll);
+    all.sort(order);
+    var seen = new HashSet<PointId>();
+    var result = new ArrayList<T>();
+    for (T item : all) {
+      if (result.size() == limit) {
+        break;
+      }
+      if (seen.add(id.apply(item))) {
+        result.add(item);
+      }
+    }
+    return result;
+  }
+
+  private static <T> List<T> first(List<T> list, int limit) {
+    return list.size() <= limit ? list : list.subList(0, limit);
+  }
+}

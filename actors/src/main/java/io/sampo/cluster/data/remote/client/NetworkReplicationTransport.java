@@ -1,0 +1,57 @@
+package io.sampo.cluster.data.remote.client;
+
+import io.sampo.cluster.control.metadata.Metadata;
+import io.sampo.cluster.data.remote.codec.BatchResults;
+import io.sampo.cluster.data.remote.codec.ReplicationCodec;
+import io.sampo.cluster.data.remote.codec.ReplicationCodec.Batch;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerRequestException;
+import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.TwoPhaseResponse;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Sends batches of replicated operations over the peer network.
+ *
+ * @param executor encodes large batches
+ */
+record NetworkReplicationTransport(PeerNetwork network, Metadata metadata, Executor executor)
+    implements ReplicationTransport {
+  /** Batches up to this size are encoded on the sending thread. */
+  private static final int MAX_INLINE_BYTES = 256 << 10;
+
+  @Override
+  public Function<PeerId, BatchResults> send(Batch batch, Duration limit) {
+    // Encoding a small batch is cheaper than waking another thread.
+    boolean here = ReplicationCodec.estimateBytes(batch.operations()) <= MAX_INLINE_BYTES;
+    var body =
+        CompletableFuture.supplyAsync(
+            () -> ReplicationCodec.write(batch), here ? Runnable::run : executor);
+    return peer -> {
+      var asked = body.thenApply(bytes -> ask(peer, bytes, batch.await(), limit));
+      return new BatchResults(
+          asked.thenCompose(TwoPhaseResponse::first).thenApply(ReplicationCodec::results),
+          asked.thenCompose(TwoPhaseResponse::last).thenApply(ReplicationCodec::results));
+    };
+  }
+
+  private TwoPhaseResponse ask(PeerId peer, byte[] body, boolean await, Duration limit) {
+    return metadata
+        .state()
+        .peers()
+        .of(peer)
+        .map(at -> network.askInSteps(network.at(at.uri()), Service.COPY, body, await, limit))
+        .orElseGet(
+            () -> {
+              CompletionStage<byte[]> lost =
+                  CompletableFuture.failedFuture(
+                      new PeerRequestException("no address found for peer " + peer));
+              return new TwoPhaseResponse(lost, lost);
+            });
+  }
+}

@@ -1,0 +1,46 @@
+package io.sampo.cluster.data.remote.client;
+
+import io.sampo.cluster.data.remote.codec.ChunkRequest;
+import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.engine.ShardDownload.Chunk;
+import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.files.FileClient;
+import io.sampo.transfer.files.FileProgress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Downloads the files of replicas on other peers. */
+public final class PeerFileClient implements FileClient {
+  private final PeerReplicas peers;
+
+  public PeerFileClient(PeerReplicas peers) {
+    this.peers = peers;
+  }
+
+  @Override
+  public CompletionStage<byte[]> freeze(
+      PeerId peer, ReplicaId replica, long transfer, Duration limit) {
+    return peers.ask(peer, replica, new TransferRequest.Freeze(transfer), "Transfer", limit);
+  }
+
+  @Override
+  public CompletionStage<Void> release(
+      PeerId peer, ReplicaId replica, long transfer, Duration limit) {
+    return peers.ask(peer, replica, new TransferRequest.Release(transfer), "Backup", limit);
+  }
+
+  @Override
+  public CompletionStage<Optional<FileProgress>> progress(
+      PeerId peer, ReplicaId replica, Duration limit) {
+    return peers.ask(peer, replica, new TransferRequest.GetProgress(), "Info", limit);
+  }
+
+  @Override
+  public CompletionStage<ByteBuffer> read(
+      PeerId peer, long transfer, Chunk chunk, ByteBuffer place, Duration limit) {
+    return peers.askInto(place, peer, new ChunkRequest(transfer, chunk).encode(), limit);
+  }
+}

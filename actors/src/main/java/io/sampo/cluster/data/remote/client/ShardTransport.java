@@ -1,0 +1,44 @@
+package io.sampo.cluster.data.remote.client;
+
+import io.sampo.cluster.data.remote.codec.ShardRequest;
+import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.model.StepResult;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The transport for shard requests to other peers. Thread-safe and non-blocking. */
+interface ShardTransport {
+  /**
+   * Sends a request. Fails with a {@code RefusedException} if the peer rejects it or does not
+   * respond.
+   *
+   * @param operation the name that a timeout error reports
+   */
+  CompletionStage<ShardResponse> send(
+      PeerId peer, ReplicaId replica, ShardRequest<?> request, String operation, Duration timeout);
+
+  /** Sends a request like {@link #send} and decodes its result. */
+  default <R> CompletionStage<R> ask(
+      PeerId peer, ReplicaId replica, ShardRequest<R> request, String operation, Duration timeout) {
+    return send(peer, replica, request, operation, timeout)
+        .thenApply(request.responseType()::decode);
+  }
+
+  /** Repeats a request until its work is done. The timeout applies to each step. */
+  default CompletionStage<Void> askUntilDone(
+      PeerId peer,
+      ReplicaId replica,
+      ShardRequest<StepResult> request,
+      String operation,
+      Duration timeout) {
+    return ask(peer, replica, request, operation, timeout)
+        .thenCompose(
+            step ->
+                step == StepResult.DONE
+                    ? CompletableFuture.completedFuture(null)
+                    : askUntilDone(peer, replica, request, operation, timeout));
+  }
+}

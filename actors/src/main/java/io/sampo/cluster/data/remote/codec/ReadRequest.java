@@ -1,0 +1,143 @@
+package io.sampo.cluster.data.remote.codec;
+
+import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.storage.digest.Digest;
+import io.sampo.storage.model.Expression;
+import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.OrderBy;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.shard.ExampleSearch;
+import io.sampo.storage.shard.ReadWatermark;
+import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.TextSearch;
+import io.sampo.storage.shard.VectorSearch;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A request that reads a replica. Most mirror the {@link ShardRead} of the same name. */
+public sealed interface ReadRequest<R> extends ShardRequest<R> {
+  /** A read that returns scored points. */
+  sealed interface ForHits extends ReadRequest<List<ScoredPoint>> {
+    @Override
+    default ResponseType<List<ScoredPoint>> responseType() {
+      return ResponseType.HITS;
+    }
+  }
+
+  /** A read that returns points without scores. */
+  sealed interface ForRecords extends ReadRequest<List<PointRecord>> {
+    @Override
+    default ResponseType<List<PointRecord>> responseType() {
+      return ResponseType.RECORDS;
+    }
+  }
+
+  record Retrieve(List<PointId> ids, PayloadSelector payload, VectorSelector vectors)
+      implements ForRecords {}
+
+  record Scroll(
+      @Nullable PointId from,
+      int limit,
+      Filter filter,
+      PayloadSelector payload,
+      VectorSelector vectors)
+      implements ForRecords {}
+
+  record Ordered(
+      OrderBy order, int limit, Filter filter, PayloadSelector payload, VectorSelector vectors)
+      implements ForRecords {}
+
+  /** A vector search that returns only ids and scores. */
+  record Search(VectorSearch search) implements ForHits {}
+
+  /** A vector search that also returns payloads or vectors. */
+  record Find(VectorSearch search, PayloadSelector payload, VectorSelector vectors)
+      implements ForHits {}
+
+  /** Loads the payloads and vectors of hits from an earlier search. */
+  record Complete(List<ScoredPoint> hits, PayloadSelector payload, VectorSelector vectors)
+      implements ForHits {}
+
+  record Sample(long seed, Filter filter, int limit) implements ForHits {}
+
+  record ByExamples(ExampleSearch search) implements ForHits {}
+
+  record Ranked(TextSearch search) implements ForHits {}
+
+  record Evaluate(
+      Expression formula,
+      Payload defaults,
+      List<ShardRead.Candidate> candidates,
+      @Nullable Float scoreThreshold,
+      int limit)
+      implements ForHits {}
+
+  record Facet(JsonPath key, Filter filter, int limit) implements ReadRequest<List<FacetHit>> {
+    @Override
+    public ResponseType<List<FacetHit>> responseType() {
+      return ResponseType.FACETS;
+    }
+  }
+
+  record Count(Filter filter, boolean exact) implements ReadRequest<Long> {
+    @Override
+    public ResponseType<Long> responseType() {
+      return ResponseType.COUNT;
+    }
+  }
+
+  record Matching(Filter filter) implements ReadRequest<List<PointId>> {
+    @Override
+    public ResponseType<List<PointId>> responseType() {
+      return ResponseType.IDS;
+    }
+  }
+
+  /** Requests a page of points with their version stamps, including tombstones. */
+  record States(@Nullable PointId after, int limit) implements ReadRequest<List<PointState>> {
+    @Override
+    public ResponseType<List<PointState>> responseType() {
+      return ResponseType.STATES;
+    }
+  }
+
+  /** Requests the digest of all points, to compare replicas. */
+  record GetDigest() implements ReadRequest<Digest> {
+    @Override
+    public ResponseType<Digest> responseType() {
+      return ResponseType.DIGEST;
+    }
+  }
+
+  /** Requests the replica's status and counts, for collection info. */
+  record GetStats() implements ReadRequest<ShardStats> {
+    @Override
+    public ResponseType<ShardStats> responseType() {
+      return ResponseType.STATS;
+    }
+  }
+
+  /** Requests the operation up to which the replica has no deferred points. */
+  record GetVisibility() implements ReadRequest<ReadWatermark> {
+    @Override
+    public ResponseType<ReadWatermark> responseType() {
+      return ResponseType.VISIBILITY;
+    }
+  }
+
+  /** Runs a read and also reports its hardware usage. */
+  record Metered(ReadRequest<?> read) implements ReadRequest<ShardResponse.Metered> {
+    @Override
+    public ResponseType<ShardResponse.Metered> responseType() {
+      return ResponseType.of(ShardResponse.Metered.class);
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package io.sampo.cluster.data.remote.codec;
+
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.operation.OperationCodec;
+import io.sampo.storage.operation.OperationSize;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The little-endian wire format of replicated operations and their results. Operations are encoded
+ * as in the WAL.
+ */
+public final class ReplicationCodec {
+  private static final byte VERSION = 1;
+  private static final int HEAD_BYTES = 1 + 16 + 4 + 8 + 8 + 1 + 4;
+
+  /** The operation number which means that the sending replica is not allowed to lead writes. */
+  private static final long OUTDATED = -1;
+
+  private ReplicationCodec() {}
+
+  /**
+   * Operations that a leader replicates to another replica.
+   *
+   * @param leader the peer whose replica stamped the operations
+   * @param index the catalog index that the leader had applied
+   * @param await whether the leader wants a second response once they are applied
+   */
+  public record Batch(
+      ReplicaId replica,
+      PeerId leader,
+      long index,
+      boolean await,
+      List<OperationLogged> operations) {
+    public Batch {
+      operations = List.copyOf(operations);
+    }
+  }
+
+  public static byte[] write(Batch batch) {
+    return OperationCodec.bytes(
+        estimateBytes(batch.operations()), out -> write(batch, out.order(ByteOrder.LITTLE_ENDIAN)));
+  }
+
+  /** Estimates the encoded size of a batch with these operations. */
+  public static long estimateBytes(List<OperationLogged> operations) {
+    return HEAD_BYTES
+        + operations.stream().mapToLong(taken -> OperationSize.estimateBytes(taken.update())).sum();
+  }
+
+  private static void write(Batch batch, ByteBuffer out) {
+    var id = batch.replica();
+    out.put(VERSION)
+        .putLong(id.collection().getMostSignificantBits())
+        .putLong(id.collection().getLeastSignificantBits())
+        .putInt(id.shard().value())
+        .putLong(batch.leader().value())
+        .putLong(batch.index())
+        .put((byte) (batch.await() ? 1 : 0))
+        .putInt(batch.operations().size());
+    for (var taken : batch.operations()) {
+      int at = out.position();
+      out.putInt(0);
+      OperationCodec.write(taken.update(), taken.stamp(), taken.operation(), out);
+      out.putInt(at, out.position() - at - Integer.BYTES);
+    }
+  }
+
+  public static Batch batch(byte[] bytes) {
+    var in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    checkVersion(in.get());
+    var id = new ReplicaId(new UUID(in.getLong(), in.getLong()), new ShardId(in.getInt()));
+    var leader = new PeerId(in.getLong());
+    long index = in.getLong();
+    boolean await = in.get() != 0;
+    var operations = new ArrayList<OperationLogged>();
+    for (int left = in.getInt(); left > 0; left--) {
+      int length = in.getInt();
+      var logged = OperationCodec.read(in.slice(in.position(), length));
+      in.position(in.position() + length);
+      operations.add(new OperationLogged(logged.number(), logged.stamp(), logged.operation()));
+    }
+    return new Batch(id, leader, index, await, operations);
+  }
+
+  private static void checkVersion(byte version) {
+    if (version != VERSION) {
+      throw new IllegalArgumentException("unknown replication message version " + version);
+    }
+  }
+
+  /** The result of one replicated operation: its number in the WAL, or an error. */
+  public record Result(long operation, Optional<Rejection> refusal) {
+    public static Result of(Rejection why) {
+      return new Result(0, Optional.of(why));
+    }
+
+    public static Result outdated(Rejection why) {
+      return new Result(OUTDATED, Optional.of(why));
+    }
+
+    public boolean isOutdated() {
+      return operation == OUTDATED;
+    }
+  }
+
+  public static byte[] results(List<Result> results) {
+    var rejections = new ArrayList<byte[]>();
+    int size = 1 + Integer.BYTES;
+    for (var result : results) {
+      var rejection =
+          result
+              .refusal()
+              .map(why -> ShardCodec.write(new ShardResponse.Rejected(why), ShardResponse.class))
+              .orElse(new byte[0]);
+      rejections.add(rejection);
+      size += Long.BYTES + Integer.BYTES + rejection.length;
+    }
+    var out =
+        ByteBuffer.allocate(size)
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .put(VERSION)
+            .putInt(results.size());
+    for (int i = 0; i < results.size(); i++) {
+      out.putLong(results.get(i).operation())
+          .putInt(rejections.get(i).length)
+          .put(rejections.get(i));
+    }
+    return out.array();
+  }
+
+  public static List<Result> results(byte[] bytes) {
+    var in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    checkVersion(in.get());
+    var results = new ArrayList<Result>();
+    for (int left = in.getInt(); left > 0; left--) {
+      long operation = in.getLong();
+      var rejection = new byte[in.getInt()];
+      in.get(rejection);
+      results.add(
+          new Result(
+              operation,
+              rejection.length == 0
+                  ? Optional.empty()
+                  : Optional.of(
+                      ((ShardResponse.Rejected) ShardCodec.read(rejection, ShardResponse.class))
+                          .why())));
+    }
+    return results;
+  }
+}

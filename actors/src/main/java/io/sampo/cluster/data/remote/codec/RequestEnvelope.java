@@ -1,0 +1,38 @@
+package io.sampo.cluster.data.remote.codec;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard request with its target replica and its limits, as sent on the wire.
+ *
+ * @param operation the name that a timeout error reports
+ * @param limitMillis the timeout
+ * @param ask the request
+ * @param maxContentBytes see {@link io.sampo.storage.shard.Deadline#maxContentBytes}; {@code null}
+ *     = no limit. Peers of efaf6ca ignore it.
+ */
+public record RequestEnvelope(
+    UUID collection,
+    int shard,
+    String operation,
+    long limitMillis,
+    ShardRequest<?> ask,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long maxContentBytes) {
+  public RequestEnvelope(
+      UUID collection, int shard, String operation, long limitMillis, ShardRequest<?> ask) {
+    this(collection, shard, operation, limitMillis, ask, null);
+  }
+
+  public ReplicaId replica() {
+    return new ReplicaId(collection, new ShardId(shard));
+  }
+
+  public Duration timeout() {
+    return Duration.ofMillis(limitMillis);
+  }
+}

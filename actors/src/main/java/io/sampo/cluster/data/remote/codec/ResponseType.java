@@ -1,0 +1,132 @@
+package io.sampo.cluster.data.remote.codec;
+
+import io.sampo.cluster.data.collection.routing.PointsMovedException;
+import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Amount;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Digested;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Downloaded;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Facets;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Flag;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Hits;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Ids;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Manifest;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Records;
+import io.sampo.cluster.data.remote.codec.ShardResponse.States;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Stats;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Updated;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Versions;
+import io.sampo.cluster.data.remote.codec.ShardResponse.Visible;
+import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.storage.digest.Digest;
+import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.shard.ReadWatermark;
+import io.sampo.transfer.files.FileProgress;
+import io.sampo.transfer.model.StepResult;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The mapping between the typed result of a request and its response on the wire. */
+public final class ResponseType<R> {
+  static final ResponseType<List<ScoredPoint>> HITS = of(Hits.class, Hits::new, Hits::points);
+  static final ResponseType<List<PointRecord>> RECORDS =
+      of(Records.class, Records::new, Records::points);
+  static final ResponseType<List<FacetHit>> FACETS = of(Facets.class, Facets::new, Facets::values);
+  static final ResponseType<Long> COUNT = of(Amount.class, Amount::new, Amount::value);
+  static final ResponseType<List<PointId>> IDS = of(Ids.class, Ids::new, Ids::ids);
+  static final ResponseType<List<PointState>> STATES =
+      of(States.class, States::new, States::points);
+  static final ResponseType<Digest> DIGEST = of(Digested.class, Digested::new, Digested::digest);
+  static final ResponseType<ShardStats> STATS = of(Stats.class, Stats::new, Stats::figures);
+  static final ResponseType<ReadWatermark> VISIBILITY =
+      of(Visible.class, Visible::new, Visible::visibility);
+  static final ResponseType<UpdateResult> UPDATE = of(Updated.class, Updated::new, Updated::result);
+  static final ResponseType<byte[]> MANIFEST =
+      of(Manifest.class, Manifest::new, Manifest::manifest);
+
+  @SuppressWarnings("NullAway") // null is the only value of Void
+  static final ResponseType<Void> ACK = of(Flag.class, _ -> new Flag(true), _ -> null);
+
+  static final ResponseType<StepResult> STEP =
+      of(Flag.class, step -> new Flag(step == StepResult.DONE), flag -> step(flag.all()));
+  static final ResponseType<StepResult> PULL =
+      of(
+          Flag.class,
+          pull -> new Flag(pull == StepResult.DONE),
+          flag -> flag.all() ? StepResult.DONE : StepResult.WAL_TRUNCATED);
+  static final ResponseType<ReplicaClient.ReplicaVersion> VERSIONS =
+      of(
+          Versions.class,
+          held -> new Versions(VersionVectorCodec.write(held.versionVector()), held.latestHlt()),
+          wire ->
+              new ReplicaClient.ReplicaVersion(
+                  VersionVectorCodec.read(wire.knowledge()), wire.latestHlt()));
+  static final ResponseType<Optional<FileProgress>> PROGRESS =
+      of(Downloaded.class, ResponseType::downloaded, ResponseType::progress);
+
+  private final Function<R, ? extends ShardResponse> encoder;
+  private final Function<ShardResponse, R> decoder;
+
+  private ResponseType(
+      Function<R, ? extends ShardResponse> encoder, Function<ShardResponse, R> decoder) {
+    this.encoder = encoder;
+    this.decoder = decoder;
+  }
+
+  /** Returns the type whose result is the wire response itself. */
+  static <W extends ShardResponse> ResponseType<W> of(Class<W> wire) {
+    return new ResponseType<>(Function.identity(), wire::cast);
+  }
+
+  private static <R, W extends ShardResponse> ResponseType<R> of(
+      Class<W> wire, Function<R, W> encoder, Function<W, R> decoder) {
+    return new ResponseType<>(encoder, decoder.compose(wire::cast));
+  }
+
+  /** Returns the result of a step that has or has not finished its work. */
+  public static StepResult step(boolean done) {
+    return done ? StepResult.DONE : StepResult.MORE;
+  }
+
+  ShardResponse encode(R result) {
+    return encoder.apply(result);
+  }
+
+  /**
+   * Returns the result in a response.
+   *
+   * @throws PointsMovedException if the peer reports that the points belong to another shard
+   */
+  public R decode(ShardResponse response) {
+    if (response instanceof ShardResponse.Moved) {
+      throw new PointsMovedException();
+    }
+    return decoder.apply(response);
+  }
+
+  private static Downloaded downloaded(Optional<FileProgress> progress) {
+    return progress
+        .map(
+            now ->
+                new Downloaded(
+                    now.bytes(), now.ofBytes(), now.failures(), now.lastFailure().orElse(null)))
+        .orElseGet(() -> new Downloaded(0, 0, 0, null));
+  }
+
+  private static Optional<FileProgress> progress(Downloaded wire) {
+    return wire.ofBytes() == 0 && wire.failures() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new FileProgress(
+                wire.bytes(),
+                wire.ofBytes(),
+                wire.failures(),
+                Optional.ofNullable(wire.lastFailure())));
+  }
+}

@@ -1,0 +1,65 @@
+package io.sampo.cluster.data.remote.codec;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
+import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
+import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardKey;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes Jackson treat sealed interfaces as polymorphic types, tagged with the names in {@link
+ * WireTypeNames}. Types with custom serializers are excluded.
+ */
+public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
+  private static final long serialVersionUID = 1;
+
+  /** The field that holds the type name; it is written first. */
+  static final String KIND = "@";
+
+  private static final Set<Class<?>> OWN_FORMS =
+      Set.of(Rejection.class, ShardKey.class, PointId.class);
+
+  @Override
+  public @Nullable TypeResolverBuilder<?> findTypeResolver(
+      MapperConfig<?> config, AnnotatedClass type, JavaType baseType) {
+    return isSealed(type.getRawType())
+        ? new StdTypeResolverBuilder()
+            .init(JsonTypeInfo.Id.NAME, null)
+            .inclusion(JsonTypeInfo.As.PROPERTY)
+            .typeProperty(KIND)
+        : null;
+  }
+
+  @Override
+  public @Nullable List<NamedType> findSubtypes(Annotated type) {
+    if (!isSealed(type.getRawType())) {
+      return null;
+    }
+    return records(type.getRawType())
+        .map(kind -> new NamedType(kind, WireTypeNames.of(kind)))
+        .toList();
+  }
+
+  /** Returns the records that implement a sealed interface, directly or through sub-interfaces. */
+  public static Stream<Class<?>> records(Class<?> type) {
+    return type.isInterface()
+        ? Arrays.stream(type.getPermittedSubclasses()).flatMap(SealedTypeIntrospector::records)
+        : Stream.of(type);
+  }
+
+  private static boolean isSealed(Class<?> type) {
+    return type.isInterface() && type.isSealed() && !OWN_FORMS.contains(type);
+  }
+}

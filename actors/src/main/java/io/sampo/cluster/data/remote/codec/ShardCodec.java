@@ -1,0 +1,118 @@
+package io.sampo.cluster.data.remote.codec;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ScoredPoint;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Encodes and decodes shard requests and responses. It uses CBOR, except for searches ({@link
+ * SearchCodec}) and upserts ({@link WriteCodec}). Unknown fields are ignored. Points are encoded as
+ * arrays, without field names.
+ */
+public final class ShardCodec {
+  private static final ObjectMapper CBOR = mapper();
+
+  private ShardCodec() {}
+
+  private static ObjectMapper mapper() {
+    var mapper =
+        CBORMapper.builder(factory())
+            .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
+            .addModule(CatalogCodec.values())
+            .addModule(new CompactCborModule())
+            .build();
+    for (var type : List.of(Point.class, PointRecord.class, ScoredPoint.class)) {
+      mapper.configOverride(type).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.ARRAY));
+    }
+    // The released format omits a missing ring version.
+    mapper
+        .configOverride(ShardWrite.Points.class)
+        .setInclude(JsonInclude.Value.construct(Include.NON_NULL, Include.USE_DEFAULTS));
+    mapper.setAnnotationIntrospector(
+        AnnotationIntrospector.pair(
+            new SealedTypeIntrospector(), new JacksonAnnotationIntrospector()));
+    return mapper;
+  }
+
+  /**
+   * Lifts the length limits, because payload keys and the strings in a filter may have any length.
+   */
+  private static CBORFactory factory() {
+    return CBORFactory.builder()
+        .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+        .streamReadConstraints(
+            StreamReadConstraints.builder()
+                .maxNameLength(Integer.MAX_VALUE)
+                .maxStringLength(Integer.MAX_VALUE)
+                .build())
+        .build();
+  }
+
+  public static byte[] write(Object value, Class<?> as) {
+    var search = SearchCodec.write(value);
+    var form = search == null ? WriteCodec.write(value) : search;
+    return form == null ? writeCbor(value, as) : form;
+  }
+
+  public static <T> T read(byte[] bytes, Class<T> as) {
+    if (SearchCodec.matches(bytes)) {
+      return as.cast(SearchCodec.read(bytes));
+    }
+    return WriteCodec.matches(bytes) ? as.cast(WriteCodec.read(bytes)) : readCbor(bytes, as);
+  }
+
+  /**
+   * Returns the type name of a CBOR request without decoding the rest; empty for other messages.
+   */
+  public static Optional<String> kindOfRequest(byte[] bytes) {
+    if (SearchCodec.matches(bytes) || WriteCodec.matches(bytes)) {
+      return Optional.empty();
+    }
+    try (var parser = CBOR.createParser(bytes)) {
+      for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        if (token == JsonToken.FIELD_NAME
+            && parser.currentName().equals(SealedTypeIntrospector.KIND)) {
+          return Optional.ofNullable(parser.nextTextValue());
+        }
+      }
+      return Optional.empty();
+    } catch (IOException _) {
+      return Optional.empty(); // the full decoding reports the error
+    }
+  }
+
+  static byte[] writeCbor(Object value, Class<?> as) {
+    try {
+      return CBOR.writerFor(as).writeValueAsBytes(value);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("cannot encode " + value.getClass(), e);
+    }
+  }
+
+  static <T> T readCbor(byte[] bytes, Class<T> as) {
+    try {
+      return CBOR.readValue(bytes, as);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot decode a shard message", e);
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package io.sampo.cluster.data.remote.codec;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A request for a replica on another peer. Record component names are part of the wire format.
+ *
+ * @param <R> the result that the caller gets
+ */
+public sealed interface ShardRequest<R> permits ReadRequest, ReplicationRequest, TransferRequest {
+  /** Returns the mapping between the result and the response on the wire. */
+  ResponseType<R> responseType();
+
+  /** Encodes the result of this request once it is available. */
+  default CompletionStage<ShardResponse> respond(CompletionStage<R> result) {
+    return result.thenApply(responseType()::encode);
+  }
+
+  /** Encodes a result that is already available. */
+  default CompletionStage<ShardResponse> respondNow(R result) {
+    return CompletableFuture.completedFuture(responseType().encode(result));
+  }
+}

@@ -1,0 +1,75 @@
+package io.sampo.cluster.data.remote.codec;
+
+import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.digest.Digest;
+import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.UsageAccount;
+import io.sampo.storage.shard.ReadWatermark;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A response to a shard request, as sent on the wire. Callers get the typed result that {@link
+ * ResponseType} decodes from it. Record component names are part of the wire format.
+ */
+public sealed interface ShardResponse {
+  record Rejected(Rejection why) implements ShardResponse {}
+
+  /** Nothing was written, because a resharding has moved the points to another shard. */
+  record Moved() implements ShardResponse {}
+
+  record Stats(ShardStats figures) implements ShardResponse {}
+
+  record Visible(ReadWatermark visibility) implements ShardResponse {}
+
+  record Amount(long value) implements ShardResponse {}
+
+  record Records(List<PointRecord> points) implements ShardResponse {}
+
+  record Ids(List<PointId> ids) implements ShardResponse {}
+
+  record States(List<PointState> points) implements ShardResponse {}
+
+  record Digested(Digest digest) implements ShardResponse {}
+
+  record Hits(List<ScoredPoint> points) implements ShardResponse {}
+
+  record Facets(List<FacetHit> values) implements ShardResponse {}
+
+  /** The response to a read, with the read's hardware usage. */
+  record Metered(ShardResponse answer, Map<UsageAccount.Counter, Long> usage)
+      implements ShardResponse {}
+
+  record Updated(UpdateResult result) implements ShardResponse {}
+
+  /**
+   * The operations that the requesting replica lacks.
+   *
+   * @param parcel a {@link ReplicationCodec} batch; {@code null} if the WAL has been truncated past
+   *     them
+   * @param more whether the size limit left operations out
+   * @param yours the state of the requesting replica, as the responding peer sees it
+   */
+  record WalDelta(byte @Nullable [] parcel, boolean more, @Nullable ReplicaState yours)
+      implements ShardResponse {}
+
+  /** The wire format of an acknowledgement and of a step result. */
+  record Flag(boolean all) implements ShardResponse {}
+
+  /** The progress of a file download; all zero if none is running. */
+  record Downloaded(long bytes, long ofBytes, int failures, @Nullable String lastFailure)
+      implements ShardResponse {}
+
+  record Manifest(byte[] manifest) implements ShardResponse {}
+
+  /** A replica's encoded version vector and its latest hybrid logical timestamp. */
+  record Versions(byte[] knowledge, long latestHlt) implements ShardResponse {}
+}

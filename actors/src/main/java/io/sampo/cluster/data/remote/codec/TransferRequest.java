@@ -1,0 +1,66 @@
+package io.sampo.cluster.data.remote.codec;
+
+import io.sampo.storage.model.PointState;
+import io.sampo.transfer.files.FileProgress;
+import io.sampo.transfer.model.StepResult;
+import java.util.List;
+import java.util.Optional;
+
+/** A request that moves a replica's files to another peer, or its points to another shard. */
+public sealed interface TransferRequest<R> extends ShardRequest<R> {
+  /** A request that runs one bounded step of long work. The caller repeats it until done. */
+  sealed interface Step extends TransferRequest<StepResult> {
+    @Override
+    default ResponseType<StepResult> responseType() {
+      return ResponseType.STEP;
+    }
+  }
+
+  /** Downloads the files of the replica on peer {@code source}. */
+  record TakeFiles(long source, long transfer) implements Step {}
+
+  /**
+   * Sends the points that match a filter to shard {@code into} on peer {@code to}.
+   *
+   * @param filter encoded by {@link FilterCodec}
+   */
+  record SendChosen(long transfer, int into, long to, String filter) implements Step {}
+
+  /** Migrates points to the shards that own them after a resharding. */
+  record GivePoints(long resharding) implements Step {}
+
+  /** Deletes the points that belong to other shards. */
+  record Clean() implements Step {}
+
+  /** Merges points from another shard into the replica, by their version stamps. */
+  record Merge(List<PointState> points) implements TransferRequest<Void> {
+    @Override
+    public ResponseType<Void> responseType() {
+      return ResponseType.ACK;
+    }
+  }
+
+  /** Pins the replica's current files for a transfer or a backup, and returns their manifest. */
+  record Freeze(long transfer) implements TransferRequest<byte[]> {
+    @Override
+    public ResponseType<byte[]> responseType() {
+      return ResponseType.MANIFEST;
+    }
+  }
+
+  /** Unpins the files of a {@link Freeze}. */
+  record Release(long transfer) implements TransferRequest<Void> {
+    @Override
+    public ResponseType<Void> responseType() {
+      return ResponseType.ACK;
+    }
+  }
+
+  /** Requests the progress of the replica's file download, if one is running. */
+  record GetProgress() implements TransferRequest<Optional<FileProgress>> {
+    @Override
+    public ResponseType<Optional<FileProgress>> responseType() {
+      return ResponseType.PROGRESS;
+    }
+  }
+}

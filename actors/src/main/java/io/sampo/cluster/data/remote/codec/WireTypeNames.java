@@ -1,0 +1,176 @@
+package io.sampo.cluster.data.remote.codec;
+
+import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Expression;
+import io.sampo.storage.model.FacetValue;
+import io.sampo.storage.model.OrderValue;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.shard.QueryExamples;
+import java.util.Map;
+
+/**
+ * The wire names of the records that implement sealed interfaces. A name is unique within its
+ * interface and never changes, even if the class is renamed.
+ */
+public final class WireTypeNames {
+  private static final Map<Class<?>, String> NAMES =
+      Map.ofEntries(
+          Map.entry(ReadRequest.GetStats.class, "Figures"),
+          Map.entry(ReadRequest.GetVisibility.class, "HowVisible"),
+          Map.entry(ReadRequest.Retrieve.class, "Retrieve"),
+          Map.entry(ReadRequest.Scroll.class, "Scroll"),
+          Map.entry(ReadRequest.Ordered.class, "Ordered"),
+          Map.entry(ReadRequest.Sample.class, "Sample"),
+          Map.entry(ReadRequest.ByExamples.class, "ByExamples"),
+          Map.entry(ReadRequest.Ranked.class, "Ranked"),
+          Map.entry(ReadRequest.Evaluate.class, "Evaluate"),
+          Map.entry(ReadRequest.Facet.class, "Facet"),
+          Map.entry(ReadRequest.Count.class, "Count"),
+          Map.entry(ReadRequest.Matching.class, "Resolve"),
+          Map.entry(ReadRequest.States.class, "States"),
+          Map.entry(ReadRequest.GetDigest.class, "DigestOfAll"),
+          Map.entry(ReadRequest.Search.class, "Search"),
+          Map.entry(ReadRequest.Find.class, "Find"),
+          Map.entry(ReadRequest.Complete.class, "Complete"),
+          Map.entry(ReplicationRequest.Write.class, "Write"),
+          Map.entry(ReplicationRequest.ReadWal.class, "Lacking"),
+          Map.entry(ReplicationRequest.Pull.class, "Pull"),
+          Map.entry(ReplicationRequest.PointCopy.class, "TakeOver"),
+          Map.entry(ReplicationRequest.PointJoin.class, "Join"),
+          Map.entry(TransferRequest.TakeFiles.class, "TakeFiles"),
+          Map.entry(TransferRequest.Freeze.class, "Freeze"),
+          Map.entry(TransferRequest.Release.class, "Release"),
+          Map.entry(TransferRequest.GetProgress.class, "FilesHere"),
+          Map.entry(TransferRequest.SendChosen.class, "SendChosen"),
+          Map.entry(TransferRequest.Merge.class, "Merge"),
+          Map.entry(TransferRequest.GivePoints.class, "GivePoints"),
+          Map.entry(TransferRequest.Clean.class, "Clean"),
+          Map.entry(ReadRequest.Metered.class, "Metered"),
+          Map.entry(ReplicationRequest.AwaitCatalog.class, "Know"),
+          Map.entry(ReplicationRequest.GetVersions.class, "Hold"),
+          Map.entry(PayloadSelector.All.class, "All"),
+          Map.entry(PayloadSelector.None.class, "None"),
+          Map.entry(PayloadSelector.Include.class, "Include"),
+          Map.entry(PayloadSelector.Exclude.class, "Exclude"),
+          Map.entry(VectorSelector.All.class, "All"),
+          Map.entry(VectorSelector.None.class, "None"),
+          Map.entry(VectorSelector.Named.class, "Named"),
+          Map.entry(Condition.Field.class, "Field"),
+          Map.entry(Condition.IsEmpty.class, "IsEmpty"),
+          Map.entry(Condition.IsNull.class, "IsNull"),
+          Map.entry(Condition.HasId.class, "HasId"),
+          Map.entry(Condition.HasVector.class, "HasVector"),
+          Map.entry(Condition.Slice.class, "Slice"),
+          Map.entry(Condition.HashIn.class, "HashIn"),
+          Map.entry(Condition.Nested.class, "Nested"),
+          Map.entry(Condition.Sub.class, "Sub"),
+          Map.entry(Condition.Match.Keyword.class, "Keyword"),
+          Map.entry(Condition.Match.Int.class, "Int"),
+          Map.entry(Condition.Match.Bool.class, "Bool"),
+          Map.entry(Condition.Match.Text.class, "Text"),
+          Map.entry(Condition.Match.TextAny.class, "TextAny"),
+          Map.entry(Condition.Match.Phrase.class, "Phrase"),
+          Map.entry(Condition.Match.Prefix.class, "Prefix"),
+          Map.entry(Condition.Match.Substring.class, "Substring"),
+          Map.entry(Condition.Match.AnyKeyword.class, "AnyKeyword"),
+          Map.entry(Condition.Match.AnyInt.class, "AnyInt"),
+          Map.entry(Condition.Match.ExceptKeyword.class, "ExceptKeyword"),
+          Map.entry(Condition.Match.ExceptInt.class, "ExceptInt"),
+          Map.entry(OrderValue.Int.class, "Int"),
+          Map.entry(OrderValue.Real.class, "Real"),
+          Map.entry(VectorValue.Dense.class, "Dense"),
+          Map.entry(VectorValue.Sparse.class, "Sparse"),
+          Map.entry(VectorValue.Multi.class, "Multi"),
+          Map.entry(QueryExamples.BestScore.class, "BestScore"),
+          Map.entry(QueryExamples.SumScores.class, "SumScores"),
+          Map.entry(QueryExamples.Discover.class, "Discover"),
+          Map.entry(QueryExamples.Context.class, "Context"),
+          Map.entry(QueryExamples.Feedback.class, "Feedback"),
+          Map.entry(Expression.Constant.class, "Constant"),
+          Map.entry(Expression.Variable.class, "Variable"),
+          Map.entry(Expression.Test.class, "Test"),
+          Map.entry(Expression.GeoDistance.class, "GeoDistance"),
+          Map.entry(Expression.Datetime.class, "Datetime"),
+          Map.entry(Expression.DatetimeKey.class, "DatetimeKey"),
+          Map.entry(Expression.Mult.class, "Mult"),
+          Map.entry(Expression.Sum.class, "Sum"),
+          Map.entry(Expression.Max.class, "Max"),
+          Map.entry(Expression.Min.class, "Min"),
+          Map.entry(Expression.Div.class, "Div"),
+          Map.entry(Expression.Pow.class, "Pow"),
+          Map.entry(Expression.Apply.class, "Apply"),
+          Map.entry(Expression.Decay.class, "Decay"),
+          Map.entry(FacetValue.Text.class, "Text"),
+          Map.entry(FacetValue.Int.class, "Int"),
+          Map.entry(FacetValue.Bool.class, "Bool"),
+          Map.entry(ShardWrite.Points.class, "Points"),
+          Map.entry(ShardWrite.Schema.class, "Schema"),
+          Map.entry(ShardWrite.Moved.class, "Moved"),
+          Map.entry(UpdateRequest.Upsert.class, "Upsert"),
+          Map.entry(UpdateRequest.Delete.class, "Delete"),
+          Map.entry(UpdateRequest.UpdateVectors.class, "UpdateVectors"),
+          Map.entry(UpdateRequest.DeleteVectors.class, "DeleteVectors"),
+          Map.entry(UpdateRequest.SetPayload.class, "SetPayload"),
+          Map.entry(UpdateRequest.OverwritePayload.class, "OverwritePayload"),
+          Map.entry(UpdateRequest.DeletePayload.class, "DeletePayload"),
+          Map.entry(UpdateRequest.ClearPayload.class, "ClearPayload"),
+          Map.entry(PointSelector.Ids.class, "Ids"),
+          Map.entry(PointSelector.Matching.class, "Matching"),
+          Map.entry(UpdateOperation.Upsert.class, "Upsert"),
+          Map.entry(UpdateOperation.DeletePoints.class, "DeletePoints"),
+          Map.entry(UpdateOperation.UpdateVectors.class, "UpdateVectors"),
+          Map.entry(UpdateOperation.DeleteVectors.class, "DeleteVectors"),
+          Map.entry(UpdateOperation.SetPayload.class, "SetPayload"),
+          Map.entry(UpdateOperation.OverwritePayload.class, "OverwritePayload"),
+          Map.entry(UpdateOperation.DeletePayload.class, "DeletePayload"),
+          Map.entry(UpdateOperation.PutPayloadKeys.class, "PutPayloadKeys"),
+          Map.entry(UpdateOperation.ClearPayload.class, "ClearPayload"),
+          Map.entry(UpdateOperation.CreateFieldIndex.class, "CreateFieldIndex"),
+          Map.entry(UpdateOperation.DeleteFieldIndex.class, "DeleteFieldIndex"),
+          Map.entry(UpdateOperation.CreateVectorName.class, "CreateVectorName"),
+          Map.entry(UpdateOperation.DeleteVectorName.class, "DeleteVectorName"),
+          Map.entry(UpdateOperation.MergePoints.class, "MergePoints"),
+          Map.entry(UpdateOperation.Reset.class, "Reset"),
+          Map.entry(NewVector.Dense.class, "Dense"),
+          Map.entry(NewVector.Sparse.class, "Sparse"),
+          Map.entry(ShardResponse.Rejected.class, "Refused"),
+          Map.entry(ShardResponse.Stats.class, "Figured"),
+          Map.entry(ShardResponse.Visible.class, "Visible"),
+          Map.entry(ShardResponse.Amount.class, "Amount"),
+          Map.entry(ShardResponse.Records.class, "Records"),
+          Map.entry(ShardResponse.Ids.class, "Ids"),
+          Map.entry(ShardResponse.States.class, "States"),
+          Map.entry(ShardResponse.Digested.class, "Digested"),
+          Map.entry(ShardResponse.Hits.class, "Hits"),
+          Map.entry(ShardResponse.Facets.class, "Facets"),
+          Map.entry(ShardResponse.Updated.class, "Updated"),
+          Map.entry(ShardResponse.Moved.class, "Moved"),
+          Map.entry(ShardResponse.Metered.class, "Metered"),
+          Map.entry(ShardResponse.WalDelta.class, "Offered"),
+          Map.entry(ShardResponse.Flag.class, "Reached"),
+          Map.entry(ShardResponse.Versions.class, "Held"),
+          Map.entry(ShardResponse.Manifest.class, "Frozen"),
+          Map.entry(ShardResponse.Downloaded.class, "Come"));
+
+  private WireTypeNames() {}
+
+  /**
+   * Returns the wire name of a record.
+   *
+   * @throws IllegalStateException if it has none
+   */
+  public static String of(Class<?> kind) {
+    var name = NAMES.get(kind);
+    if (name == null) {
+      throw new IllegalStateException(kind + " has no wire name");
+    }
+    return name;
+  }
+}

@@ -1,0 +1,201 @@
+package io.sampo.cluster.data.remote.codec;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
+import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Stamp;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.UpdateResult.Status;
+import io.sampo.storage.model.WriteOptions.Ordering;
+import io.sampo.storage.operation.OperationCodec;
+import io.sampo.storage.operation.OperationFormatException;
+import io.sampo.storage.operation.OperationSize;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The big-endian wire format of forwarded unconditional upserts, migrated points and write
+ * responses. Points are encoded as in the WAL. The shard key is omitted, because the write is
+ * already routed. The first byte distinguishes these messages from CBOR maps and {@link
+ * SearchCodec}.
+ */
+public final class WriteCodec {
+  private static final byte REQUEST = 3;
+  private static final byte UPDATED = 4;
+
+  /** The tag of an upsert that carries the version of the hash ring by which it was routed. */
+  private static final byte RING_REQUEST = 5;
+
+  /** The tag of points that migrate to another shard; the resharding's number follows it. */
+  private static final byte MOVED = 6;
+
+  private static final byte NONE = 0;
+  private static final byte SOME = 1;
+
+  private static final int HEAD_BYTES = 128;
+
+  /** The orderings by wire code. The positions here and in the next list are part of the format. */
+  private static final List<Ordering> ORDERINGS =
+      List.of(Ordering.WEAK, Ordering.MEDIUM, Ordering.STRONG);
+
+  private static final List<Status> STATUSES =
+      List.of(Status.ACKNOWLEDGED, Status.COMPLETED, Status.WAIT_TIMEOUT);
+
+  private WriteCodec() {}
+
+  /** Returns whether the message is an upsert request. */
+  public static boolean isRequest(byte[] bytes) {
+    return bytes.length > 0 && (bytes[0] == REQUEST || bytes[0] == RING_REQUEST);
+  }
+
+  /** Returns whether the message carries points that migrate to another shard. */
+  public static boolean isMoved(byte[] bytes) {
+    return bytes.length > 0 && bytes[0] == MOVED;
+  }
+
+  /** Returns whether the message is in one of the formats of this class. */
+  static boolean matches(byte[] bytes) {
+    return isRequest(bytes) || isMoved(bytes) || (bytes.length > 0 && bytes[0] == UPDATED);
+  }
+
+  /**
+   * Encodes an upsert, migrated points or a write response; returns {@code null} for any other
+   * value.
+   */
+  static byte @Nullable [] write(Object value) {
+    return switch (value) {
+      case RequestEnvelope request
+          when request.ask() instanceof ReplicationRequest.Write ask
+              && ask.write() instanceof ShardWrite.Points(UpdateRequest.Upsert upsert, var ring)
+              && upsert.mode() == UpdateRequest.UpdateMode.UPSERT
+              && upsert.filter() == null ->
+          request(request, ask, new UpdateOperation.Upsert(upsert.points()), ring);
+      case RequestEnvelope call
+          when call.ask() instanceof ReplicationRequest.Write ask
+              && ask.write() instanceof ShardWrite.Moved(var resharding, var points) ->
+          request(call, ask, new UpdateOperation.MergePoints(points), resharding);
+      case ShardResponse.Updated(var result) -> updated(result);
+      default -> null;
+    };
+  }
+
+  /**
+   * Decodes a message in one of the formats of this class.
+   *
+   * @throws IllegalArgumentException if the message is malformed
+   */
+  static Object read(byte[] bytes) {
+    try {
+      var in = ByteBuffer.wrap(bytes);
+      return switch (in.get()) {
+        case REQUEST -> request(in, null);
+        case RING_REQUEST, MOVED -> request(in, in.getLong());
+        default -> updated(in);
+      };
+    } catch (BufferUnderflowException | IndexOutOfBoundsException | OperationFormatException e) {
+      throw new IllegalArgumentException("cannot decode a write message", e);
+    }
+  }
+
+  private static byte[] request(
+      RequestEnvelope request,
+      ReplicationRequest.Write ask,
+      UpdateOperation operation,
+      @Nullable Long ring) {
+    var name = request.operation().getBytes(UTF_8);
+    return OperationCodec.bytes(
+        HEAD_BYTES + name.length + OperationSize.estimateBytes(operation),
+        out -> {
+          if (ring == null) {
+            out.put(REQUEST);
+          } else {
+            out.put(operation instanceof UpdateOperation.MergePoints ? MOVED : RING_REQUEST)
+                .putLong(ring);
+          }
+          out.putLong(request.collection().getMostSignificantBits())
+              .putLong(request.collection().getLeastSignificantBits())
+              .putInt(request.shard())
+              .putLong(request.limitMillis())
+              .putInt(name.length)
+              .put(name)
+              .put(ask.await() ? SOME : NONE)
+              .put((byte) ORDERINGS.indexOf(ask.ordering()));
+          number(out, ask.timeoutMillis());
+          out.putInt(ask.hops());
+          handover(out, ask.handover());
+          OperationCodec.write(operation, Stamp.BEGINNING, 0, out);
+        });
+  }
+
+  private static RequestEnvelope request(ByteBuffer in, @Nullable Long ring) {
+    var collection = new UUID(in.getLong(), in.getLong());
+    int shard = in.getInt();
+    long limitMillis = in.getLong();
+    int length = in.getInt();
+    var name = UTF_8.decode(in.slice(in.position(), length)).toString();
+    in.position(in.position() + length);
+    boolean await = in.get() == SOME;
+    var ordering = ORDERINGS.get(in.get());
+    var timeoutMillis = number(in);
+    int hops = in.getInt();
+    var handover = handover(in);
+    var write = shardWrite(OperationCodec.read(in).operation(), ring);
+    return new RequestEnvelope(
+        collection,
+        shard,
+        name,
+        limitMillis,
+        new ReplicationRequest.Write(write, await, ordering, timeoutMillis, hops, handover));
+  }
+
+  private static ShardWrite shardWrite(UpdateOperation operation, @Nullable Long ring) {
+    if (operation instanceof UpdateOperation.Upsert(var points)) {
+      return new ShardWrite.Points(
+          new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null), ring);
+    }
+    if (operation instanceof UpdateOperation.MergePoints(var points) && ring != null) {
+      return new ShardWrite.Moved(ring, points);
+    }
+    throw new IllegalArgumentException("unexpected operation in a write message");
+  }
+
+  private static byte[] updated(UpdateResult result) {
+    var out = ByteBuffer.allocate(2 + 1 + Long.BYTES);
+    out.put(UPDATED).put((byte) STATUSES.indexOf(result.status()));
+    number(out, result.operationId());
+    return out.array();
+  }
+
+  private static ShardResponse.Updated updated(ByteBuffer in) {
+    var status = STATUSES.get(in.get());
+    return new ShardResponse.Updated(new UpdateResult(number(in), status));
+  }
+
+  private static void number(ByteBuffer out, @Nullable Long number) {
+    out.put(number == null ? NONE : SOME).putLong(number == null ? 0 : number);
+  }
+
+  private static @Nullable Long number(ByteBuffer in) {
+    boolean some = in.get() == SOME;
+    long number = in.getLong();
+    return some ? number : null;
+  }
+
+  private static void handover(ByteBuffer out, @Nullable ForwardingDeadline handover) {
+    out.put(handover == null ? NONE : SOME);
+    if (handover != null) {
+      out.putLong(handover.giver().value()).putLong(handover.endMillis());
+    }
+  }
+
+  private static @Nullable ForwardingDeadline handover(ByteBuffer in) {
+    return in.get() == NONE ? null : new ForwardingDeadline(new PeerId(in.getLong()), in.getLong());
+  }
+}

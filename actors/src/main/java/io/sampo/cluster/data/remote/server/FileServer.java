@@ -1,0 +1,26 @@
+package io.sampo.cluster.data.remote.server;
+
+import io.sampo.cluster.data.remote.codec.ChunkRequest;
+import io.sampo.cluster.data.transfer.FrozenReplicas;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.Service;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Serves chunks of this peer's pinned replica files to other peers. */
+public final class FileServer {
+  private FileServer() {}
+
+  /** Starts serving; files are read on {@code executor}. */
+  public static void start(PeerNetwork network, FrozenReplicas frozen, Executor executor) {
+    network.onFileRequest(
+        Service.FILE,
+        body ->
+            CompletableFuture.supplyAsync(
+                () -> {
+                  var request = ChunkRequest.decode(body);
+                  return frozen.read(request.transfer(), request.chunk());
+                },
+                executor));
+  }
+}

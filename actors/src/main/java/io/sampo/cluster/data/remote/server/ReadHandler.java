@@ -1,0 +1,130 @@
+package io.sampo.cluster.data.remote.server;
+
+import io.sampo.cluster.data.collection.routing.ReplicaNotServingException;
+import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.remote.codec.ReadRequest;
+import io.sampo.cluster.data.remote.codec.RequestEnvelope;
+import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.InMemoryUsageAccount;
+import io.sampo.storage.shard.ShardRead;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+
+/**
+ * Serves the {@link ReadRequest}s of other peers. Searches may start on any thread; all other reads
+ * run on the calling thread.
+ *
+ * @param reads continues a read that had to wait for its replica
+ */
+record ReadHandler(ServedReplicas replicas, Executor reads) {
+  CompletionStage<ShardResponse> handle(
+      RequestEnvelope envelope, ReadRequest<?> request, Reservation memory) {
+    var deadline =
+        Deadline.in(envelope.operation(), envelope.timeout())
+            .reserving(memory)
+            .loadingAtMost(
+                Objects.requireNonNullElse(envelope.maxContentBytes(), Deadline.ALL_CONTENT));
+    return handle(replicas.get(envelope.replica()), request, deadline);
+  }
+
+  private CompletionStage<ShardResponse> handle(
+      ReplicaHandle replica, ReadRequest<?> request, Deadline deadline) {
+    return switch (request) {
+      case ReadRequest.Search r ->
+          r.respond(read(replica, ShardRead.Search.bare(r.search()), deadline));
+      case ReadRequest.Find r ->
+          r.respond(
+              read(replica, new ShardRead.Search(r.search(), r.payload(), r.vectors()), deadline));
+      case ReadRequest.Complete r ->
+          r.respond(
+              read(
+                  replica,
+                  new ShardRead.LoadContent(r.hits(), r.payload(), r.vectors()),
+                  deadline));
+      case ReadRequest.Retrieve r ->
+          r.respond(
+              read(replica, new ShardRead.Retrieve(r.ids(), r.payload(), r.vectors()), deadline));
+      case ReadRequest.Scroll r ->
+          r.respond(
+              read(
+                  replica,
+                  new ShardRead.Scroll(r.from(), r.limit(), r.filter(), r.payload(), r.vectors()),
+                  deadline));
+      case ReadRequest.Ordered r ->
+          r.respond(
+              read(
+                  replica,
+                  new ShardRead.OrderedScrollRead(
+                      r.order(), r.limit(), r.filter(), r.payload(), r.vectors()),
+                  deadline));
+      case ReadRequest.Sample r ->
+          r.respond(read(replica, new ShardRead.Sample(r.seed(), r.filter(), r.limit()), deadline));
+      case ReadRequest.ByExamples r ->
+          r.respond(read(replica, new ShardRead.ByExamples(r.search()), deadline));
+      case ReadRequest.Ranked r ->
+          r.respond(read(replica, new ShardRead.SearchText(r.search()), deadline));
+      case ReadRequest.Evaluate r ->
+          r.respond(
+              read(
+                  replica,
+                  new ShardRead.EvaluateFormula(
+                      r.formula(), r.defaults(), r.candidates(), r.scoreThreshold(), r.limit()),
+                  deadline));
+      case ReadRequest.Facet r ->
+          r.respond(read(replica, new ShardRead.Facet(r.key(), r.filter(), r.limit()), deadline));
+      case ReadRequest.Count r ->
+          r.respond(read(replica, new ShardRead.Count(r.filter(), r.exact()), deadline));
+      case ReadRequest.Matching r ->
+          r.respond(read(replica, new ShardRead.MatchingIds(r.filter()), deadline));
+      case ReadRequest.States r -> {
+        // A transfer must not be rejected for lack of request memory.
+        var unreserved = deadline.reserving(Reservation.UNLIMITED);
+        yield r.respondNow(
+            replica
+                .data()
+                .readSync(new ShardRead.ReadPointStates(r.after(), r.limit()), unreserved));
+      }
+      case ReadRequest.GetDigest r ->
+          r.respondNow(replica.data().readSync(new ShardRead.ComputeDigest(), deadline));
+      case ReadRequest.GetStats r -> r.respondNow(ShardStats.of(replica));
+      case ReadRequest.GetVisibility r -> r.respondNow(replica.data().visibility());
+      case ReadRequest.Metered r -> {
+        var usage = new InMemoryUsageAccount();
+        yield r.respond(
+            handle(replica, r.read(), deadline.chargedTo(usage))
+                .thenApply(response -> new ShardResponse.Metered(response, usage.sums())));
+      }
+    };
+  }
+
+  /** Runs a client's read, which only an in-sync replica may serve. */
+  private <A> CompletionStage<A> read(ReplicaHandle replica, ShardRead<A> read, Deadline deadline) {
+    var arrival = replica.arrival().toCompletableFuture();
+    if (arrival.isDone()) {
+      return readNow(replica, read, deadline);
+    }
+    // The sender has seen the new replica committed, and this peer is about to see it too.
+    return replicas
+        .scheduler()
+        .within(deadline.allowed(), arrival)
+        .exceptionally(_ -> null)
+        .thenComposeAsync(_ -> readNow(replica, read, deadline), reads);
+  }
+
+  private static <A> CompletionStage<A> readNow(
+      ReplicaHandle replica, ShardRead<A> read, Deadline deadline) {
+    var view =
+        replica
+            .view()
+            .or(() -> replica.damage().map(_ -> replica.data()))
+            .orElseThrow(() -> ReplicaNotServingException.of(replica));
+    return read instanceof ShardRead.SingleThreaded<A> direct
+        ? CompletableFuture.completedFuture(view.readSync(direct, deadline))
+        : view.read(read, deadline);
+  }
+}

@@ -1,0 +1,117 @@
+package io.sampo.cluster.data.remote.server;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.cluster.data.remote.codec.ReplicationCodec;
+import io.sampo.cluster.data.remote.codec.ReplicationRequest;
+import io.sampo.cluster.data.remote.codec.ResponseType;
+import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.VersionVectorCodec;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.WalDelta;
+import io.sampo.shard.replication.CatchUp;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.Replication;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.transfer.model.StepResult;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Serves the {@link ReplicationRequest}s of other peers. Thread-safe and non-blocking. */
+record ReplicationHandler(
+    ServedReplicas replicas, Catalog catalog, Replication replication, LocalUpdates updates) {
+  CompletionStage<ShardResponse> handle(
+      ReplicaId id, ReplicationRequest<?> request, Duration timeout) {
+    return switch (request) {
+      case ReplicationRequest.Write r -> r.respond(write(id, r));
+      case ReplicationRequest.AwaitCatalog r ->
+          r.respond(
+              catalog.await(r.index(), timeout).thenCompose(_ -> replicas.openedOrDamaged(id)));
+      case ReplicationRequest.GetVersions r -> r.respond(versions(replicas.get(id)));
+      case ReplicationRequest.ReadWal r -> r.respond(readWal(id, r));
+      case ReplicationRequest.Pull r ->
+          r.respond(
+              replicas
+                  .opened(id)
+                  .thenCompose(_ -> replication.catchUp().from(new PeerId(r.source()), id))
+                  .thenApply(ReplicationHandler::pullResult));
+      case ReplicationRequest.PointCopy r ->
+          r.respond(
+              replicas
+                  .opened(id)
+                  .thenCompose(
+                      _ -> replication.pointCopy().from(new PeerId(r.source()), id, r.transfer()))
+                  .thenApply(ResponseType::step));
+      case ReplicationRequest.PointJoin r ->
+          r.respond(
+              replicas
+                  .opened(id)
+                  .thenCompose(
+                      _ -> replication.pointCopy().join(new PeerId(r.source()), id, r.transfer()))
+                  .thenApply(ResponseType::step));
+    };
+  }
+
+  private CompletionStage<UpdateResult> write(ReplicaId id, ReplicationRequest.Write request) {
+    var timeout = request.timeoutMillis();
+    var options =
+        new WriteOptions(
+            request.await(),
+            request.ordering(),
+            timeout == null ? null : Duration.ofMillis(timeout));
+    return updates.write(
+        id, request.write(), options, request.hops(), Optional.ofNullable(request.handover()));
+  }
+
+  private static CompletionStage<ReplicaClient.ReplicaVersion> versions(ReplicaHandle replica) {
+    return replica
+        .replica()
+        .thenCombine(
+            replica.settled(),
+            (now, _) -> new ReplicaClient.ReplicaVersion(now.versionVector(), now.latestHlt()));
+  }
+
+  private static StepResult pullResult(CatchUp.Result result) {
+    return switch (result) {
+      case CatchUp.Result.CaughtUp _ -> StepResult.DONE;
+      case CatchUp.Result.WalTruncated _ -> StepResult.WAL_TRUNCATED;
+      case CatchUp.Result.LogFailed(var why) -> throw new RejectedException(why);
+    };
+  }
+
+  /**
+   * Reads the operations that the sender lacks. The sender takes them for all that it missed, so it
+   * must receive every later write.
+   */
+  private CompletionStage<ShardResponse.WalDelta> readWal(
+      ReplicaId id, ReplicationRequest.ReadWal request) {
+    var replica = replicas.get(id);
+    var sender = new PeerId(request.asker());
+    // The sender's replica may have been removed while its peer was down.
+    var state = replication.sets().treated(id, sender).orElse(ReplicaState.DEAD);
+    replication.deactivation().hurry(id, sender);
+    return replica
+        .missing(VersionVectorCodec.read(request.known()), request.mostBytes())
+        .thenApply(
+            missing ->
+                switch (missing) {
+                  case WalDelta.Truncated() -> new ShardResponse.WalDelta(null, false, state);
+                  case WalDelta.Operations(var operations, var more) -> {
+                    var batch =
+                        new ReplicationCodec.Batch(
+                            id,
+                            replication.sets().self(),
+                            catalog.state().index(),
+                            false,
+                            operations);
+                    yield new ShardResponse.WalDelta(ReplicationCodec.write(batch), more, state);
+                  }
+                });
+  }
+}

@@ -1,0 +1,164 @@
+package io.sampo.cluster.data.remote.server;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.data.remote.codec.BatchResults;
+import io.sampo.cluster.data.remote.codec.ReplicationCodec;
+import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.TwoPhaseResponse;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.port.StaleLeaderException;
+import io.sampo.shard.port.WriteProgress;
+import io.sampo.shard.replication.ReplicaSets;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.Failures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/** Receives replicated operations from other peers and submits them to this peer's replicas. */
+public final class ReplicationServer {
+  /**
+   * How long to wait for a replica to open. Short, because a client is waiting; a slower replica is
+   * recovered later.
+   */
+  private static final Duration OPEN_TIMEOUT = Duration.ofMillis(800);
+
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /** Batches up to this size are decoded on the event loop. */
+  private static final int MAX_INLINE_BYTES = 256 << 10;
+
+  private final ReplicaRegistry replicas;
+  private final ReplicaSets sets;
+  private final Catalog catalog;
+  private final Scheduler scheduler;
+  private final Executor executor;
+
+  /** Starts serving; large batches are decoded on {@code executor}. */
+  public static void start(
+      PeerNetwork network,
+      ReplicaRegistry replicas,
+      ReplicaSets sets,
+      Catalog catalog,
+      Executor executor) {
+    var server = new ReplicationServer(replicas, sets, catalog, SystemScheduler.INSTANCE, executor);
+    network.onSteps(Service.COPY, server::take);
+  }
+
+  ReplicationServer(
+      ReplicaRegistry replicas,
+      ReplicaSets sets,
+      Catalog catalog,
+      Scheduler scheduler,
+      Executor executor) {
+    this.replicas = replicas;
+    this.sets = sets;
+    this.catalog = catalog;
+    this.scheduler = scheduler;
+    this.executor = executor;
+  }
+
+  private TwoPhaseResponse take(byte[] body) {
+    boolean here = body.length <= MAX_INLINE_BYTES;
+    var results =
+        take(
+            CompletableFuture.supplyAsync(
+                () -> ReplicationCodec.batch(body), here ? Runnable::run : executor));
+    return new TwoPhaseResponse(
+        results.logged().thenApply(ReplicationCodec::results),
+        results.applied().thenApply(ReplicationCodec::results));
+  }
+
+  /** Submits a batch to the local replica. */
+  BatchResults take(CompletionStage<ReplicationCodec.Batch> batch) {
+    var taken = batch.thenCompose(come -> submit(come, OPEN_TIMEOUT.dividedBy(POLL)));
+    return new BatchResults(
+        taken.thenCompose(all -> results(all, WriteProgress::logged)),
+        taken.thenCompose(all -> results(all, WriteProgress::applied)));
+  }
+
+  /**
+   * Submits a batch, and polls up to {@code pollsLeft} times for a replica that is still opening.
+   */
+  private CompletionStage<List<WriteProgress>> submit(
+      ReplicationCodec.Batch batch, long pollsLeft) {
+    var replica =
+        replicas
+            .find(batch.replica())
+            .filter(found -> found.isOpen() || found.damage().isPresent());
+    if (replica.isPresent()) {
+      return CompletableFuture.completedFuture(submit(replica.get(), batch));
+    }
+    if (pollsLeft == 0) {
+      // Reject each operation, not the request: a replica about to be filled gets them from its
+      // source.
+      CompletionStage<Long> rejected =
+          CompletableFuture.failedFuture(
+              new RejectedException(
+                  new Rejection.Precondition(
+                      "no local replica of shard " + batch.replica().shard())));
+      return CompletableFuture.completedFuture(
+          batch.operations().stream().map(_ -> new WriteProgress(rejected, rejected)).toList());
+    }
+    var paused = new CompletableFuture<Void>();
+    scheduler.later(POLL, executor, () -> paused.complete(null));
+    return paused.thenCompose(_ -> submit(batch, pollsLeft - 1));
+  }
+
+  /** Submits a batch in any replica state, provided that its sender is allowed to lead writes. */
+  private List<WriteProgress> submit(ReplicaHandle replica, ReplicationCodec.Batch batch) {
+    var leader = sets.of(batch.replica()).states().get(batch.leader());
+    if (catalog.state().index() >= batch.index() && (leader == null || !leader.isUpdateTruth())) {
+      CompletionStage<Long> rejected =
+          CompletableFuture.failedFuture(
+              new StaleLeaderException(
+                  new Rejection.ShardUnavailable(
+                      "the replica of shard %s on peer %s is not allowed to lead writes"
+                          .formatted(batch.replica().shard(), batch.leader()))));
+      return batch.operations().stream().map(_ -> new WriteProgress(rejected, rejected)).toList();
+    }
+    return batch.operations().stream()
+        .map(
+            taken ->
+                replica
+                    .submit(new UpdateInput.Copied(taken.stamp(), taken.update()), batch.await())
+                    .here())
+        .toList();
+  }
+
+  private static CompletionStage<List<Result>> results(
+      List<WriteProgress> all, Function<WriteProgress, CompletionStage<Long>> step) {
+    var results = new ArrayList<CompletableFuture<Result>>();
+    for (var progress : all) {
+      results.add(step.apply(progress).handle(ReplicationServer::result).toCompletableFuture());
+    }
+    return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> results.stream().map(CompletableFuture::join).toList());
+  }
+
+  private static Result result(Long operation, Throwable failure) {
+    if (failure == null) {
+      return new Result(operation, Optional.empty());
+    }
+    var cause = Failures.cause(failure);
+    if (cause instanceof StaleLeaderException outdated) {
+      return Result.outdated(outdated.rejection());
+    }
+    return Result.of(
+        cause instanceof RejectedException rejected
+            ? rejected.rejection()
+            : new Rejection.Internal(String.valueOf(cause.getMessage())));
+  }
+}

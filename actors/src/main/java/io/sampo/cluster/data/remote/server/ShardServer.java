@@ -1,0 +1,176 @@
+package io.sampo.cluster.data.remote.server;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.data.collection.routing.PointsMovedException;
+import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.cluster.data.remote.codec.MessageSizes;
+import io.sampo.cluster.data.remote.codec.ReadRequest;
+import io.sampo.cluster.data.remote.codec.ReplicationRequest;
+import io.sampo.cluster.data.remote.codec.RequestEnvelope;
+import io.sampo.cluster.data.remote.codec.SearchCodec;
+import io.sampo.cluster.data.remote.codec.ShardCodec;
+import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.data.remote.codec.WriteCodec;
+import io.sampo.cluster.data.transfer.FrozenReplicas;
+import io.sampo.cluster.data.transfer.PointMover;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.Service;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.replication.Replication;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.memory.ReservationScope;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.shard.Failures;
+import io.sampo.transfer.files.FileCopy;
+import io.sampo.transfer.points.FilteredPointSender;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decodes the shard requests of other peers, dispatches them by family and encodes the responses.
+ */
+public final class ShardServer {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardServer.class);
+
+  /** Searches up to this size start on the event loop; the next limit does the same for upserts. */
+  private static final int MAX_INLINE_SEARCH_BYTES = 32 << 10;
+
+  private static final int MAX_INLINE_WRITE_BYTES = 256 << 10;
+
+  private final ReadHandler readHandler;
+  private final ReplicationHandler replicationHandler;
+  private final TransferHandler transferHandler;
+  private final Executor migrations;
+  private final Executor reads;
+  private final Executor management;
+  private final MemoryBudget budget;
+
+  /**
+   * The components that serve transfer requests.
+   *
+   * @param executor decodes points that migrate from other shards, so that searches do not queue
+   *     behind them
+   */
+  public record TransferServices(
+      FrozenReplicas frozen,
+      FileCopy fileCopy,
+      FilteredPointSender points,
+      PointMover mover,
+      Executor executor) {}
+
+  /**
+   * Starts serving.
+   *
+   * @param management starts {@link ManagementRequests}, which must not queue behind searches
+   */
+  public static void start(
+      PeerNetwork network,
+      ReplicaRegistry replicas,
+      Catalog catalog,
+      Replication replication,
+      TransferServices moves,
+      LocalUpdates updates,
+      Executor reads,
+      Executor management,
+      MemoryBudget budget) {
+    var served = new ServedReplicas(replicas, SystemScheduler.INSTANCE, management);
+    var server =
+        new ShardServer(
+            served,
+            new ReplicationHandler(served, catalog, replication, updates),
+            moves,
+            reads,
+            management,
+            budget);
+    network.onRequest(Service.SHARD, server::respond);
+  }
+
+  private ShardServer(
+      ServedReplicas replicas,
+      ReplicationHandler replicationHandler,
+      TransferServices moves,
+      Executor reads,
+      Executor management,
+      MemoryBudget budget) {
+    this.readHandler = new ReadHandler(replicas, reads);
+    this.replicationHandler = replicationHandler;
+    this.transferHandler = new TransferHandler(replicas, moves);
+    this.migrations = moves.executor();
+    this.budget = budget;
+    this.reads = reads;
+    this.management = management;
+  }
+
+  private CompletionStage<byte[]> respond(byte[] body) {
+    var received = CompletableFuture.completedFuture(body);
+    // Searches and upserts continue on their own executors, so a thread hop here would only add
+    // latency.
+    boolean inline =
+        (SearchCodec.isRequest(body) && body.length <= MAX_INLINE_SEARCH_BYTES)
+            || (WriteCodec.isRequest(body) && body.length <= MAX_INLINE_WRITE_BYTES);
+    var reservation = budget.open(MemoryBudget.Use.REQUEST);
+    var memory = ReservationScope.buffered(reservation);
+    var response =
+        inline
+            ? received.thenCompose(_ -> dispatch(body, memory))
+            : received.thenComposeAsync(_ -> dispatch(body, memory), executor(body));
+    return response
+        .thenApply(reply -> encode(reply, memory))
+        .exceptionally(failure -> ShardCodec.write(rejected(failure), ShardResponse.class))
+        .whenComplete((_, _) -> reservation.close());
+  }
+
+  private static byte[] encode(ShardResponse response, Reservation memory) {
+    memory.grow(MessageSizes.toEncode(response));
+    var bytes = ShardCodec.write(response, ShardResponse.class);
+    if (bytes.length > PeerNetwork.MAX_MESSAGE_BYTES) {
+      throw new RejectedException(
+          new Rejection.TooLarge(
+              "the result of one shard exceeds the %d MiB that a peer can send; lower the limit"
+                  .formatted(PeerNetwork.MAX_MESSAGE_BYTES >> 20)));
+    }
+    return bytes;
+  }
+
+  private Executor executor(byte[] body) {
+    if (WriteCodec.isMoved(body)) {
+      return migrations;
+    }
+    return ManagementRequests.matches(body) ? management : reads;
+  }
+
+  private CompletionStage<ShardResponse> dispatch(byte[] body, Reservation memory) {
+    var envelope = ShardCodec.read(body, RequestEnvelope.class);
+    return switch (envelope.ask()) {
+      case ReadRequest<?> request -> {
+        // Smaller requests may be on a network thread, which must not wait for memory.
+        if (body.length > MAX_INLINE_SEARCH_BYTES) {
+          memory.grow(MessageSizes.ofRequest(body.length));
+        }
+        yield readHandler.handle(envelope, request, memory);
+      }
+      case ReplicationRequest<?> request ->
+          replicationHandler.handle(envelope.replica(), request, envelope.timeout());
+      case TransferRequest<?> request -> transferHandler.handle(envelope.replica(), request);
+    };
+  }
+
+  private static ShardResponse rejected(Throwable failure) {
+    var cause = Failures.cause(failure);
+    if (cause instanceof RejectedException rejected) {
+      return new ShardResponse.Rejected(rejected.rejection());
+    }
+    if (cause instanceof PointsMovedException) {
+      return new ShardResponse.Moved();
+    }
+    LOG.error("A shard request from another peer failed", cause);
+    return new ShardResponse.Rejected(new Rejection.Internal(String.valueOf(cause.getMessage())));
+  }
+}

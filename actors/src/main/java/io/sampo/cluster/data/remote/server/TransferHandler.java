@@ -1,0 +1,49 @@
+package io.sampo.cluster.data.remote.server;
+
+import io.sampo.cluster.data.remote.codec.FilterCodec;
+import io.sampo.cluster.data.remote.codec.ResponseType;
+import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.UpdateInput;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.transfer.points.FilteredPointSender;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Serves the {@link TransferRequest}s of other peers. Thread-safe and non-blocking. */
+record TransferHandler(ServedReplicas replicas, ShardServer.TransferServices moves) {
+  CompletionStage<ShardResponse> handle(ReplicaId id, TransferRequest<?> request) {
+    return switch (request) {
+      case TransferRequest.TakeFiles r ->
+          r.respond(
+              replicas
+                  .opened(id)
+                  .thenCompose(_ -> moves.fileCopy().from(new PeerId(r.source()), id, r.transfer()))
+                  .thenApply(ResponseType::step));
+      case TransferRequest.GetProgress r -> r.respondNow(moves.fileCopy().progress(id));
+      case TransferRequest.Freeze r -> r.respond(moves.frozen().freeze(id, r.transfer()));
+      case TransferRequest.Release r -> r.respond(moves.frozen().release(r.transfer()));
+      case TransferRequest.SendChosen r -> r.respond(send(id, r).thenApply(ResponseType::step));
+      case TransferRequest.Merge r -> r.respond(merge(id, r.points()));
+      case TransferRequest.GivePoints r ->
+          r.respond(moves.mover().migrate(id, r.resharding()).thenApply(ResponseType::step));
+      case TransferRequest.Clean r ->
+          r.respond(moves.mover().clean(id).thenApply(ResponseType::step));
+    };
+  }
+
+  private CompletionStage<Boolean> send(ReplicaId id, TransferRequest.SendChosen request) {
+    var into = new ReplicaId(id.collection(), new ShardId(request.into()));
+    var target = new FilteredPointSender.Target(into, new PeerId(request.to()));
+    return moves.points().send(id, request.transfer(), target, FilterCodec.read(request.filter()));
+  }
+
+  private CompletionStage<Void> merge(ReplicaId id, List<PointState> points) {
+    var merge = new UpdateInput.Resolved(new UpdateOperation.MergePoints(points));
+    return replicas.get(id).submit(merge, true).here().applied().thenApply(_ -> null);
+  }
+}

@@ -1,0 +1,90 @@
+package io.sampo.cluster.data.strict;
+
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.UsageAccount;
+import io.sampo.storage.model.VectorValue;
+import java.util.Collection;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * A point count with vector and payload bytes: the size of a collection, or an upper bound on what
+ * a request adds.
+ */
+public record DataSize(long points, long vectorBytes, long payloadBytes) {
+  public static final DataSize NONE = new DataSize(0, 0, 0);
+
+  /**
+   * The byte estimate for a payload update by filter, whose point count is unknown. It exceeds any
+   * limit.
+   */
+  private static final long ANY_NUMBER = 1L << 50;
+
+  public DataSize plus(DataSize other) {
+    return new DataSize(
+        points + other.points, vectorBytes + other.vectorBytes, payloadBytes + other.payloadBytes);
+  }
+
+  /** Returns an upper bound on what a request adds, or {@link #NONE} if it cannot add data. */
+  public static DataSize of(UpdateRequest request) {
+    return of(request, _ -> ANY_NUMBER);
+  }
+
+  /**
+   * Charges a request's vector and payload bytes to its usage account. A filter counts as one
+   * point.
+   */
+  public static void charge(UpdateRequest request, UsageAccount account) {
+    var sizes = of(request, bytes -> bytes);
+    account.add(UsageAccount.Counter.VECTOR_IO_WRITE, sizes.vectorBytes);
+    account.add(UsageAccount.Counter.PAYLOAD_IO_WRITE, sizes.payloadBytes);
+  }
+
+  private static DataSize of(UpdateRequest request, LongUnaryOperator byFilter) {
+    return switch (request) {
+      case UpdateRequest.Upsert upsert ->
+          upsert.points().stream()
+              .map(
+                  point ->
+                      new DataSize(
+                          1, bytes(point.vectors().values()), point.payload().cbor().length))
+              .reduce(NONE, DataSize::plus);
+      case UpdateRequest.UpdateVectors update ->
+          update.points().stream()
+              .map(point -> new DataSize(0, bytes(point.vectors().values()), 0))
+              .reduce(NONE, DataSize::plus);
+      case UpdateRequest.SetPayload set -> payload(set.payload(), set.points(), byFilter);
+      case UpdateRequest.OverwritePayload set -> payload(set.payload(), set.points(), byFilter);
+      case UpdateRequest.Delete _,
+          UpdateRequest.DeleteVectors _,
+          UpdateRequest.DeletePayload _,
+          UpdateRequest.ClearPayload _ ->
+          NONE;
+    };
+  }
+
+  private static DataSize payload(
+      Payload payload, PointSelector points, LongUnaryOperator byFilter) {
+    return new DataSize(
+        0,
+        0,
+        switch (points) {
+          case PointSelector.Ids(var ids) -> (long) ids.size() * payload.cbor().length;
+          case PointSelector.Matching _ -> byFilter.applyAsLong(payload.cbor().length);
+        });
+  }
+
+  private static long bytes(Collection<VectorValue> vectors) {
+    long values = 0;
+    for (var vector : vectors) {
+      values +=
+          switch (vector) {
+            case VectorValue.Dense(var dense) -> dense.length;
+            case VectorValue.Sparse(var indices, _) -> 2L * indices.length;
+            case VectorValue.Multi(var flat, _) -> flat.length;
+          };
+    }
+    return values * Float.BYTES;
+  }
+}

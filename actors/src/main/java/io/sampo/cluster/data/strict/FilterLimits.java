@@ -1,0 +1,221 @@
+package io.sampo.cluster.data.strict;
+
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Condition.Match;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.StrictModeConfig;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces strict mode's limits on filters: their size and the payload indexes that they require.
+ *
+ * @param indexes the payload indexes by field path, without a trailing {@code []}
+ */
+record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> indexes) {
+  private static final String OTHER_FILTER =
+      "Create an index for this key or use a different filter.";
+
+  static FilterLimits of(StrictModeConfig limits, Map<String, FieldSchema> indexes) {
+    var byField = new HashMap<JsonPath, List<FieldSchema>>();
+    indexes.forEach(
+        (field, schema) ->
+            byField.computeIfAbsent(JsonPath.of(field).each(), _ -> new ArrayList<>()).add(schema));
+    return new FilterLimits(limits, byField);
+  }
+
+  /** Checks the filter of a request. */
+  void check(@Nullable Filter filter, @Nullable Boolean unindexedAllowed) {
+    if (filter == null) {
+      return;
+    }
+    checkSize(filter);
+    if (Boolean.FALSE.equals(unindexedAllowed)) {
+      missing(filter, (key, need) -> reject(key, need, OTHER_FILTER));
+    }
+  }
+
+  /** Checks only the number and size of a filter's conditions. */
+  void checkSize(Filter filter) {
+    var most = limits.filterMaxConditions();
+    long conditions = conditions(filter);
+    if (most != null && conditions > most) {
+      throw StrictMode.rejected(
+          "Filter condition limit reached (%d > %d)".formatted(conditions, most),
+          "Reduce the amount of conditions of your filter.");
+    }
+    var largest = limits.conditionMaxSize();
+    if (largest != null) {
+      leaves(filter, null, leaf -> checkSize(leaf.condition(), largest));
+    }
+  }
+
+  private static void checkSize(Condition condition, long largest) {
+    long size = size(condition);
+    if (size > largest) {
+      throw StrictMode.rejected(
+          "Condition size limit reached (%d > %d)".formatted(size, largest),
+          "Reduce the size of your condition.");
+    }
+  }
+
+  /** Checks that a condition in a formula has the indexes that it needs. */
+  void need(Condition condition, String help) {
+    leaves(condition, null, leaf -> missing(leaf, (key, need) -> reject(key, need, help)));
+  }
+
+  /** Rejects the request unless the field has one of the required indexes. */
+  void need(JsonPath key, IndexRequirement need, String help) {
+    if (!has(key, need)) {
+      reject(key, need, help);
+    }
+  }
+
+  private static void reject(JsonPath key, IndexRequirement need, String help) {
+    throw StrictMode.rejected(
+        "Index required but not found for \"%s\" of one of the following types: %s"
+            .formatted(key, need),
+        help);
+  }
+
+  /** Reports each field of a filter that lacks an index for its condition. */
+  void missing(Filter filter, BiConsumer<JsonPath, IndexRequirement> each) {
+    leaves(filter, null, leaf -> missing(leaf, each));
+  }
+
+  boolean has(JsonPath key, IndexRequirement need) {
+    return need.isMetBy(of(key));
+  }
+
+  /** Returns the payload indexes of a field. */
+  List<FieldSchema> of(JsonPath key) {
+    return indexes.getOrDefault(key.each(), List.of());
+  }
+
+  /** Counts the leaf conditions of a filter, including nested filters. */
+  static long conditions(@Nullable Filter filter) {
+    if (filter == null) {
+      return 0;
+    }
+    var found = new long[1];
+    leaves(filter, null, _ -> found[0]++);
+    return found[0];
+  }
+
+  /** Returns the payload fields that a filter's field conditions refer to. */
+  static List<JsonPath> keys(Filter filter) {
+    var keys = new ArrayList<JsonPath>();
+    leaves(
+        filter,
+        null,
+        leaf -> {
+          if (leaf.condition() instanceof Condition.Field field) {
+            keys.add(leaf.key(field.key()));
+          }
+        });
+    return keys;
+  }
+
+  /**
+   * A leaf condition of a filter.
+   *
+   * @param array the path of the enclosing nested condition, or {@code null} at the top level
+   */
+  private record Leaf(Condition condition, @Nullable JsonPath array) {
+    JsonPath key(JsonPath inner) {
+      return array == null ? inner : inner.under(array.each());
+    }
+  }
+
+  private void missing(Leaf leaf, BiConsumer<JsonPath, IndexRequirement> each) {
+    BiConsumer<JsonPath, IndexRequirement> needed =
+        (key, need) -> {
+          if (!has(key, need)) {
+            each.accept(key, need);
+          }
+        };
+    switch (leaf.condition()) {
+      case Condition.Field field ->
+          IndexRequirement.of(field).ifPresent(need -> needed.accept(leaf.key(field.key()), need));
+      case Condition.IsEmpty(var key) -> needed.accept(leaf.key(key), IndexRequirement.any());
+      case Condition.IsNull(var key) -> needed.accept(leaf.key(key), IndexRequirement.any());
+      case Condition.HasId _,
+          Condition.HasVector _,
+          Condition.Slice _,
+          Condition.HashIn _,
+          Condition.Nested _,
+          Condition.Sub _ -> {}
+    }
+  }
+
+  private static void leaves(Filter filter, @Nullable JsonPath array, Consumer<Leaf> each) {
+    var shoulds = filter.minShould();
+    Stream.of(
+            filter.should(),
+            filter.must(),
+            filter.mustNot(),
+            shoulds == null ? null : shoulds.conditions())
+        .forEach(
+            clause -> {
+              if (clause != null) {
+                clause.forEach(condition -> leaves(condition, array, each));
+              }
+            });
+  }
+
+  private static void leaves(Condition condition, @Nullable JsonPath array, Consumer<Leaf> each) {
+    switch (condition) {
+      case Condition.Sub(var inner) -> leaves(inner, array, each);
+      case Condition.Nested(var key, var inner) ->
+          leaves(inner, array == null ? key : key.under(array.each()), each);
+      case Condition.Field _,
+          Condition.IsEmpty _,
+          Condition.IsNull _,
+          Condition.HasId _,
+          Condition.HasVector _,
+          Condition.Slice _,
+          Condition.HashIn _ ->
+          each.accept(new Leaf(condition, array));
+    }
+  }
+
+  /** Returns the number of values in a condition. */
+  private static long size(Condition condition) {
+    return switch (condition) {
+      case Condition.HasId(var ids) -> ids.size();
+      case Condition.Field field ->
+          switch (field.match()) {
+            case Match.AnyKeyword(var values) -> values.size();
+            case Match.AnyInt(var values) -> values.size();
+            case Match.ExceptKeyword(var values) -> values.size();
+            case Match.ExceptInt(var values) -> values.size();
+            case null -> 1;
+            case Match.Keyword _,
+                Match.Int _,
+                Match.Bool _,
+                Match.Text _,
+                Match.TextAny _,
+                Match.Phrase _,
+                Match.Prefix _,
+                Match.Substring _ ->
+                1;
+          };
+      case Condition.IsEmpty _,
+          Condition.IsNull _,
+          Condition.HasVector _,
+          Condition.Slice _,
+          Condition.HashIn _,
+          Condition.Nested _,
+          Condition.Sub _ ->
+          1;
+    };
+  }
+}

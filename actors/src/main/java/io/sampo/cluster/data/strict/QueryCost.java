@@ -1,0 +1,130 @@
+package io.sampo.cluster.data.strict;
+
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Query;
+import io.sampo.storage.model.QueryRequest;
+import io.sampo.storage.model.QueryRequest.LookupLocation;
+import io.sampo.storage.model.QueryRequest.Prefetch;
+import io.sampo.storage.model.VectorInput;
+import io.sampo.storage.model.VectorValue;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes the rate limit tokens that a query costs, by Qdrant's rules. Each stage that searches
+ * the collection costs its vectors plus its conditions; rescoring and fusion stages are free. Each
+ * point that is looked up by id costs one more.
+ */
+public final class QueryCost {
+  /** Qdrant counts this many dimensions of a sparse vector like one dense vector. */
+  private static final int SPARSE_DIMENSIONS_PER_TOKEN = 64;
+
+  private final Set<PointId> lookedUp = new HashSet<>();
+  private final List<StoredVector> stored = new ArrayList<>();
+  private long searches;
+  private long searchTokens;
+
+  /** A stored vector of the queried collection that a search references by point id. */
+  public record StoredVector(String name, PointId id) {}
+
+  private QueryCost() {}
+
+  public static QueryCost of(QueryRequest query) {
+    var cost = new QueryCost();
+    cost.add(StrictMode.root(query), 0);
+    return cost;
+  }
+
+  /** Returns the tokens for searching with this vector. */
+  public static long of(VectorValue vector) {
+    return switch (vector) {
+      case VectorValue.Dense _ -> 1;
+      case VectorValue.Multi multi -> multi.rows();
+      case VectorValue.Sparse(var indices, var _) ->
+          Math.max(1, Math.ceilDiv(indices.length, SPARSE_DIMENSIONS_PER_TOKEN));
+    };
+  }
+
+  /** Returns the cost, counting one token for each {@link #stored} vector. */
+  public long tokens() {
+    // Each search gets one more condition, which excludes the points that were looked up.
+    return searchTokens + (lookedUp.isEmpty() ? 0 : lookedUp.size() + searches);
+  }
+
+  /** Returns the vectors referenced by id, whose size is unknown until they are read. */
+  public List<StoredVector> stored() {
+    return List.copyOf(stored);
+  }
+
+  private void add(Prefetch stage, long outerConditions) {
+    long conditions = outerConditions + FilterLimits.conditions(stage.filter());
+    var inputs = inputs(stage.query());
+    for (var input : inputs) {
+      if (input instanceof VectorInput.OfPoint(var id) && stage.lookupFrom() == null) {
+        lookedUp.add(id);
+      }
+    }
+    if (!stage.prefetch().isEmpty()) {
+      stage.prefetch().forEach(inner -> add(inner, conditions));
+      return;
+    }
+    long vectors = 0;
+    if (!isAverage(stage.query())) {
+      for (var input : inputs) {
+        vectors += add(input, stage.using(), stage.lookupFrom());
+      }
+    }
+    searches++;
+    searchTokens += Math.max(1, vectors) + conditions;
+  }
+
+  private long add(VectorInput input, String using, @Nullable LookupLocation lookupFrom) {
+    return switch (input) {
+      case VectorInput.Raw(var vector) -> of(vector);
+      case VectorInput.OfPoint(var id) -> {
+        if (lookupFrom == null) {
+          stored.add(new StoredVector(using, id));
+        }
+        yield 1;
+      }
+    };
+  }
+
+  /** Returns true for an average-vector recommendation, which costs a single search. */
+  private static boolean isAverage(@Nullable Query query) {
+    return query instanceof Query.Recommend recommend
+        && recommend.strategy() == Query.Strategy.AVERAGE_VECTOR;
+  }
+
+  private static List<VectorInput> inputs(@Nullable Query query) {
+    return switch (query) {
+      case Query.Nearest nearest -> List.of(nearest.input());
+      case Query.Recommend recommend ->
+          Stream.concat(recommend.positive().stream(), recommend.negative().stream()).toList();
+      case Query.Discover(var target, var pairs) ->
+          Stream.concat(Stream.of(target), inputs(pairs)).toList();
+      case Query.Context(var pairs) -> inputs(pairs).toList();
+      case Query.RelevanceFeedback feedback ->
+          Stream.concat(
+                  Stream.of(feedback.target()),
+                  feedback.feedback().stream().map(Query.Feedback::example))
+              .toList();
+      case Query.Ordered _,
+          Query.Fuse _,
+          Query.Rrf _,
+          Query.Formula _,
+          Query.Text _,
+          Query.Sample _ ->
+          List.of();
+      case null -> List.of();
+    };
+  }
+
+  private static Stream<VectorInput> inputs(List<Query.ContextPair> pairs) {
+    return pairs.stream().flatMap(pair -> Stream.of(pair.positive(), pair.negative()));
+  }
+}

@@ -1,0 +1,9 @@
+/**
+ * Strict mode: checks requests against a collection's limits and computes their rate limit cost.
+ * Stateless except for {@link io.sampo.cluster.data.strict.RateLimits}, and independent of routing
+ * and shards.
+ */
+@NullMarked
+package io.sampo.cluster.data.strict;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Manages this peer's replicas: which ones it hosts, their folders, and the informational files
- * beside them.
- */
-@NullMarked
-package io.sampo.cluster.hosting;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The metadata state machine on top of Raft: its operations, state and persistence. It applies the
- * catalog's rules and is independent of proposers and actors.
- */
-@NullMarked
-package io.sampo.cluster.metadata;
-
-import org.jspecify.annotations.NullMarked;

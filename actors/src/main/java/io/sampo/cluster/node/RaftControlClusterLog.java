@@ -1,0 +1,33 @@
+package io.sampo.cluster.node;
+
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.formation.ControlClusterLog;
+import io.sampo.cluster.control.journal.LogClient;
+import io.sampo.cluster.control.metadata.ControlClusterGeneration;
+import io.sampo.cluster.control.metadata.LogOperation;
+import io.sampo.cluster.control.metadata.LogResult;
+import io.sampo.cluster.control.metadata.Metadata;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/** Commits control cluster generations and lost members through the Raft log. */
+record RaftControlClusterLog(RaftGroup group, Metadata metadata, LogClient log)
+    implements ControlClusterLog {
+  @Override
+  public long latest() {
+    return metadata.state().formation().number();
+  }
+
+  @Override
+  public CompletionStage<Boolean> form(long number, Duration limit) {
+    var formation = new ControlClusterGeneration(number, group.view().self().value());
+    return log.submit(new LogOperation.Form(formation), limit)
+        .thenApply(logged -> logged.response() instanceof LogResult.Done);
+  }
+
+  @Override
+  public CompletionStage<Void> lost(MemberId member, Duration limit) {
+    return log.submit(new LogOperation.Lost(member.value()), limit).thenApply(_ -> null);
+  }
+}

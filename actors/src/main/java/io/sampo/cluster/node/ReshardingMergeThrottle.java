@@ -1,0 +1,55 @@
+package io.sampo.cluster.node;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/**
+ * Pauses segment merges for a few seconds while resharding moves points. Together they would starve
+ * searches of CPU, and early points would be indexed twice. Thread-safe.
+ */
+final class ReshardingMergeThrottle {
+  /** A move counts as finished after this long without a batch of points. */
+  static final Duration QUIET = Duration.ofMillis(300);
+
+  /** Merges resume after this long even if the move continues. */
+  static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+
+  private final LongSupplier nanoTime;
+  private volatile long heldUntilNanos;
+  private long quietNanos;
+
+  /**
+   * The remaining pause time. It drains while points move and refills at the same rate otherwise.
+   */
+  private long budgetNanos = MAX_PAUSE.toNanos();
+
+  ReshardingMergeThrottle(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    quietNanos = nanoTime.getAsLong();
+    heldUntilNanos = quietNanos;
+  }
+
+  /** Wraps an executor so that its tasks signal that points are moving. */
+  Executor watching(Executor moves) {
+    return task -> {
+      moved();
+      moves.execute(task);
+    };
+  }
+
+  private synchronized void moved() {
+    long now = nanoTime.getAsLong();
+    long regained = Math.max(0, now - quietNanos);
+    long spent = QUIET.toNanos() - Math.max(0, quietNanos - now);
+    budgetNanos = Math.max(0, Math.min(MAX_PAUSE.toNanos(), budgetNanos + regained) - spent);
+    quietNanos = now + QUIET.toNanos();
+    if (budgetNanos > 0) {
+      heldUntilNanos = quietNanos;
+    }
+  }
+
+  boolean pausesMerges() {
+    return nanoTime.getAsLong() - heldUntilNanos < 0;
+  }
+}

@@ -1,0 +1,160 @@
+package io.sampo.cluster.node;
+
+import io.sampo.cluster.control.consensus.RaftGroup;
+import io.sampo.cluster.control.coordinator.Coordinator;
+import io.sampo.cluster.control.coordinator.CoordinatorLocator;
+import io.sampo.cluster.control.coordinator.CoordinatorRequest;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
+import io.sampo.cluster.control.journal.JournalAccess;
+import io.sampo.cluster.control.journal.LeaderLink;
+import io.sampo.cluster.control.journal.LogClient;
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.control.membership.CollectionClusterReporter;
+import io.sampo.cluster.control.metadata.Metadata;
+import io.sampo.cluster.data.collection.routing.RemoteReplicas;
+import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
+import io.sampo.cluster.operations.upkeep.IssueRegistry;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.Replication;
+import io.sampo.storage.model.PeerId;
+import io.sampo.transfer.files.LocalFiles;
+import io.sampo.transfer.files.RemoteFiles;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+
+/**
+ * The metadata plane of a standalone node: a single-member Raft log and a coordinator in the main
+ * actor system.
+ */
+record StandaloneMetadataPlane(
+    RaftGroup group,
+    Metadata metadata,
+    MetadataGateway gateway,
+    PeerView peers,
+    RemoteCallRecorder calls,
+    CompletionStage<Void> recovered)
+    implements MetadataPlane {
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
+
+  static StandaloneMetadataPlane start(
+      ActorSystem<?> system,
+      LocalNode.Settings settings,
+      PeerId self,
+      RaftGroup group,
+      Metadata metadata) {
+    LeaderLink nobody =
+        (_, _, _) -> CompletableFuture.failedFuture(new IllegalStateException("no other peer"));
+    JournalAccess.of(system)
+        .connect(
+            new LogClient(group, nobody, settings.nanoTime(), settings.metrics().raft()),
+            metadata,
+            settings.uuids().get());
+    var coordinator =
+        system.systemActorOf(
+            Coordinator.create(
+                (moment, _) -> settings.clock().instant().isAfter(moment),
+                Optional.empty(),
+                PeerProtocolCheck.alone(),
+                settings.maxCollections()),
+            "coordinator",
+            Props.empty());
+    CoordinatorLocator locator = new LocalCoordinator(system, coordinator);
+    return new StandaloneMetadataPlane(
+        group,
+        metadata,
+        new MetadataGateway(
+            group,
+            locator,
+            PeerProtocolCheck.alone(),
+            metadata.catalog(),
+            self,
+            settings.clock(),
+            settings.nanoTime(),
+            settings.uuids(),
+            SystemScheduler.INSTANCE),
+        PeerView.alone(self),
+        new RemoteCallRecorder(settings.clock(), settings.nanoTime()),
+        recovery(group));
+  }
+
+  /** Completes once the whole log is applied. With a single member, every entry is committed. */
+  private static CompletionStage<Void> recovery(RaftGroup group) {
+    var done = new CompletableFuture<Void>();
+    check(group, done);
+    return done.orTimeout(RECOVERY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  private static void check(RaftGroup group, CompletableFuture<Void> done) {
+    group
+        .confirmLeadership(Duration.ofSeconds(1))
+        .thenCompose(index -> group.awaitApplied(index, RECOVERY_TIMEOUT))
+        .whenComplete(
+            (_, failure) -> {
+              if (failure == null) {
+                done.complete(null);
+              } else if (!done.isDone()) {
+                CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS)
+                    .execute(() -> check(group, done));
+              }
+            });
+  }
+
+  @Override
+  public RemoteReplicas replicas() {
+    return RemoteReplicas.none();
+  }
+
+  @Override
+  public ReplicaClient client(PeerId self, Executor executor) {
+    return ReplicaClient.none();
+  }
+
+  @Override
+  public Optional<RemoteFiles> files() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void serve(
+      ReplicaRegistry replicas,
+      Replication replication,
+      LocalFiles files,
+      LocalUpdates updates,
+      IssueRegistry issues,
+      PeerServices.Threads executors) {}
+
+  @Override
+  public Optional<ClusterApi> operations(
+      CollectionClusterReporter report,
+      ReplicaRegistry replicas,
+      CompletionStage<Void> loaded,
+      Executor management) {
+    return Optional.empty();
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    return group.stop();
+  }
+
+  /** Reaches the coordinator in the local actor system. */
+  private record LocalCoordinator(ActorSystem<?> system, ActorRef<Coordinator.Command> coordinator)
+      implements CoordinatorLocator {
+    @Override
+    public CompletionStage<Coordinator.Response> ask(CoordinatorRequest request, Duration limit) {
+      return request.ask(coordinator, system, limit);
+    }
+  }
+}

@@ -1,0 +1,25 @@
+package io.sampo.cluster.operations.balance;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The automatic rebalancing mode. */
+public enum BalanceMode {
+  /** Rebalancing is neither planned nor run. */
+  OFF,
+  /** Rebalancing steps are reported to operators but not run. */
+  PLAN,
+  /** Rebalancing steps run automatically. */
+  ON;
+
+  /** Returns the name used in configuration and JSON. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Parses a label. */
+  public static Optional<BalanceMode> of(String label) {
+    return Arrays.stream(values()).filter(auto -> auto.label().equals(label)).findFirst();
+  }
+}

@@ -1,0 +1,30 @@
+package io.sampo.cluster.operations.balance;
+
+import io.sampo.cluster.operations.balance.core.BalanceStep;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/**
+ * The balancer's status and planned steps, as reported to operators.
+ *
+ * @param collections the collection name of each shard
+ * @param transfers the number of running transfers
+ * @param draining the peers being drained, with their remaining replica counts
+ */
+public record BalanceReport(
+    BalanceMode auto,
+    List<Planned> steps,
+    Map<ReplicaId, String> collections,
+    int transfers,
+    SortedMap<PeerId, Integer> draining) {
+
+  /**
+   * A planned step.
+   *
+   * @param automatic true if the balancer will run it; false if it is only a suggestion
+   */
+  public record Planned(BalanceStep step, boolean automatic) {}
+}

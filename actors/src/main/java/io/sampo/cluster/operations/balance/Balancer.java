@@ -1,0 +1,429 @@
+package io.sampo.cluster.operations.balance;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.metadata.Metadata;
+import io.sampo.cluster.operations.balance.BalanceReport.Planned;
+import io.sampo.cluster.operations.balance.core.BalancePlanner;
+import io.sampo.cluster.operations.balance.core.BalanceStep;
+import io.sampo.cluster.operations.balance.core.TransferThrottle;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.transfer.model.TransferMethod;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Maintains the number and placement of replicas. Every peer tracks liveness, so that any peer can
+ * report the plan or take over, but only the peer that hosts the coordinator acts. Durable state is
+ * in the cluster metadata. Thread-safe.
+ */
+public final class Balancer {
+  private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
+  private static final Duration PERIOD = Duration.ofSeconds(1);
+
+  /**
+   * How long shard sizes are cached. They change slowly, and fetching them makes every peer scan
+   * its shards.
+   */
+  private static final Duration SIZE_CACHE_TTL = Duration.ofSeconds(30);
+
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration DEFAULT_DRAIN_TIMEOUT = Duration.ofSeconds(10);
+  private static final int MAX_REPORTED_STEPS = 200;
+
+  /** Steps planned per round; more than can start at once, since some are blocked by others. */
+  private static final int MAX_PLANNED_STEPS = 50;
+
+  private final Dependencies dependencies;
+  private final PeerUptimeTracker presence;
+
+  /**
+   * Collections whose replication factor changed and whose replica targets are not committed yet.
+   */
+  private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
+
+  /** The last cluster state that needed no action, used to skip planning. */
+  private volatile @Nullable ClusterObservation idle;
+
+  private volatile CatalogState last;
+  private ShardWeights weights = ShardWeights.UNKNOWN;
+  private volatile long sizedNanos;
+
+  /**
+   * The collaborators of the balancer.
+   *
+   * @param listener true if this peer's replicas serve no reads
+   * @param isAvailable tests whether a peer is reachable and has opened its shards
+   * @param removed true once this peer has left the cluster, even if its metadata does not show
+   *     that
+   * @param propose submits a command to the coordinator; completes once the local catalog has
+   *     applied it
+   * @param uses fetches replica sizes and search load from all peers
+   * @param executor runs tasks that may block on other peers
+   */
+  public record Dependencies(
+      PeerId self,
+      BalanceSettings settings,
+      boolean listener,
+      Metadata metadata,
+      Predicate<PeerId> isAvailable,
+      BooleanSupplier removed,
+      Function<CatalogCommand, CompletionStage<Boolean>> propose,
+      Supplier<CompletionStage<List<ReplicaUsage>>> uses,
+      LongSupplier nanoTime,
+      Executor executor) {}
+
+  public Balancer(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    this.presence = new PeerUptimeTracker(dependencies.nanoTime());
+    this.last = dependencies.metadata().catalog().state();
+    this.sizedNanos = dependencies.nanoTime().getAsLong() - SIZE_CACHE_TTL.toNanos();
+    dependencies.metadata().catalog().listen(this::follow);
+  }
+
+  /** Starts tracking peer liveness periodically, until the process exits. */
+  public void start() {
+    CompletableFuture.delayedExecutor(
+            PERIOD.toMillis(), TimeUnit.MILLISECONDS, dependencies.executor())
+        .execute(
+            () -> {
+              try {
+                publishAttributes(survey());
+              } finally {
+                start();
+              }
+            });
+  }
+
+  /** Records replication factor changes. Runs on the thread that applies the Raft log. */
+  private void follow(CatalogState next) {
+    var before = last;
+    last = next;
+    changed.keySet().removeIf(uuid -> BalancerState.isOrdered(next.keys(), uuid.toString()));
+    for (var entry : next.collections().values()) {
+      var old = before.collections().get(entry.name());
+      if (old != null && old.uuid().equals(entry.uuid()) && factor(old) != factor(entry)) {
+        changed.put(entry.uuid(), factor(entry));
+      }
+    }
+  }
+
+  private static int factor(CollectionEntry entry) {
+    return entry.config().params().replicationFactor();
+  }
+
+  /** Updates the liveness tracker and returns the current cluster state. */
+  private synchronized ClusterObservation survey() {
+    var state = dependencies.metadata().state();
+    var known =
+        state.peers().known().keySet().stream().map(PeerId::new).collect(Collectors.toSet());
+    var mentioned = new HashSet<>(known);
+    state.catalog().collections().values().stream()
+        .flatMap(entry -> entry.shards().values().stream())
+        .forEach(replicas -> replicas.keySet().forEach(peer -> mentioned.add(new PeerId(peer))));
+    var here = known.stream().filter(dependencies.isAvailable()).collect(Collectors.toSet());
+    mentioned.removeAll(here);
+    presence.follow(known, here, mentioned);
+    return new ClusterObservation(
+        state.catalog(),
+        BalancerState.of(state.catalog().keys()),
+        known,
+        here,
+        presence.steady(),
+        replaces() ? presence.lost(dependencies.settings().grace()) : Set.of(),
+        weights);
+  }
+
+  /** Publishes this peer's zone and listener flag if the metadata differs. */
+  private void publishAttributes(ClusterObservation now) {
+    var traits =
+        new BalancerState.PeerAttributes(dependencies.settings().zone(), dependencies.listener());
+    if (now.known().contains(dependencies.self())
+        && !now.balancerState().traits(dependencies.self()).equals(traits)) {
+      propose(
+          BalancerState.set(dependencies.self(), traits),
+          "publish the zone and role of peer " + dependencies.self());
+    }
+  }
+
+  /**
+   * Runs one balancing round and completes once its commands are committed or rejected. Only one
+   * peer should call this, but a second is harmless because its duplicate commands are rejected.
+   */
+  public CompletionStage<Void> act() {
+    var now = survey();
+    boolean spreads = auto(now) == BalanceMode.ON;
+    if (spreads) {
+      measure();
+    }
+    if (now.equals(idle)) {
+      return CompletableFuture.completedStage(null);
+    }
+    var orders = orders(now);
+    if (!orders.isEmpty()) {
+      return all(orders.stream().map(order -> propose(order, "update replica targets")).toList());
+    }
+    var plan = BalancePlanner.plan(now.layout(spreads), spreads, MAX_PLANNED_STEPS);
+    idle = plan.isEmpty() ? now : null;
+    return all(
+        new TransferThrottle(now.transfers(), dependencies.settings().transfers())
+            .next(plan).stream().map(step -> propose(command(step), describe(step, now))).toList());
+  }
+
+  private BalanceMode auto(ClusterObservation now) {
+    return now.balancerState().auto().orElse(dependencies.settings().auto());
+  }
+
+  /**
+   * Returns the state changes to commit before any step, so that a successor can resume after
+   * failover.
+   */
+  private List<CatalogCommand> orders(ClusterObservation now) {
+    var commands = new ArrayList<CatalogCommand>(now.balancerState().staleKeys(now.known()));
+    now.completedTargets().forEach(name -> commands.add(BalancerState.order(name, Map.of())));
+    for (var entry : now.catalog().collections().values()) {
+      var factor = changed.get(entry.uuid());
+      if (factor != null) {
+        var replicas = new HashMap<ReplicaId, Integer>();
+        entry.shardIds().forEach(shard -> replicas.put(entry.replica(shard), factor));
+        if (!replicas.isEmpty()) {
+          commands.add(BalancerState.order(entry.uuid().toString(), replicas));
+        }
+      }
+    }
+    for (var peer : now.lost()) {
+      replacement(now, peer).ifPresent(commands::add);
+    }
+    return commands;
+  }
+
+  /**
+   * Returns a command that sets the current replica count as the target for every shard on a lost
+   * peer.
+   */
+  private static Optional<CatalogCommand> replacement(ClusterObservation now, PeerId peer) {
+    var held = now.heldBy(peer);
+    return held.keySet().stream()
+            .allMatch(shard -> now.balancerState().replicaTarget(shard).isPresent())
+        ? Optional.empty()
+        : Optional.of(BalancerState.order(peer.toString(), held));
+  }
+
+  private void measure() {
+    long now = dependencies.nanoTime().getAsLong();
+    if (now - sizedNanos >= SIZE_CACHE_TTL.toNanos()) {
+      sizedNanos = now;
+      dependencies.uses().get().thenAccept(this::weigh);
+    }
+  }
+
+  private synchronized void weigh(List<ReplicaUsage> told) {
+    weights = weights.next(told, dependencies.nanoTime().getAsLong());
+  }
+
+  private CatalogCommand command(BalanceStep step) {
+    return switch (step) {
+      case BalanceStep.Replicate(var shard, var from, var to, _) -> transfer(shard, from, to, true);
+      case BalanceStep.Move(var shard, var from, var to, _) -> transfer(shard, from, to, false);
+      case BalanceStep.Drop(var shard, var peer, _) ->
+          new CatalogCommand.DropReplica(shard.collection(), shard.shard(), peer);
+      case BalanceStep.Remove(var peer, _) -> new CatalogCommand.RemovePeer(peer, false);
+    };
+  }
+
+  private static String describe(BalanceStep step, ClusterObservation now) {
+    var action =
+        switch (step) {
+          case BalanceStep.Replicate(var shard, var from, var to, _) ->
+              "replicate %s from peer %s to peer %s".formatted(describe(shard, now), from, to);
+          case BalanceStep.Move(var shard, var from, var to, _) ->
+              "move %s from peer %s to peer %s".formatted(describe(shard, now), from, to);
+          case BalanceStep.Drop(var shard, var peer, _) ->
+              "drop %s from peer %s".formatted(describe(shard, now), peer);
+          case BalanceStep.Remove(var peer, _) -> "remove peer " + peer;
+        };
+    return action + " (" + step.why() + ")";
+  }
+
+  private static String describe(ReplicaId shard, ClusterObservation now) {
+    var collection = now.catalog().collection(shard.collection()).orElseThrow();
+    return "shard %s of collection %s".formatted(shard.shard(), collection.name());
+  }
+
+  private CatalogCommand transfer(ReplicaId shard, PeerId from, PeerId to, boolean sync) {
+    return new CatalogCommand.StartTransfer(
+        shard.collection(), shard.shard(), from, to, sync, TransferMethod.SNAPSHOT);
+  }
+
+  /** Submits a command and never fails, because the next round plans a failed step again. */
+  private CompletionStage<Void> propose(CatalogCommand command, String action) {
+    return dependencies
+        .propose()
+        .apply(command)
+        .handle(
+            (_, failure) -> {
+              if (failure == null) {
+                LOG.info("Balancer: {}", action);
+              } else {
+                LOG.debug("Balancer could not {}: {}", action, failure.getMessage());
+              }
+              return null;
+            });
+  }
+
+  private static CompletionStage<Void> all(List<CompletionStage<Void>> stages) {
+    return CompletableFuture.allOf(
+        stages.stream()
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /** Fetches current shard sizes and returns the balancer's status and plan. */
+  public CompletionStage<BalanceReport> report() {
+    return dependencies.uses().get().thenAccept(this::weigh).thenApply(_ -> report(survey()));
+  }
+
+  private BalanceReport report(ClusterObservation now) {
+    var auto = auto(now);
+    var repairs =
+        BalancePlanner.plan(
+            now.layout(auto == BalanceMode.ON), auto == BalanceMode.ON, MAX_REPORTED_STEPS);
+    var steps = new ArrayList<Planned>();
+    repairs.forEach(step -> steps.add(new Planned(step, true)));
+    if (auto == BalanceMode.PLAN) {
+      BalancePlanner.plan(now.layout(true), true, MAX_REPORTED_STEPS).stream()
+          .filter(step -> !repairs.contains(step))
+          .forEach(step -> steps.add(new Planned(step, false)));
+    }
+    var names = new HashMap<ReplicaId, String>();
+    now.catalog()
+        .collections()
+        .values()
+        .forEach(
+            entry ->
+                entry.shardIds().forEach(shard -> names.put(entry.replica(shard), entry.name())));
+    var draining = new TreeMap<PeerId, Integer>(ReplicaSet.BY_ID);
+    now.balancerState().draining().stream()
+        .filter(now.known()::contains)
+        .forEach(peer -> draining.put(peer, now.heldBy(peer).size()));
+    return new BalanceReport(auto, steps, names, now.transfers().size(), draining);
+  }
+
+  /** Sets the cluster-wide balancing mode; {@code null} restores each peer's configured mode. */
+  public CompletionStage<Boolean> change(@Nullable BalanceMode auto) {
+    return dependencies.propose().apply(BalancerState.set(auto));
+  }
+
+  /**
+   * Moves all replicas off a peer and then removes it from the cluster. Idempotent.
+   *
+   * @param timeout how long to wait for the removal; {@code null} means ten seconds
+   * @return true if the peer has been removed
+   */
+  public CompletionStage<Boolean> drain(PeerId peer, @Nullable Duration timeout) {
+    var now = survey();
+    if (isGone(peer)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    var staying = new HashSet<>(now.known());
+    staying.removeAll(now.balancerState().draining());
+    staying.remove(peer);
+    if (staying.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new RejectedException(
+              new Rejection.BadRequest(
+                  "Cannot empty peer " + peer + ": no other peer would stay in the cluster")));
+    }
+    var left = Objects.requireNonNullElse(timeout, DEFAULT_DRAIN_TIMEOUT);
+    long deadlineNanos = dependencies.nanoTime().getAsLong() + left.toNanos();
+    var ordered =
+        now.balancerState().draining().contains(peer)
+            ? CompletableFuture.completedStage(true)
+            : dependencies.propose().apply(BalancerState.drain(peer, true));
+    return ordered.thenCompose(
+        _ -> {
+          var removed = new CompletableFuture<Boolean>();
+          awaitRemoval(peer, deadlineNanos, removed);
+          return removed;
+        });
+  }
+
+  private boolean isGone(PeerId peer) {
+    return dependencies.metadata().state().peers().of(peer).isEmpty()
+        || (peer.equals(dependencies.self()) && dependencies.removed().getAsBoolean());
+  }
+
+  private void awaitRemoval(PeerId peer, long deadlineNanos, CompletableFuture<Boolean> removed) {
+    boolean gone = isGone(peer);
+    if (gone || dependencies.nanoTime().getAsLong() - deadlineNanos >= 0) {
+      removed.complete(gone);
+      return;
+    }
+    CompletableFuture.delayedExecutor(POLL.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(() -> awaitRemoval(peer, deadlineNanos, removed));
+  }
+
+  /** Cancels draining, so that the peer retains its replicas and can receive new ones. */
+  public CompletionStage<Boolean> cancelDrain(PeerId peer) {
+    return dependencies.propose().apply(endOfDrain(peer));
+  }
+
+  /** Returns the command that cancels draining a peer. */
+  public static CatalogCommand endOfDrain(PeerId peer) {
+    return BalancerState.drain(peer, false);
+  }
+
+  /**
+   * Returns the command to commit before a peer is removed with its replicas, so that they are
+   * rebuilt elsewhere.
+   */
+  public Optional<CatalogCommand> replacement(PeerId peer) {
+    var held = survey().heldBy(peer);
+    return held.isEmpty()
+        ? Optional.empty()
+        : Optional.of(BalancerState.order(peer.toString(), held));
+  }
+
+  /** Returns true if lost replicas are replaced automatically. */
+  public boolean replaces() {
+    return !dependencies.settings().grace().isZero();
+  }
+
+  /** Returns the peers being drained. */
+  public static Set<PeerId> draining(CatalogState state) {
+    return BalancerState.of(state.keys()).draining();
+  }
+
+  /** Returns true if the metadata key belongs to the balancer. */
+  public static boolean isOwn(String key) {
+    return BalancerState.isOwn(key);
+  }
+}

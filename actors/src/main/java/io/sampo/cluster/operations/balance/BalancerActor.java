@@ -1,0 +1,52 @@
+package io.sampo.cluster.operations.balance;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+
+/** A cluster singleton that runs balancing rounds periodically, one at a time. */
+public final class BalancerActor {
+  /**
+   * The pause between rounds. It delays each repair step, and a round on an unchanged cluster is
+   * cheap.
+   */
+  private static final Duration PERIOD = Duration.ofMillis(250);
+
+  /** The actor's messages to itself. */
+  public enum Command {
+    /** Starts a balancing round. */
+    LOOK,
+    /** The round's commands were committed or rejected. */
+    DONE
+  }
+
+  private BalancerActor() {}
+
+  /**
+   * Creates the behavior.
+   *
+   * @param act runs one round, see {@link Balancer#act}
+   */
+  public static Behavior<Command> create(Supplier<CompletionStage<Void>> act) {
+    return Behaviors.supervise(acting(act))
+        .onFailure(SupervisorStrategy.restartWithBackoff(PERIOD, Duration.ofMinutes(1), 0.2));
+  }
+
+  private static Behavior<Command> acting(Supplier<CompletionStage<Void>> act) {
+    return Behaviors.withTimers(
+        timers -> {
+          timers.startSingleTimer(Command.LOOK, PERIOD);
+          return Behaviors.receive(
+              (context, command) -> {
+                switch (command) {
+                  case LOOK -> context.pipeToSelf(act.get(), (_, _) -> Command.DONE);
+                  case DONE -> timers.startSingleTimer(Command.LOOK, PERIOD);
+                }
+                return Behaviors.same();
+              });
+        });
+  }
+}

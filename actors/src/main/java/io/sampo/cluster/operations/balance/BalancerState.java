@@ -1,0 +1,194 @@
+package io.sampo.cluster.operations.balance;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.control.catalog.CatalogCommand.SetKey;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The balancer's cluster-wide state. It is stored in the free-form cluster metadata keys, which
+ * every release preserves, so it survives a coordinator failover. Clients can write these keys too,
+ * so malformed values are ignored.
+ *
+ * @param auto the cluster-wide balancing mode, if set
+ * @param traits the zone and listener flag of the peers that have either
+ * @param draining the peers being drained
+ * @param orders pending target replica counts per shard, keyed by the collection or peer that
+ *     caused them
+ */
+record BalancerState(
+    Optional<BalanceMode> auto,
+    Map<PeerId, PeerAttributes> traits,
+    Set<PeerId> draining,
+    SortedMap<String, Map<ReplicaId, Integer>> orders) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private static final String AUTO = "sampo/balance";
+  private static final String TRAITS = "sampo/peer/";
+  private static final String DRAINING = "sampo/drain/";
+  private static final String ORDERS = "sampo/replicas/";
+
+  /**
+   * The placement attributes that a peer publishes.
+   *
+   * @param listener true if its replicas receive writes but serve no reads
+   */
+  record PeerAttributes(String zone, boolean listener) {
+    static final PeerAttributes NONE = new PeerAttributes("", false);
+  }
+
+  /** Returns true if the metadata key belongs to the balancer. */
+  static boolean isOwn(String key) {
+    return key.equals(AUTO)
+        || key.startsWith(TRAITS)
+        || key.startsWith(DRAINING)
+        || key.startsWith(ORDERS);
+  }
+
+  static BalancerState of(SortedMap<String, String> keys) {
+    var traits = new HashMap<PeerId, PeerAttributes>();
+    var draining = new HashSet<PeerId>();
+    var replicaTargets = new TreeMap<String, Map<ReplicaId, Integer>>();
+    below(keys, TRAITS)
+        .forEach(
+            (name, value) ->
+                peer(name)
+                    .ifPresent(
+                        peer ->
+                            traits.put(
+                                peer,
+                                new PeerAttributes(
+                                    value.path("zone").asText(""),
+                                    value.path("listener").asBoolean()))));
+    below(keys, DRAINING).forEach((name, _) -> peer(name).ifPresent(draining::add));
+    below(keys, ORDERS).forEach((name, value) -> replicaTargets.put(name, order(value)));
+    return new BalancerState(
+        Optional.ofNullable(keys.get(AUTO)).flatMap(text -> BalanceMode.of(read(text).asText())),
+        Map.copyOf(traits),
+        Set.copyOf(draining),
+        replicaTargets);
+  }
+
+  private static Map<String, JsonNode> below(SortedMap<String, String> keys, String prefix) {
+    var found = new TreeMap<String, JsonNode>();
+    keys.subMap(prefix, prefix + Character.MAX_VALUE)
+        .forEach((key, text) -> found.put(key.substring(prefix.length()), read(text)));
+    return found;
+  }
+
+  private static JsonNode read(String text) {
+    try {
+      return JSON.readTree(text);
+    } catch (JsonProcessingException e) {
+      return JSON.nullNode();
+    }
+  }
+
+  private static Optional<PeerId> peer(String name) {
+    try {
+      return Optional.of(new PeerId(Long.parseLong(name)));
+    } catch (NumberFormatException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Map<ReplicaId, Integer> order(JsonNode value) {
+    var replicas = new HashMap<ReplicaId, Integer>();
+    for (var collection : value.properties()) {
+      for (var shard : collection.getValue().properties()) {
+        try {
+          var id =
+              new ReplicaId(
+                  UUID.fromString(collection.getKey()),
+                  new ShardId(Integer.parseInt(shard.getKey())));
+          if (shard.getValue().asInt() > 0) {
+            replicas.put(id, shard.getValue().asInt());
+          }
+        } catch (IllegalArgumentException _) {
+          // ignore a malformed shard id
+        }
+      }
+    }
+    return replicas;
+  }
+
+  /**
+   * Returns a shard's pending target replica count. A target set for its collection takes
+   * precedence.
+   */
+  Optional<Integer> replicaTarget(ReplicaId shard) {
+    var own = orders.getOrDefault(shard.collection().toString(), Map.of()).get(shard);
+    return own != null
+        ? Optional.of(own)
+        : orders.values().stream()
+            .flatMap(order -> Optional.ofNullable(order.get(shard)).stream())
+            .max(Integer::compare);
+  }
+
+  /** Returns true if replica targets are pending under that name. */
+  static boolean isOrdered(Map<String, String> keys, String name) {
+    return keys.containsKey(ORDERS + name);
+  }
+
+  PeerAttributes traits(PeerId peer) {
+    return traits.getOrDefault(peer, PeerAttributes.NONE);
+  }
+
+  /**
+   * Returns the command that sets the cluster-wide mode; {@code null} restores each peer's
+   * configured mode.
+   */
+  static SetKey set(@Nullable BalanceMode auto) {
+    return new SetKey(AUTO, auto == null ? null : JSON.valueToTree(auto.label()).toString());
+  }
+
+  static SetKey set(PeerId peer, PeerAttributes traits) {
+    return new SetKey(
+        TRAITS + peer,
+        traits.equals(PeerAttributes.NONE)
+            ? null
+            : JSON.createObjectNode()
+                .put("zone", traits.zone())
+                .put("listener", traits.listener())
+                .toString());
+  }
+
+  static SetKey drain(PeerId peer, boolean drains) {
+    return new SetKey(DRAINING + peer, drains ? "true" : null);
+  }
+
+  /** Returns the command that stores replica targets under a name; an empty map removes them. */
+  static SetKey order(String name, Map<ReplicaId, Integer> replicas) {
+    var json = JSON.createObjectNode();
+    replicas.forEach(
+        (shard, number) ->
+            json.withObjectProperty(shard.collection().toString())
+                .put(shard.shard().toString(), number));
+    return new SetKey(ORDERS + name, replicas.isEmpty() ? null : json.toString());
+  }
+
+  /** Returns the commands that delete the keys of removed peers. */
+  List<SetKey> staleKeys(Set<PeerId> known) {
+    var left = new HashSet<SetKey>();
+    traits.keySet().stream()
+        .filter(peer -> !known.contains(peer))
+        .forEach(peer -> left.add(set(peer, PeerAttributes.NONE)));
+    draining.stream()
+        .filter(peer -> !known.contains(peer))
+        .forEach(peer -> left.add(drain(peer, false)));
+    return List.copyOf(left);
+  }
+}

@@ -1,0 +1,72 @@
+package io.sampo.cluster.operations.balance;
+
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/** Tracks how long each peer has been reachable or unreachable. Not thread-safe. */
+final class PeerUptimeTracker {
+  /** How long a peer must be reachable before it gets replicas, in case its startup fails. */
+  private static final Duration STEADY = Duration.ofSeconds(2);
+
+  /**
+   * How long to wait after a membership change, because a peer that lost its disk is removed and
+   * then rejoins.
+   */
+  private static final Duration REJOINING = Duration.ofSeconds(5);
+
+  private final ConditionTimer<PeerId> heard;
+  private final ConditionTimer<PeerId> silent;
+  private final ConditionTimer<Set<PeerId>> members;
+
+  /** All members seen since this process started, including removed ones. */
+  private final Set<PeerId> everKnown = new HashSet<>();
+
+  private Set<PeerId> known = Set.of();
+
+  /** True if the latest membership change added a peer. */
+  private boolean hasNewcomer;
+
+  PeerUptimeTracker(LongSupplier nanoTime) {
+    heard = new ConditionTimer<>(nanoTime);
+    silent = new ConditionTimer<>(nanoTime);
+    members = new ConditionTimer<>(nanoTime);
+  }
+
+  /**
+   * Records the current membership and reachability.
+   *
+   * @param all the members of the cluster
+   * @param away unreachable members, and former members that still have replicas
+   */
+  void follow(Set<PeerId> all, Set<PeerId> here, Set<PeerId> away) {
+    if (!all.equals(known)) {
+      hasNewcomer = !known.containsAll(all);
+      known = all;
+      everKnown.addAll(all);
+    }
+    members.follow(List.of(all));
+    heard.follow(here);
+    silent.follow(away);
+  }
+
+  /** Returns the peers that may receive replicas; empty while a joining peer is expected. */
+  Set<PeerId> steady() {
+    var steady = heard.lasting(STEADY);
+    boolean isComplete = hasNewcomer && steady.equals(known);
+    return isComplete || members.lasting(REJOINING).contains(known) ? steady : Set.of();
+  }
+
+  /** Returns the peers whose replicas must be rebuilt elsewhere. */
+  Set<PeerId> lost(Duration grace) {
+    var lost = new HashSet<>(silent.lasting(grace));
+    // A command in flight may assign a replica to a peer that has just left.
+    silent.lasting(Duration.ZERO).stream()
+        .filter(peer -> everKnown.contains(peer) && !known.contains(peer))
+        .forEach(lost::add);
+    return lost;
+  }
+}

@@ -1,0 +1,272 @@
+package io.sampo.cluster.operations.balance.core;
+
+import io.sampo.cluster.operations.balance.core.BalanceStep.Drop;
+import io.sampo.cluster.operations.balance.core.BalanceStep.Move;
+import io.sampo.cluster.operations.balance.core.BalanceStep.Remove;
+import io.sampo.cluster.operations.balance.core.BalanceStep.Replicate;
+import io.sampo.cluster.operations.balance.core.SimulatedLayout.Shard;
+import io.sampo.storage.model.PeerId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans replica changes in three phases.
+ *
+ * <ol>
+ *   <li>Repair: brings each shard to its target replica count on peers that are staying, then drops
+ *       replicas that are lost, surplus or on a draining peer.
+ *   <li>Zones: spreads each shard's replicas as evenly as possible over the zones.
+ *   <li>Load: moves replicas from busy to idle peers, by count, bytes and traffic, if the gain is
+ *       large enough.
+ * </ol>
+ *
+ * <p>A replica is dropped only if the target number of healthy replicas remains, or as many as are
+ * possible. Planning terminates, because each zone step improves the zone spread and each load step
+ * lowers a sum of squares without worsening that spread.
+ */
+public final class BalancePlanner {
+  /**
+   * The minimum {@link SimulatedLayout#gain} of a move; less than the gain of evening out two
+   * replicas.
+   */
+  private static final double MIN_GAIN = 1;
+
+  private final SimulatedLayout draft;
+  private final int most;
+  private final List<BalanceStep> steps = new ArrayList<>();
+
+  private BalancePlanner(ClusterLayout layout, int most) {
+    this.draft = new SimulatedLayout(layout);
+    this.most = most;
+  }
+
+  /**
+   * Returns the steps in order; each assumes that the earlier ones succeeded.
+   *
+   * @param spreads true to also balance zones and load; false to only repair
+   * @param most the maximum number of steps
+   */
+  public static List<BalanceStep> plan(ClusterLayout layout, boolean spreads, int most) {
+    var planner = new BalancePlanner(layout, most);
+    planner.repair();
+    if (spreads && planner.isCalm()) {
+      planner.spread();
+    }
+    return List.copyOf(planner.steps);
+  }
+
+  private void repair() {
+    for (var shard : draft.shards()) {
+      repeat(() -> shard.isQuiet() ? repair(shard) : Optional.empty());
+    }
+    for (var site : List.copyOf(draft.sites())) {
+      if (site.draining() && draft.count(site.peer()) == 0) {
+        take(new Remove(site.peer(), "the peer is fully drained"));
+      }
+    }
+  }
+
+  private void spread() {
+    for (var shard : draft.shards()) {
+      repeat(() -> isSettled(shard) ? overZones(shard) : Optional.empty());
+    }
+    repeat(this::overPeers);
+  }
+
+  private void repeat(Supplier<Optional<BalanceStep>> next) {
+    while (steps.size() < most) {
+      var step = next.get();
+      if (step.isEmpty()) {
+        return;
+      }
+      take(step.get());
+    }
+  }
+
+  private void take(BalanceStep step) {
+    draft.apply(step);
+    steps.add(step);
+  }
+
+  private boolean stays(Map.Entry<PeerId, ReplicaHealth> replica) {
+    return replica.getValue() != ReplicaHealth.LOST && !draft.site(replica.getKey()).draining();
+  }
+
+  private boolean isGood(Map.Entry<PeerId, ReplicaHealth> replica) {
+    return replica.getValue().isGood() && draft.site(replica.getKey()).reachable();
+  }
+
+  private Optional<BalanceStep> repair(Shard shard) {
+    int wanted = shard.placed.wanted();
+    var staying = shard.replicas.entrySet().stream().filter(this::stays).toList();
+    var target = draft.target(shard);
+    if (staying.size() < wanted && target.isPresent()) {
+      return draft.hasNewcomer() ? Optional.empty() : oneMore(shard, target.get(), staying.size());
+    }
+    var good = staying.stream().filter(this::isGood).toList();
+    if (good.stream().noneMatch(replica -> replica.getValue() == ReplicaHealth.COMPLETE)) {
+      return Optional.empty();
+    }
+    boolean enough = good.size() >= wanted;
+    boolean allThereCanBe =
+        target.isEmpty() && !draft.hasLaterTarget(shard) && good.size() == staying.size();
+    for (var replica : shard.replicas.entrySet()) {
+      boolean leaves = draft.site(replica.getKey()).draining();
+      if (leaves && (enough || allThereCanBe)) {
+        return drop(
+            shard, replica.getKey(), "peer %s is being drained".formatted(replica.getKey()));
+      }
+      if (replica.getValue() == ReplicaHealth.LOST && enough) {
+        return drop(shard, replica.getKey(), "the lost replica has been replaced");
+      }
+    }
+    return shard.placed.exact() && staying.size() > wanted && enough
+        ? surplus(shard, staying, good)
+        : Optional.empty();
+  }
+
+  private Optional<BalanceStep> oneMore(Shard shard, PeerId to, int staying) {
+    var leaving =
+        shard.replicas.entrySet().stream()
+            .filter(replica -> draft.site(replica.getKey()).draining())
+            .filter(replica -> replica.getValue() == ReplicaHealth.COMPLETE && isGood(replica))
+            .map(Map.Entry::getKey)
+            .findFirst();
+    if (leaving.isPresent()) {
+      var from = leaving.get();
+      return Optional.of(
+          new Move(shard.id(), from, to, "peer %s is being drained".formatted(from)));
+    }
+    var lost =
+        shard.replicas.entrySet().stream()
+            .filter(replica -> replica.getValue() == ReplicaHealth.LOST)
+            .map(replica -> "; the replica on peer %s is lost".formatted(replica.getKey()))
+            .findFirst();
+    var why =
+        "the shard needs %d replicas and has %d%s"
+            .formatted(shard.placed.wanted(), staying, lost.orElse(""));
+    return draft.source(shard).map(from -> new Replicate(shard.id(), from, to, why));
+  }
+
+  private static Optional<BalanceStep> drop(Shard shard, PeerId peer, String why) {
+    return Optional.of(new Drop(shard.id(), peer, why));
+  }
+
+  /**
+   * Selects a surplus replica to drop: first a stale one, then one in a crowded zone, then one on a
+   * loaded peer.
+   */
+  private Optional<BalanceStep> surplus(
+      Shard shard,
+      List<Map.Entry<PeerId, ReplicaHealth>> staying,
+      List<Map.Entry<PeerId, ReplicaHealth>> good) {
+    int wanted = shard.placed.wanted();
+    return staying.stream()
+        .filter(replica -> replica.getValue() != ReplicaHealth.LISTENING)
+        .filter(replica -> !good.contains(replica) || good.size() > wanted)
+        .max(
+            Comparator.<Map.Entry<PeerId, ReplicaHealth>, Boolean>comparing(
+                    it -> !good.contains(it))
+                .thenComparingLong(it -> draft.inZone(shard, draft.site(it.getKey()).zone()))
+                .thenComparingDouble(it -> draft.load(it.getKey())))
+        .filter(replica -> keepsComplete(good, replica))
+        .flatMap(
+            replica ->
+                drop(
+                    shard,
+                    replica.getKey(),
+                    "the shard needs %d replicas and has %d".formatted(wanted, staying.size())));
+  }
+
+  private static boolean keepsComplete(
+      List<Map.Entry<PeerId, ReplicaHealth>> good, Map.Entry<PeerId, ReplicaHealth> without) {
+    return good.stream()
+        .anyMatch(other -> !other.equals(without) && other.getValue() == ReplicaHealth.COMPLETE);
+  }
+
+  /**
+   * Returns false while a peer is unreachable but not lost. Rebalancing waits, since it may return
+   * with its data.
+   */
+  private boolean isCalm() {
+    return draft.shards().stream()
+        .flatMap(shard -> shard.replicas.entrySet().stream())
+        .allMatch(
+            replica ->
+                replica.getValue() == ReplicaHealth.LOST
+                    || draft.site(replica.getKey()).reachable());
+  }
+
+  /** Returns true if the shard has no transfer and all its replicas are healthy and staying. */
+  private boolean isSettled(Shard shard) {
+    return shard.isQuiet()
+        && shard.replicas.entrySet().stream()
+            .allMatch(replica -> isGood(replica) && stays(replica));
+  }
+
+  private Optional<BalanceStep> overZones(Shard shard) {
+    var target = draft.target(shard);
+    if (target.isEmpty()) {
+      return Optional.empty();
+    }
+    var into = draft.site(target.get()).zone();
+    long there = draft.inZone(shard, into);
+    return shard.replicas.entrySet().stream()
+        .filter(replica -> replica.getValue() == ReplicaHealth.COMPLETE)
+        .map(replica -> draft.site(replica.getKey()))
+        .filter(site -> draft.inZone(shard, site.zone()) - there > 1)
+        .max(Comparator.comparingDouble(site -> draft.load(site.peer())))
+        .map(
+            site ->
+                new Move(
+                    shard.id(),
+                    site.peer(),
+                    target.get(),
+                    "zone `%s` has %d of its replicas, zone `%s` %d"
+                        .formatted(site.zone(), draft.inZone(shard, site.zone()), into, there)));
+  }
+
+  /** Returns the move with the highest gain, if any is worthwhile. */
+  private Optional<BalanceStep> overPeers() {
+    var takers = draft.sites().stream().filter(PlacementPeer::acceptsReplicas).toList();
+    @Nullable BalanceStep best = null;
+    double most = MIN_GAIN;
+    for (var shard : draft.shards()) {
+      if (!isSettled(shard)) {
+        continue;
+      }
+      for (var from : takers) {
+        if (shard.replicas.get(from.peer()) != ReplicaHealth.COMPLETE) {
+          continue;
+        }
+        for (var to : takers) {
+          double gain = draft.gain(shard, from.peer(), to.peer());
+          if (gain > most && mayMove(shard, from, to)) {
+            most = gain;
+            best = new Move(shard.id(), from.peer(), to.peer(), unevenness(shard, from, to));
+          }
+        }
+      }
+    }
+    return Optional.ofNullable(best);
+  }
+
+  private boolean mayMove(Shard shard, PlacementPeer from, PlacementPeer to) {
+    return !shard.replicas.containsKey(to.peer())
+        && (from.zone().equals(to.zone())
+            || draft.inZone(shard, to.zone()) < draft.inZone(shard, from.zone()));
+  }
+
+  private String unevenness(Shard shard, PlacementPeer from, PlacementPeer to) {
+    if (draft.trafficGain(shard, from.peer(), to.peer()) > MIN_GAIN) {
+      return "peer %s is searched more than peer %s".formatted(from.peer(), to.peer());
+    }
+    return "peer %s has %d replicas, peer %s %d"
+        .formatted(from.peer(), draft.count(from.peer()), to.peer(), draft.count(to.peer()));
+  }
+}

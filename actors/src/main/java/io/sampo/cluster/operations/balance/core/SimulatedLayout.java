@@ -1,0 +1,245 @@
+package io.sampo.cluster.operations.balance.core;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
+import io.sampo.storage.model.PeerId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * A mutable copy of the layout on which the planner simulates steps, as if each succeeded
+ * immediately.
+ */
+final class SimulatedLayout {
+  /**
+   * Lower bound for the typical shard size, so that tiny shards weigh little even if all are tiny.
+   */
+  private static final long SMALL_BYTES = 64L << 20;
+
+  /** Lower bound for typical traffic in searched bytes per second: about 1% of one core. */
+  private static final double LITTLE_TRAFFIC = 20 << 20;
+
+  /** Traffic differences below this fraction of two peers' total are treated as noise. */
+  private static final double NOISE = 0.15;
+
+  private static final PlacementPeer GONE =
+      new PlacementPeer(new PeerId(0), "", false, false, false, false);
+
+  private final SortedMap<PeerId, PlacementPeer> sites = new TreeMap<>(ReplicaSet.BY_ID);
+  private final Map<ReplicaId, Shard> shards = new HashMap<>();
+  private final List<Shard> inOrder = new ArrayList<>();
+  private final Map<PeerId, Double> weights = new HashMap<>();
+  private final Map<PeerId, Double> heats = new HashMap<>();
+  private final Map<PeerId, Integer> counts = new HashMap<>();
+  private final Map<PeerId, Integer> sources = new HashMap<>();
+  private final Map<Share, Integer> shares = new HashMap<>();
+
+  /** The key for counting a peer's replicas of one collection. */
+  private record Share(PeerId peer, UUID collection) {}
+
+  /** A shard and its simulated replicas. */
+  static final class Shard {
+    final ShardPlacement placed;
+    final TreeMap<PeerId, ReplicaHealth> replicas;
+
+    /** Replica size relative to the typical size. */
+    final double weight;
+
+    /** Replica traffic relative to the typical traffic. */
+    final double heat;
+
+    Shard(ShardPlacement placed, double weight, double heat) {
+      this.placed = placed;
+      this.replicas = ShardPlacement.byPeer(placed.replicas());
+      this.weight = weight;
+      this.heat = heat;
+    }
+
+    ReplicaId id() {
+      return placed.shard();
+    }
+
+    boolean isQuiet() {
+      return !placed.busy() && !replicas.containsValue(ReplicaHealth.ARRIVING);
+    }
+  }
+
+  SimulatedLayout(ClusterLayout layout) {
+    layout.sites().forEach(site -> sites.put(site.peer(), site));
+    double usualBytes = Math.max(SMALL_BYTES, mean(layout, ShardPlacement::bytes));
+    double usualTraffic = Math.max(LITTLE_TRAFFIC, mean(layout, ShardPlacement::traffic));
+    for (var placed : layout.shards()) {
+      var shard = new Shard(placed, placed.bytes() / usualBytes, placed.traffic() / usualTraffic);
+      shards.put(placed.shard(), shard);
+      inOrder.add(shard);
+      shard.replicas.keySet().forEach(peer -> count(shard, peer, 1));
+    }
+  }
+
+  /** Returns the mean of a value over all replicas. */
+  private static double mean(ClusterLayout layout, ToDoubleFunction<ShardPlacement> figure) {
+    long replicas = layout.shards().stream().mapToLong(shard -> shard.replicas().size()).sum();
+    return layout.shards().stream()
+            .mapToDouble(shard -> figure.applyAsDouble(shard) * shard.replicas().size())
+            .sum()
+        / Math.max(1, replicas);
+  }
+
+  List<Shard> shards() {
+    return inOrder;
+  }
+
+  Collection<PlacementPeer> sites() {
+    return sites.values();
+  }
+
+  /** Returns a peer's attributes. An unknown peer counts as unreachable. */
+  PlacementPeer site(PeerId peer) {
+    return sites.getOrDefault(peer, GONE);
+  }
+
+  /** Returns a peer's load: its replica count plus their relative size and traffic. */
+  double load(PeerId peer) {
+    return count(peer) + weight(peer) + heat(peer);
+  }
+
+  private double heat(PeerId peer) {
+    return heats.getOrDefault(peer, 0.0);
+  }
+
+  private double weight(PeerId peer) {
+    return weights.getOrDefault(peer, 0.0);
+  }
+
+  int count(PeerId peer) {
+    return counts.getOrDefault(peer, 0);
+  }
+
+  private int share(PeerId peer, UUID collection) {
+    return shares.getOrDefault(new Share(peer, collection), 0);
+  }
+
+  /**
+   * Returns how much a move improves balance: the decrease in the sum of squares of each peer's
+   * replica count, bytes, traffic and per-collection replica count. Evening out a difference of two
+   * replicas gains 2.
+   */
+  double gain(Shard shard, PeerId from, PeerId to) {
+    var collection = shard.id().collection();
+    return fall(count(from) - count(to), 1)
+        + fall(weight(from) - weight(to), shard.weight)
+        + trafficGain(shard, from, to)
+        + fall(share(from, collection) - share(to, collection), 1);
+  }
+
+  /**
+   * Returns the traffic part of the gain. Losses count fully but gains only beyond the noise, which
+   * prevents oscillation.
+   */
+  double trafficGain(Shard shard, PeerId from, PeerId to) {
+    double gap = heat(from) - heat(to);
+    double sure = fall(gap - NOISE * (heat(from) + heat(to)), shard.heat);
+    return Math.min(fall(gap, shard.heat), Math.max(0, sure));
+  }
+
+  private static double fall(double gap, double moved) {
+    return 2 * moved * (gap - moved);
+  }
+
+  /** Counts the shard's replicas in a zone. */
+  long inZone(Shard shard, String zone) {
+    return shard.replicas.keySet().stream().filter(peer -> site(peer).zone().equals(zone)).count();
+  }
+
+  /**
+   * Selects the peer for a new replica: first by the fewest replicas of the shard in its zone, then
+   * by load.
+   */
+  Optional<PeerId> target(Shard shard) {
+    return sites.values().stream()
+        .filter(site -> site.acceptsReplicas() && !shard.replicas.containsKey(site.peer()))
+        .min(
+            Comparator.<PlacementPeer>comparingLong(site -> inZone(shard, site.zone()))
+                .thenComparingDouble(site -> load(site.peer()))
+                .thenComparingInt(site -> share(site.peer(), shard.id().collection())))
+        .map(PlacementPeer::peer);
+  }
+
+  /** Returns true if an empty peer has just joined and will be the best target in a few seconds. */
+  boolean hasNewcomer() {
+    return sites.values().stream()
+        .anyMatch(
+            site -> site.acceptsReplicasLater() && site.reachable() && count(site.peer()) == 0);
+  }
+
+  /** Returns true if a peer that cannot receive the shard yet will be able to later. */
+  boolean hasLaterTarget(Shard shard) {
+    return sites.values().stream()
+        .anyMatch(site -> site.acceptsReplicasLater() && !shard.replicas.containsKey(site.peer()));
+  }
+
+  /**
+   * Selects an in-sync replica as transfer source, on the peer with the fewest planned outgoing
+   * transfers.
+   */
+  Optional<PeerId> source(Shard shard) {
+    return shard.replicas.entrySet().stream()
+        .filter(
+            replica ->
+                replica.getValue() == ReplicaHealth.COMPLETE && site(replica.getKey()).reachable())
+        .map(Map.Entry::getKey)
+        .min(Comparator.comparingInt(peer -> sources.getOrDefault(peer, 0)));
+  }
+
+  void apply(BalanceStep step) {
+    switch (step) {
+      case BalanceStep.Replicate(var id, var from, var to, _) -> {
+        sources.merge(from, 1, Integer::sum);
+        put(id, to);
+      }
+      case BalanceStep.Move(var id, var from, var to, _) -> {
+        sources.merge(from, 1, Integer::sum);
+        take(id, from);
+        put(id, to);
+      }
+      case BalanceStep.Drop(var id, var peer, _) -> take(id, peer);
+      case BalanceStep.Remove(var peer, _) -> sites.remove(peer);
+    }
+  }
+
+  private void put(ReplicaId id, PeerId peer) {
+    var shard = shard(id);
+    shard.replicas.put(peer, ReplicaHealth.COMPLETE);
+    count(shard, peer, 1);
+  }
+
+  private void take(ReplicaId id, PeerId peer) {
+    var shard = shard(id);
+    shard.replicas.remove(peer);
+    count(shard, peer, -1);
+  }
+
+  private Shard shard(ReplicaId id) {
+    var shard = shards.get(id);
+    if (shard == null) {
+      throw new IllegalStateException("no shard " + id);
+    }
+    return shard;
+  }
+
+  private void count(Shard shard, PeerId peer, int replicas) {
+    counts.merge(peer, replicas, Integer::sum);
+    weights.merge(peer, replicas * shard.weight, Double::sum);
+    heats.merge(peer, replicas * shard.heat, Double::sum);
+    shares.merge(new Share(peer, shard.id().collection()), replicas, Integer::sum);
+  }
+}

@@ -1,0 +1,80 @@
+package io.sampo.cluster.operations.balance.core;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Throttles a balance plan by selecting the steps that can start alongside the running transfers.
+ *
+ * @param transfers all running transfers, including manual ones
+ * @param maxTransfers the limit on concurrent transfers. In addition, a peer sends only one at a
+ *     time, and receives only one unless a shard is under-replicated.
+ */
+public record TransferThrottle(List<Link> transfers, int maxTransfers) {
+  /**
+   * Maximum replica drops per round. Each is a metadata change, and the next round follows soon.
+   */
+  private static final int MAX_DROPS = 20;
+
+  /** The source and target peer of a transfer. */
+  public record Link(PeerId from, PeerId to) {}
+
+  public TransferThrottle {
+    transfers = List.copyOf(transfers);
+  }
+
+  /**
+   * Returns the steps that can start now: at most one per shard, since later steps depend on it.
+   */
+  public List<BalanceStep> next(List<BalanceStep> plan) {
+    var round = new Round();
+    return plan.stream().filter(round::mayBegin).toList();
+  }
+
+  /** The transfer slots and shards claimed while one plan is scanned. */
+  private final class Round {
+    private final List<Link> links = new ArrayList<>(transfers);
+    private final Set<ReplicaId> shards = new HashSet<>();
+
+    /** Peers with pending moves or drops, which cannot be removed yet. */
+    private final Set<PeerId> giving = new HashSet<>();
+
+    private int drops;
+
+    Round() {
+      transfers.forEach(link -> giving.add(link.from()));
+    }
+
+    boolean mayBegin(BalanceStep step) {
+      return switch (step) {
+        case BalanceStep.Replicate(var shard, var from, var to, _) ->
+            shards.add(shard) && mayLink(new Link(from, to));
+        case BalanceStep.Move(var shard, var from, var to, _) -> {
+          giving.add(from);
+          yield shards.add(shard) && !receives(to) && mayLink(new Link(from, to));
+        }
+        case BalanceStep.Drop(var shard, var peer, _) -> {
+          giving.add(peer);
+          yield shards.add(shard) && ++drops <= MAX_DROPS;
+        }
+        case BalanceStep.Remove(var peer, _) -> !giving.contains(peer);
+      };
+    }
+
+    private boolean mayLink(Link link) {
+      return links.size() < maxTransfers && !sends(link.from()) && links.add(link);
+    }
+
+    private boolean sends(PeerId peer) {
+      return links.stream().anyMatch(link -> link.from().equals(peer));
+    }
+
+    private boolean receives(PeerId peer) {
+      return links.stream().anyMatch(link -> link.to().equals(peer));
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.sampo.cluster.operations.resharding;
+
+import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.Stamp;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Adjusts the version stamps of points that resharding moves. Shards merge points by
+ * last-write-wins, and a point may later return to its old shard. The source therefore writes a
+ * tombstone just after the point's stamp, and the target receives stamps shifted forward by an
+ * amount that grows with each resharding. Migrated writes thus beat all such tombstones and
+ * preserve their relative order.
+ */
+public final class MigratedPointStamps {
+
+  private MigratedPointStamps() {}
+
+  /**
+   * Returns the point's state for the target shard. A move tombstone is not forwarded, because it
+   * would delete the point at its owner.
+   *
+   * @param resharding the resharding's number, which increases with each one
+   */
+  public static PointState given(PointState state, long resharding) {
+    long by = 2 * resharding;
+    var stamps = state.stamps();
+    var payload = stamps.payload();
+    return new PointState(
+        state.id(),
+        new PointStamps(
+            stamps.existence().marksMove() ? Stamp.BEGINNING : later(stamps.existence(), by),
+            stamps.alive(),
+            payload == null ? null : later(payload, by),
+            later(stamps.keys(), by),
+            later(stamps.vectors(), by)),
+        state.payload(),
+        state.vectors());
+  }
+
+  /** Returns the move tombstone that deletes a migrated point from its source shard. */
+  public static PointState forgotten(PointState state) {
+    return PointState.of(state.id(), PointStamps.deleted(state.stamps().existence().mark()));
+  }
+
+  private static Map<String, Stamp> later(Map<String, Stamp> stamps, long by) {
+    if (stamps.isEmpty()) {
+      return stamps;
+    }
+    var later = new HashMap<>(stamps);
+    later.replaceAll((_, stamp) -> later(stamp, by));
+    return later;
+  }
+
+  /**
+   * Shifts a stamp forward, except the initial stamp of a point that has only received partial
+   * updates.
+   */
+  private static Stamp later(Stamp stamp, long by) {
+    return stamp.hlt() == Stamp.BEGINNING.hlt()
+        ? stamp
+        : new Stamp(stamp.peer(), stamp.clock(), stamp.tick(), stamp.hlt() + by);
+  }
+}

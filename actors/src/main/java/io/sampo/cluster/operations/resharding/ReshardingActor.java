@@ -1,0 +1,52 @@
+package io.sampo.cluster.operations.resharding;
+
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.transfer.actor.TransferActor;
+import java.time.Duration;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * Runs the {@link ReshardingDriver} of one resharding. It has no durable state: a replacement, on
+ * any peer, repeats the committed stage from its start.
+ */
+public final class ReshardingActor {
+  private ReshardingActor() {}
+
+  /** Starts with the current stage of the collection's resharding. */
+  public static Behavior<ReshardingEvent> create(CollectionEntry entry, ReshardingPort port) {
+    return Behaviors.setup(
+        context ->
+            Behaviors.withTimers(
+                timers -> {
+                  var mailbox = new Mailbox(context, timers);
+                  var driver = new ReshardingDriver(entry, port, mailbox);
+                  return Behaviors.receiveMessage(
+                      event -> {
+                        driver.handle(event);
+                        return Behaviors.same();
+                      });
+                }));
+  }
+
+  private record Mailbox(
+      ActorContext<ReshardingEvent> context, TimerScheduler<ReshardingEvent> timers)
+      implements ReshardingDriver.Owner {
+    @Override
+    public void tell(ReshardingEvent event) {
+      context.getSelf().tell(event);
+    }
+
+    @Override
+    public void tellAfter(Duration delay, ReshardingEvent event) {
+      timers.startSingleTimer(event, delay);
+    }
+
+    @Override
+    public void spawn(TransferActor transfer) {
+      context.spawnAnonymous(transfer.behavior());
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.sampo.cluster.operations.resharding;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.model.StepResult;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The cluster operations that resharding needs. A stage fails if its operation could not be done.
+ */
+public interface ReshardingPort {
+  /** Commits a catalog command through the coordinator. */
+  CompletionStage<Void> commit(CatalogCommand command);
+
+  /** Completes when all live peers have applied the catalog up to {@code index}. */
+  CompletionStage<Void> awaitCatalogOnAll(long index);
+
+  /**
+   * Completes when the peer has applied the catalog up to {@code index} and its replica is open.
+   */
+  CompletionStage<Void> awaitCatalogOn(PeerId peer, ReplicaId replica, long index);
+
+  /** Creates the collection's payload indexes on a new shard. */
+  CompletionStage<Void> index(CollectionEntry entry, ShardId shard);
+
+  /** Makes the peer's replica fetch its missing operations from another replica. */
+  CompletionStage<Void> pull(PeerId peer, ReplicaId replica, PeerId from);
+
+  /** Makes the replica on {@code peer} send points to their new shards for a few seconds. */
+  CompletionStage<StepResult> migratePoints(PeerId peer, ReplicaId source, long resharding);
+
+  /**
+   * Completes when the replica has indexed its current points, or waiting for it is not possible.
+   */
+  CompletionStage<Void> awaitGraphs(PeerId peer, ReplicaId replica);
+
+  /** Deletes from the shard, through the peer's replica, all points that belong to other shards. */
+  CompletionStage<Void> clean(PeerId peer, ReplicaId shard);
+
+  /** Returns {@code work} with a timeout. */
+  CompletionStage<Void> within(Duration limit, CompletionStage<Void> work);
+
+  /** Returns true if the peer is reachable. */
+  boolean isAlive(PeerId peer);
+}

@@ -1,0 +1,8 @@
+/**
+ * Online resharding: the old and new hash rings, and the actor that drives the stages. Independent
+ * of the peer protocol.
+ */
+@NullMarked
+package io.sampo.cluster.operations.resharding;
+
+import org.jspecify.annotations.NullMarked;

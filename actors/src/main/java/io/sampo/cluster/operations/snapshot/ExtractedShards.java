@@ -1,0 +1,99 @@
+package io.sampo.cluster.operations.snapshot;
+
+import io.sampo.shard.actor.ReplicaStateCodec;
+import io.sampo.storage.engine.ShardCheck;
+import io.sampo.storage.engine.ShardFile;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The shards of a snapshot or backup, extracted to a temporary folder for restoring. Methods block.
+ */
+record ExtractedShards(Path folder, Reservation memory) {
+  private static final Disk DISK = LocalDisk.INSTANCE;
+
+  /** Opens and validates every shard that is to be restored. */
+  void validate(List<RestorePlan> wanted) throws BadSnapshotException {
+    for (var fit : wanted) {
+      for (int shard : fit.shards()) {
+        var copy = copy(fit, shard);
+        long before = memory.bytes();
+        manifest(copy);
+        var checked = read(() -> ShardCheck.of(copy));
+        memory.shrink(memory.bytes() - before);
+        if (!checked.matches(NewVector.of(fit.content().config().params()))) {
+          throw new BadSnapshotException(
+              "the vectors of shard " + shard + " differ from the settings of its collection");
+        }
+        if (!ReplicaStateCodec.isValid(checked.replicaState())) {
+          throw new BadSnapshotException("the replica state of shard " + shard + " is invalid");
+        }
+      }
+    }
+  }
+
+  /** Completes a partial snapshot by adding the files that it shares with the local replica. */
+  void complete(RestorePlan fit, Supplier<PinnedReplica> own) throws BadSnapshotException {
+    var copy = copy(fit, fit.shards().getFirst());
+    var manifest = manifest(copy);
+    var files = read(() -> ShardFile.of(manifest));
+    try (var here = own.get()) {
+      var known =
+          ShardFile.of(here.manifest()).stream()
+              .collect(Collectors.toMap(ShardFile::key, file -> file, (one, _) -> one));
+      for (var file : files) {
+        var to = copy.resolve(file.path());
+        if (!DISK.exists(to)) {
+          var same = known.get(file.key());
+          if (same == null || WholeFiles.isFile(to.resolveSibling(""))) {
+            throw new BadSnapshotException(
+                "it lacks files that this shard does not have, or not any more; have one made for"
+                    + " the shard as it is now");
+          }
+          DISK.createFolder(to.resolveSibling(""));
+          here.fetch(same, to);
+        }
+      }
+    }
+  }
+
+  private Path copy(RestorePlan fit, int shard) {
+    return folder.resolve(SnapshotHeader.folder(fit.place(), shard));
+  }
+
+  /** Reads the manifest of a shard, and reserves the memory to parse it. */
+  private byte[] manifest(Path copy) throws BadSnapshotException {
+    var file = copy.resolve(ShardFile.MANIFEST);
+    if (!WholeFiles.isFile(file)) {
+      throw new BadSnapshotException(folder.relativize(file) + " is missing in it");
+    }
+    memory.grow(WholeFiles.size(file));
+    return JsonMemoryEstimator.reserved(DISK.read(file), memory);
+  }
+
+  /**
+   * Runs a read and reports corrupt data as a bad snapshot. Other storage failures propagate as
+   * node errors.
+   */
+  <T> T read(Supplier<T> reader) throws BadSnapshotException {
+    try {
+      return reader.get();
+    } catch (StorageException e) {
+      if (e.failure() instanceof StorageFailure.Corrupt(var file, _, var detail)) {
+        var name = file.startsWith(folder) ? folder.relativize(file) : file;
+        throw new BadSnapshotException(name + " in it is damaged: " + detail);
+      }
+      throw e;
+    }
+  }
+}

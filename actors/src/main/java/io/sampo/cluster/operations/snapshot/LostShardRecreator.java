@@ -1,0 +1,102 @@
+package io.sampo.cluster.operations.snapshot;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recreates a shard that has no usable replica as an Active replica on this peer, so that a
+ * snapshot can be restored into it. Methods block.
+ *
+ * @param opensShards false in recovery mode, where a closed replica does not imply damage
+ */
+public record LostShardRecreator(
+    PeerId self,
+    Catalog catalog,
+    MetadataGateway gateway,
+    ReplicaRegistry replicas,
+    PeerView peers,
+    boolean opensShards) {
+  private static final Logger LOG = LoggerFactory.getLogger(LostShardRecreator.class);
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  /**
+   * Recreates the shard if it is lost. Waits for Dead replicas on live peers to recover first,
+   * because they replicate their old writes on recovery and the snapshot must overwrite those.
+   */
+  void revive(CollectionEntry entry, ShardId shard) {
+    if (!isLost(entry, shard)) {
+      return;
+    }
+    LOG.warn(
+        "Shard {} of collection {} has no usable replica; recreating it on this peer",
+        shard,
+        entry.name());
+    var id = entry.replica(shard);
+    commit(new CatalogCommand.ReviveShard(entry.uuid(), shard, self));
+    await(id, "its new replica does not open", OPEN_TIMEOUT, () -> is(id, ReplicaHandle::isOpen));
+    commit(
+        new CatalogCommand.SetReplicaStates(
+            entry.uuid(), List.of(shard), self, ReplicaState.PARTIAL, ReplicaState.ACTIVE));
+    await(id, "its new replica does not serve", OPEN_TIMEOUT, () -> is(id, ReplicaHandle::leads));
+    await(id, "its Dead replicas are not back yet", RECOVERY_TIMEOUT, () -> areOthersBack(id));
+  }
+
+  private boolean isLost(CollectionEntry entry, ShardId shard) {
+    boolean isHere =
+        entry
+                .stateAt(self, shard)
+                .filter(state -> state.isUpdateTruth() || state == ReplicaState.INITIALIZING)
+                .isPresent()
+            && !is(entry.replica(shard), replica -> replica.damage().isPresent());
+    return opensShards && !isHere && !entry.isWholeBeside(self, shard);
+  }
+
+  private boolean is(ReplicaId id, Predicate<ReplicaHandle> what) {
+    return replicas.find(id).filter(what).isPresent();
+  }
+
+  private boolean areOthersBack(ReplicaId id) {
+    return catalog.state().collection(id.collection()).stream()
+        .flatMap(
+            entry ->
+                peers.alive().stream().flatMap(peer -> entry.stateAt(peer, id.shard()).stream()))
+        .allMatch(ReplicaState::isHealthy);
+  }
+
+  private void commit(CatalogCommand command) {
+    gateway.execute(command, COMMIT_TIMEOUT).toCompletableFuture().join();
+  }
+
+  private static void await(
+      ReplicaId id, String otherwise, Duration limit, BooleanSupplier condition) {
+    for (long left = limit.dividedBy(POLL); !condition.getAsBoolean(); left--) {
+      if (left == 0) {
+        throw new RejectedException(
+            new Rejection.ShardUnavailable(
+                "shard %s is not restored: %s; restore it again".formatted(id.shard(), otherwise)));
+      }
+      SystemScheduler.INSTANCE.pause(POLL).toCompletableFuture().join();
+    }
+  }
+}

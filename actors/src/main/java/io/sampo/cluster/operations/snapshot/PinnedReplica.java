@@ -1,0 +1,56 @@
+package io.sampo.cluster.operations.snapshot;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.engine.ShardFile;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import io.sampo.transfer.files.RemoteFiles;
+import java.nio.file.Path;
+
+/**
+ * A local or remote replica whose files are pinned at a point in time until it is closed. Methods
+ * block.
+ */
+sealed interface PinnedReplica extends AutoCloseable {
+  /** Returns the shard manifest, which lists the pinned files. */
+  byte[] manifest();
+
+  /** Copies one pinned file to a new local file. */
+  void fetch(ShardFile file, Path to);
+
+  @Override
+  void close();
+
+  /** A pinned replica on this peer. */
+  record Local(ShardSnapshotFiles files) implements PinnedReplica {
+    @Override
+    public byte[] manifest() {
+      return LocalDisk.INSTANCE.read(files.manifest());
+    }
+
+    @Override
+    public void fetch(ShardFile file, Path to) {
+      file.place(files.folder().resolve(file.path()), to);
+    }
+
+    @Override
+    public void close() {
+      LocalDisk.INSTANCE.delete(files.folder());
+    }
+  }
+
+  /** A pinned replica on another peer. */
+  record Remote(RemoteFiles files, PeerId peer, ReplicaId replica, long hold, byte[] manifest)
+      implements PinnedReplica {
+    @Override
+    public void fetch(ShardFile file, Path to) {
+      files.fetch(peer, hold, file, to);
+    }
+
+    @Override
+    public void close() {
+      files.release(peer, replica, hold);
+    }
+  }
+}

@@ -1,0 +1,204 @@
+package io.sampo.cluster.operations.snapshot;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.storage.engine.ShardFile;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import io.sampo.storage.snapshot.SnapshotWriter;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * Creates snapshots of local replicas. It first freezes the files of all replicas, which is fast,
+ * and then copies them into an archive or hard-links them into a folder. Methods block.
+ *
+ * @param frozen a folder on the same file system as the shards, for hard links; emptied at startup
+ */
+record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
+  private static final Disk DISK = LocalDisk.INSTANCE;
+
+  /** A collection and its local Active replicas. */
+  private record Part(CollectionEntry entry, Map<ShardId, ReplicaHandle> replicas) {}
+
+  private record Frozen(String name, ShardSnapshotFiles files) {}
+
+  /** Writes a snapshot archive to a new file. */
+  SnapshotWriter.WrittenSnapshot write(SnapshotScope scope, CatalogState state, Path file) {
+    var parts = parts(scope, state);
+    var folder = frozen.resolve(String.valueOf(file.getFileName()));
+    try {
+      return write(header(scope, state, parts), freeze(parts, folder), Set.of(), file);
+    } finally {
+      DISK.delete(folder);
+    }
+  }
+
+  /** Creates an unpacked snapshot in a new folder, hard-linking the files of sealed segments. */
+  UnpackedSnapshot link(SnapshotScope scope, CatalogState state, Path into) {
+    var parts = parts(scope, state);
+    var folder = frozen.resolve(String.valueOf(into.getFileName()));
+    try {
+      var names = new ArrayList<>(List.of(SnapshotHeader.NAME));
+      DISK.createFolder(into);
+      DISK.replaceWithoutSync(
+          into.resolve(SnapshotHeader.NAME), header(scope, state, parts).toBytes());
+      for (var shard : freeze(parts, folder)) {
+        link(shard.files(), into.resolve(shard.name()));
+        shard.files().lengths().keySet().forEach(name -> names.add(shard.name() + "/" + name));
+      }
+      var snapshot = new UnpackedSnapshot(into);
+      snapshot.seal(names);
+      return snapshot;
+    } finally {
+      DISK.delete(folder);
+    }
+  }
+
+  private static void link(ShardSnapshotFiles files, Path into) {
+    DISK.createFolder(into);
+    WholeFiles.link(files.manifest(), into.resolve(ShardFile.MANIFEST));
+    for (var file : ShardFile.of(DISK.read(files.manifest()))) {
+      var to = into.resolve(file.path());
+      DISK.createFolder(to.resolveSibling(""));
+      file.place(files.folder().resolve(file.path()), to);
+    }
+  }
+
+  /**
+   * Writes a partial snapshot with the files that {@code known} lacks. Returns empty and writes
+   * nothing if it is up to date.
+   */
+  Optional<SnapshotWriter.WrittenSnapshot> writePartial(
+      SnapshotScope.OfShard scope, CatalogState state, ShardManifest known, Path file) {
+    var parts = parts(scope, state);
+    var folder = frozen.resolve(String.valueOf(file.getFileName()));
+    try {
+      var shard = freeze(parts, folder).getFirst();
+      var files = ShardFile.of(DISK.read(shard.files().manifest()));
+      if (known.isUpToDateWith(ShardManifest.of(files, parts.getFirst().entry()))) {
+        return Optional.empty();
+      }
+      var left =
+          files.stream()
+              .filter(one -> known.files().contains(one.key()))
+              .map(ShardFile::path)
+              .collect(Collectors.toSet());
+      var header = header(SnapshotHeader.Kind.PARTIAL, header(scope, state, parts).collections());
+      return Optional.of(write(header, List.of(shard), left, file));
+    } finally {
+      DISK.delete(folder);
+    }
+  }
+
+  /**
+   * Writes an archive.
+   *
+   * @param left the names of the files to omit
+   */
+  private static SnapshotWriter.WrittenSnapshot write(
+      SnapshotHeader header, List<Frozen> shards, Set<String> left, Path file) {
+    try (var writer = new SnapshotWriter(file)) {
+      writer.add(SnapshotHeader.NAME, header.toBytes());
+      for (var shard : shards) {
+        var files = shard.files();
+        files
+            .lengths()
+            .forEach(
+                (name, length) -> {
+                  if (!left.contains(name)) {
+                    writer.add(shard.name() + "/" + name, files.folder().resolve(name), length);
+                  }
+                });
+      }
+      return writer.finish();
+    }
+  }
+
+  private static SnapshotHeader header(SnapshotScope scope, CatalogState state, List<Part> parts) {
+    var contents =
+        parts.stream()
+            .map(
+                part ->
+                    SnapshotHeader.Content.of(
+                        part.entry(),
+                        part.replicas().keySet().stream().map(ShardId::value).sorted().toList()))
+            .toList();
+    return switch (scope) {
+      case SnapshotScope.OfCollection _ -> header(SnapshotHeader.Kind.COLLECTION, contents);
+      case SnapshotScope.OfShard _ -> header(SnapshotHeader.Kind.SHARD, contents);
+      case SnapshotScope.OfNode _ ->
+          new SnapshotHeader(
+              SnapshotHeader.FORMAT, SnapshotHeader.Kind.NODE, contents, state.aliases());
+    };
+  }
+
+  private static SnapshotHeader header(
+      SnapshotHeader.Kind kind, List<SnapshotHeader.Content> contents) {
+    return new SnapshotHeader(SnapshotHeader.FORMAT, kind, contents, Map.of());
+  }
+
+  private List<Part> parts(SnapshotScope scope, CatalogState state) {
+    return switch (scope) {
+      case SnapshotScope.OfCollection(var name) ->
+          List.of(part(SnapshotTargets.entry(state, name)));
+      case SnapshotScope.OfShard(var name, var shard) -> {
+        var entry = SnapshotTargets.requireNotResharding(SnapshotTargets.entry(state, name));
+        var replica =
+            complete(entry, shard)
+                .orElseThrow(
+                    () ->
+                        new RejectedException(
+                            new Rejection.BadInput(
+                                "Shard " + shard + " is not a local or queue proxy shard")));
+        yield List.of(new Part(entry, Map.of(shard, replica)));
+      }
+      case SnapshotScope.OfNode() -> state.collections().values().stream().map(this::part).toList();
+    };
+  }
+
+  private Part part(CollectionEntry entry) {
+    SnapshotTargets.requireNotResharding(entry);
+    var here = new LinkedHashMap<ShardId, ReplicaHandle>();
+    entry.shardIds().forEach(shard -> complete(entry, shard).ifPresent(at -> here.put(shard, at)));
+    return new Part(entry, here);
+  }
+
+  /** Returns the local replica if it is Active. Restoring a stale replica would lose writes. */
+  private Optional<ReplicaHandle> complete(CollectionEntry entry, ShardId shard) {
+    return replicas.find(entry.replica(shard)).filter(replica -> replica.state().isActive());
+  }
+
+  /** Freezes all replicas concurrently, so that they reflect about the same time. */
+  private static List<Frozen> freeze(List<Part> parts, Path folder) {
+    var all = new ArrayList<CompletableFuture<Frozen>>();
+    for (int i = 0; i < parts.size(); i++) {
+      for (var replica : parts.get(i).replicas().entrySet()) {
+        var name = SnapshotHeader.folder(i, replica.getKey().value());
+        all.add(
+            replica
+                .getValue()
+                .freeze(folder.resolve(name))
+                .thenApply(files -> new Frozen(name, files))
+                .toCompletableFuture());
+      }
+    }
+    CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).join();
+    return all.stream().map(CompletableFuture::join).toList();
+  }
+}

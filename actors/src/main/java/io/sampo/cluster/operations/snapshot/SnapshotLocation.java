@@ -1,0 +1,104 @@
+package io.sampo.cluster.operations.snapshot;
+
+import io.sampo.storage.io.FileNames;
+import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
+import java.net.URI;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Resolves and validates the {@code location} URL of a snapshot recovery request. */
+final class SnapshotLocation {
+  private SnapshotLocation() {}
+
+  /** Returns true for an HTTP or HTTPS URL. */
+  static boolean isRemote(URI location) {
+    return "http".equalsIgnoreCase(location.getScheme())
+        || "https".equalsIgnoreCase(location.getScheme());
+  }
+
+  /** Returns true for an S3 URL if a bucket is configured. */
+  static boolean isInBucket(URI location, Optional<BucketSettings> bucket) {
+    return bucket.isPresent() && "s3".equalsIgnoreCase(location.getScheme());
+  }
+
+  /**
+   * Returns the object name for an S3 URL. Rejects URLs outside the configured bucket and prefix.
+   */
+  static String inBucket(URI location, BucketSettings bucket) {
+    var key = Objects.requireNonNullElse(location.getPath(), "").replaceFirst("^/", "");
+    if (!bucket.bucket().equals(location.getRawAuthority()) || !key.startsWith(bucket.prefix())) {
+      throw new RejectedException(
+          new Rejection.Forbidden("Snapshots are only taken from the bucket " + bucket));
+    }
+    return key.substring(bucket.prefix().length());
+  }
+
+  /**
+   * Resolves a file URL. Rejects paths outside the snapshots folder after following symbolic links.
+   */
+  static Path file(URI location, Path snapshots) {
+    if (!"file".equalsIgnoreCase(location.getScheme())) {
+      throw new RejectedException(
+          new Rejection.BadRequest(
+              "URL %s with scheme %s is not supported"
+                  .formatted(SnapshotUrls.redacted(location), location.getScheme())));
+    }
+    var path = path(location);
+    if (path == null) {
+      throw new RejectedException(
+          new Rejection.BadRequest(
+              "Invalid snapshot URI, file path must be absolute or on localhost"));
+    }
+    var stored = UnpackedSnapshot.canOpen(path) ? path : byCollectionName(path, snapshots);
+    if (!UnpackedSnapshot.canOpen(stored)) {
+      throw new RejectedException(
+          new Rejection.BadRequest("Snapshot file \"" + path + "\" does not exist"));
+    }
+    var real = WholeFiles.real(stored);
+    if (!real.startsWith(
+        WholeFiles.isFolder(snapshots) ? WholeFiles.real(snapshots) : snapshots.toAbsolutePath())) {
+      throw new RejectedException(
+          new Rejection.Forbidden(
+              "Snapshot file path must be inside the snapshots directory \"" + snapshots + "\""));
+    }
+    return real;
+  }
+
+  /**
+   * Maps the client's {@code <snapshots>/<collection>/<file>} to the collection's actual, encoded
+   * folder.
+   */
+  private static Path byCollectionName(Path path, Path snapshots) {
+    var root = snapshots.toAbsolutePath();
+    if (!path.startsWith(root) && WholeFiles.isFolder(root)) {
+      root = WholeFiles.real(root);
+    }
+    int depth = root.getNameCount();
+    if (!path.startsWith(root) || path.getNameCount() < depth + 2) {
+      return path;
+    }
+    var collection = FileNames.name(root.resolve(path.getName(depth)));
+    return root.resolve(FileNames.portable(collection))
+        .resolve(path.subpath(depth + 1, path.getNameCount()));
+  }
+
+  private static @Nullable Path path(URI location) {
+    var host = location.getRawAuthority();
+    var path = location.getPath();
+    boolean here = host == null || host.isEmpty() || host.equalsIgnoreCase("localhost");
+    if (!here || path == null || !path.startsWith("/")) {
+      return null;
+    }
+    try {
+      return FileNames.resolve(Path.of("/"), path);
+    } catch (InvalidPathException _) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,292 @@
+package io.sampo.cluster.operations.snapshot;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.data.collection.ShardRestoreWriter;
+import io.sampo.cluster.data.collection.api.CollectionsApi;
+import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.operations.snapshot.SnapshotHeader.Content;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.port.EngineFactory;
+import io.sampo.storage.engine.ShardSnapshotInstaller;
+import io.sampo.storage.model.AliasAction;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.ShardEngine;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import io.sampo.storage.snapshot.Sha256;
+import io.sampo.storage.snapshot.SnapshotReader;
+import io.sampo.transfer.files.LocalFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores snapshots in two phases. The first extracts the archive and changes nothing: it
+ * validates the header, compatibility with existing collections, all checksums and every shard. The
+ * second creates missing collections, shard keys and indexes, and fills the shards. A shard whose
+ * only replica is local adopts the snapshot's files and indexes; other shards receive the points as
+ * replicated writes. Methods block.
+ */
+record SnapshotRestorer(
+    PeerId self,
+    Catalog catalog,
+    CollectionsApi collections,
+    ShardRestoreWriter restoration,
+    LostShardRecreator lost,
+    LocalFiles files,
+    EngineFactory shards) {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotRestorer.class);
+
+  /**
+   * Extracts and validates an archive.
+   *
+   * @param folder the destination, which must not exist yet
+   * @param own pins the local replica's files, to complete a partial snapshot
+   */
+  SnapshotHeader extract(
+      SnapshotScope scope,
+      InputStream archive,
+      Path folder,
+      RestoreOptions recovery,
+      Supplier<PinnedReplica> own,
+      Reservation memory) {
+    var in = Sha256.hashing(archive);
+    in.on(recovery.checksum() != null);
+    try {
+      var reader = new SnapshotReader(in, memory);
+      var header =
+          SnapshotHeader.read(
+              JsonMemoryEstimator.reserved(reader.first(SnapshotHeader.NAME), memory));
+      var wanted = fits(scope, header, recovery, in);
+      reader.extract(folder);
+      compareChecksum(in, recovery.checksum());
+      var extracted = new ExtractedShards(folder, memory);
+      if (header.kind() == SnapshotHeader.Kind.PARTIAL) {
+        extracted.complete(wanted.getFirst(), own);
+      }
+      extracted.validate(wanted);
+      return header;
+    } catch (BadSnapshotException e) {
+      compareChecksum(in, recovery.checksum());
+      throw broken(e);
+    }
+  }
+
+  /** Plans the restore. A checksum mismatch takes precedence over an incompatibility error. */
+  private List<RestorePlan> fits(
+      SnapshotScope scope,
+      SnapshotHeader header,
+      RestoreOptions recovery,
+      DigestInputStream archive)
+      throws BadSnapshotException {
+    try {
+      return RestorePlan.check(scope, header, catalog.state(), recovery.overwrites());
+    } catch (RejectedException e) {
+      compareChecksum(archive, recovery.checksum());
+      throw e;
+    }
+  }
+
+  private static RejectedException broken(BadSnapshotException why) {
+    return new RejectedException(
+        new Rejection.BadInput("This file cannot be restored: " + why.getMessage()));
+  }
+
+  /** Restores an extracted shard, collection or full snapshot. */
+  void restore(SnapshotScope scope, SnapshotHeader header, Path folder, RestoreOptions recovery) {
+    try {
+      var wanted = RestorePlan.check(scope, header, catalog.state(), recovery.overwrites());
+      if (header.kind() == SnapshotHeader.Kind.PARTIAL) {
+        dropOtherIndexes(wanted.getFirst());
+      }
+      restore(wanted, header.aliases(), folder, recovery);
+    } catch (BadSnapshotException e) {
+      throw broken(e);
+    }
+  }
+
+  /** Restores shards that are already extracted and validated, then the aliases. */
+  void restore(
+      List<RestorePlan> wanted, Map<String, String> aliases, Path folder, RestoreOptions recovery) {
+    wanted.forEach(one -> restore(one, folder, recovery));
+    restoreAliases(aliases);
+  }
+
+  /** Reads the rest of the archive and verifies its checksum, if one is expected. */
+  private static void compareChecksum(DigestInputStream archive, @Nullable String expected) {
+    if (expected == null) {
+      return;
+    }
+    try {
+      var actual = Sha256.rest(archive);
+      if (!actual.equalsIgnoreCase(expected)) {
+        throw new RejectedException(
+            new Rejection.BadInput(
+                "Snapshot checksum mismatch: expected " + expected + ", got " + actual));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void restore(RestorePlan wanted, Path folder, RestoreOptions recovery) {
+    var content = wanted.content();
+    boolean othersCount =
+        recovery.priority() == RestoreOptions.Priority.REPLICA
+            && collections.exists(wanted.collection());
+    var before = ensureCollection(wanted.collection(), content);
+    wanted
+        .shards()
+        .forEach(shard -> lost.revive(before, RestorePlan.target(before, content, shard)));
+    var entry = ensureIndexes(before, content, othersCount);
+    var renumbered = wanted.renumbered(entry);
+    for (var key : renumbered) {
+      var targets = entry.key(key.key()).orElseThrow().shardIds();
+      if (!othersCount
+          || targets.stream().noneMatch(target -> hasRemoteActiveReplica(before, target))) {
+        divide(wanted, key, entry, targets, folder);
+      }
+    }
+    for (int shard : wanted.shards()) {
+      var target = RestorePlan.target(entry, content, shard);
+      if (renumbered.stream().anyMatch(key -> key.shards().contains(shard))) {
+        continue;
+      }
+      if (othersCount && hasRemoteActiveReplica(before, target)) {
+        continue;
+      }
+      var copy = folder.resolve(SnapshotHeader.folder(wanted.place(), shard));
+      if (takesFiles(entry, target, content) && ShardSnapshotInstaller.isComplete(copy)) {
+        join(files.adopt(entry.replica(target), copy, () -> true));
+      } else {
+        try (var engine = shards.open(copy, content.config())) {
+          restoration.fill(entry, target, engine.view());
+        }
+      }
+      LOG.info("Restored shard {} of collection {}", target, entry.name());
+    }
+  }
+
+  /**
+   * Redistributes the points of a shard key over the target's shards, whose ids differ from the
+   * snapshot's.
+   */
+  private void divide(
+      RestorePlan wanted,
+      ShardKeyEntry key,
+      CollectionEntry entry,
+      List<ShardId> targets,
+      Path folder) {
+    var opened = new ArrayList<ShardEngine>();
+    try {
+      for (int shard : key.shards()) {
+        if (wanted.shards().contains(shard)) {
+          var copy = folder.resolve(SnapshotHeader.folder(wanted.place(), shard));
+          opened.add(shards.open(copy, wanted.content().config()));
+        }
+      }
+      restoration.fill(
+          entry,
+          targets,
+          opened.stream().map(ShardEngine::view).toList(),
+          opened.size() == targets.size());
+      LOG.info("Restored shard key {} of collection {}", key.key().shown(), entry.name());
+    } finally {
+      opened.forEach(ShardEngine::close);
+    }
+  }
+
+  /**
+   * Returns true if the shard can adopt the snapshot's files: its only replica is local and Active,
+   * and the payload indexes match.
+   */
+  private boolean takesFiles(CollectionEntry entry, ShardId shard, Content content) {
+    return entry
+            .shards()
+            .getOrDefault(shard.value(), Map.of())
+            .equals(Map.of(self.value(), ReplicaState.ACTIVE))
+        && entry.indexes().equals(content.indexes());
+  }
+
+  private void restoreAliases(Map<String, String> aliases) {
+    if (!aliases.isEmpty()) {
+      join(
+          collections.changeAliases(
+              aliases.entrySet().stream()
+                  .<AliasAction>map(
+                      alias -> new AliasAction.Create(alias.getValue(), alias.getKey()))
+                  .toList(),
+              null));
+    }
+  }
+
+  /** Returns true if another peer has an Active replica of the shard. */
+  private boolean hasRemoteActiveReplica(CollectionEntry entry, ShardId shard) {
+    return entry.shards().getOrDefault(shard.value(), Map.of()).entrySet().stream()
+        .anyMatch(replica -> replica.getValue().isActive() && replica.getKey() != self.value());
+  }
+
+  /** Creates the collection and the snapshot's shard keys if they are missing. */
+  private CollectionEntry ensureCollection(String name, Content content) {
+    if (!collections.exists(name)) {
+      join(restoration.create(name, content.config()));
+    }
+    var entry = SnapshotTargets.entry(catalog.state(), name);
+    for (ShardKeyEntry key : content.keys()) {
+      if (entry.key(key.key()).isEmpty()) {
+        join(
+            collections.createShardKey(
+                name, new NewShardKey(key.key(), key.shards().size(), null, null, null), null));
+      }
+    }
+    return SnapshotTargets.entry(catalog.state(), name);
+  }
+
+  /**
+   * Creates the snapshot's payload indexes in the collection.
+   *
+   * @param keepsOwn true to keep an existing index whose definition differs
+   */
+  private CollectionEntry ensureIndexes(CollectionEntry entry, Content content, boolean keepsOwn) {
+    content
+        .indexes()
+        .forEach(
+            (field, schema) -> {
+              var own = entry.indexes().get(field);
+              if (own == null || !(keepsOwn || own.equals(schema))) {
+                join(restoration.createFieldIndex(entry.name(), JsonPath.of(field), schema));
+              }
+            });
+    return SnapshotTargets.entry(catalog.state(), entry.name());
+  }
+
+  /** Drops the payload indexes that the source of a partial snapshot does not have. */
+  private void dropOtherIndexes(RestorePlan fit) {
+    for (var field : SnapshotTargets.entry(catalog.state(), fit.collection()).indexes().keySet()) {
+      if (!fit.content().indexes().containsKey(field)) {
+        join(collections.deleteFieldIndex(fit.collection(), JsonPath.of(field), WriteOptions.WAIT));
+      }
+    }
+  }
+
+  private static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+}

@@ -1,0 +1,21 @@
+package io.sampo.cluster.operations.snapshot;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The snapshot configuration.
+ *
+ * @param folder the folder for snapshots and temporary files
+ * @param urlRecoveryEnabled true to allow recovery from a URL
+ * @param bucket an S3 bucket that stores finished snapshots instead of the folder
+ * @param linked true to create folders of hard links instead of archives; incompatible with a
+ *     bucket
+ */
+public record SnapshotSettings(
+    Path folder, boolean urlRecoveryEnabled, Optional<BucketSettings> bucket, boolean linked) {
+  /** Creates settings for archives in a local folder. */
+  public SnapshotSettings(Path folder, boolean urlRecoveryEnabled) {
+    this(folder, urlRecoveryEnabled, Optional.empty(), false);
+  }
+}

@@ -1,0 +1,53 @@
+package io.sampo.cluster.operations.snapshot;
+
+import io.sampo.storage.io.WholeFiles;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Stores whole files under slash-separated names such as {@code c/one.snapshot}. Thread-safe;
+ * methods block.
+ */
+interface SnapshotStore {
+  /**
+   * The metadata of a stored file.
+   *
+   * @param archived true if a listing reports a storage class that cannot be read directly, such as
+   *     Glacier
+   */
+  record StoredFile(String name, long sizeBytes, Instant written, boolean archived) {
+    StoredFile(String name, long sizeBytes, Instant written) {
+      this(name, sizeBytes, written, false);
+    }
+
+    /** Returns the file name without its folders. */
+    String shortName() {
+      return name.substring(name.lastIndexOf('/') + 1);
+    }
+  }
+
+  /** Lists the files directly in a folder, sorted by name. */
+  List<StoredFile> list(String folder);
+
+  Optional<StoredFile> find(String name);
+
+  /** Opens an existing file. The caller closes the stream. */
+  InputStream read(String name);
+
+  /** Opens a byte range, which must be within the file. */
+  default InputStream read(String name, long offsetBytes, long lengthBytes) {
+    return WholeFiles.part(read(name), Path.of(name), offsetBytes, lengthBytes);
+  }
+
+  /** Durably adds a local file to the store. The source file may be moved. */
+  void add(Path file, String name);
+
+  /** Durably writes a small file, replacing any file with that name. */
+  void write(String name, byte[] content);
+
+  /** Deletes a file if it exists. */
+  void remove(String name);
+}

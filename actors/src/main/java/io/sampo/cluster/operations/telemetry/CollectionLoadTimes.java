@@ -1,0 +1,55 @@
+package io.sampo.cluster.operations.telemetry;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.model.ReplicaId;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/** Measures how long each collection took to open its first local replica. Thread-safe. */
+public final class CollectionLoadTimes {
+  private final Map<UUID, Long> begun = new ConcurrentHashMap<>();
+  private final Map<UUID, Long> opened = new ConcurrentHashMap<>();
+  private final LongSupplier nanoTime;
+
+  /**
+   * Creates an empty tracker.
+   *
+   * @param nanoTime a monotonic clock
+   */
+  public CollectionLoadTimes(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
+
+  /** Starts timing new collections and forgets deleted ones. */
+  public void know(CatalogState state) {
+    var there = new HashSet<UUID>();
+    for (CollectionEntry entry : state.collections().values()) {
+      there.add(entry.uuid());
+      begun.computeIfAbsent(entry.uuid(), _ -> nanoTime.getAsLong());
+    }
+    begun.keySet().retainAll(there);
+    opened.keySet().retainAll(there);
+  }
+
+  /** Records that a replica has opened. Only the first replica of a collection counts. */
+  public void opened(ReplicaId replica) {
+    if (begun.containsKey(replica.collection())) {
+      opened.computeIfAbsent(replica.collection(), _ -> nanoTime.getAsLong());
+    }
+  }
+
+  /** Returns the time from learning of the collection to opening its first replica. */
+  public Optional<Duration> of(UUID collection) {
+    var from = begun.get(collection);
+    var to = opened.get(collection);
+    return from == null || to == null
+        ? Optional.empty()
+        : Optional.of(Duration.ofNanos(Math.max(0, to - from)));
+  }
+}

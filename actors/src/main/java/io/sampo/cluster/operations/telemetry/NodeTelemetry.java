@@ -1,0 +1,155 @@
+package io.sampo.cluster.operations.telemetry;
+
+import io.sampo.cluster.control.membership.ClusterApi;
+import io.sampo.cluster.control.membership.ClusterStatus;
+import io.sampo.cluster.operations.upkeep.Quotas;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Assembles the data for the node's telemetry and metrics endpoints. Thread-safe. */
+public final class NodeTelemetry {
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
+
+  private final Dependencies dependencies;
+
+  /**
+   * The sources of node telemetry.
+   *
+   * @param rest REST response statistics
+   * @param grpc gRPC response statistics, by gRPC status code
+   * @param auditBytes the audit log's size; empty if auditing is off
+   * @param own Sampo-specific metrics in Prometheus text format
+   */
+  public record Dependencies(
+      NodeFacts facts,
+      TelemetrySource local,
+      ClusterApi cluster,
+      ResponseRecorder rest,
+      ResponseRecorder grpc,
+      Supplier<ProcessTelemetry> process,
+      Supplier<HostTelemetry> host,
+      Supplier<Quotas.Status> quotas,
+      Supplier<OptionalLong> auditBytes,
+      BiFunction<List<CollectionTelemetry>, Anonymization, String> own) {}
+
+  /**
+   * A snapshot of all node telemetry.
+   *
+   * @param collections all collections; empty if only their number was requested
+   * @param cluster this peer's view of the cluster; empty on a single node
+   * @param metadata the free-form cluster metadata
+   */
+  public record View(
+      NodeFacts facts,
+      int collectionCount,
+      List<CollectionTelemetry> collections,
+      Optional<ClusterStatus> cluster,
+      Map<String, String> metadata,
+      ResponseStats rest,
+      ResponseStats grpc,
+      ProcessTelemetry process,
+      HostTelemetry host,
+      Quotas.Status quotas,
+      OptionalLong auditBytes) {
+
+    /** Returns a copy that lists and counts only the visible collections. */
+    public View restrictedTo(Predicate<String> isVisible) {
+      var visible = collections.stream().filter(one -> isVisible.test(one.name())).toList();
+      return new View(
+          facts,
+          visible.size(),
+          visible,
+          cluster,
+          metadata,
+          rest,
+          grpc,
+          process,
+          host,
+          quotas,
+          auditBytes);
+    }
+  }
+
+  public NodeTelemetry(Dependencies dependencies) {
+    this.dependencies = dependencies;
+  }
+
+  /** Returns the recorder for REST responses. */
+  public ResponseRecorder rest() {
+    return dependencies.rest();
+  }
+
+  /** Returns the recorder for gRPC responses. */
+  public ResponseRecorder grpc() {
+    return dependencies.grpc();
+  }
+
+  /** Returns the current Sampo-specific metrics in Prometheus text format. */
+  public String own(View view, Anonymization anonymity) {
+    return dependencies.own().apply(view.collections(), anonymity);
+  }
+
+  /**
+   * Collects the node's telemetry.
+   *
+   * @param withCollections true to include collection details rather than only their number
+   * @param timeout fails with {@code Timeout} after this; {@code null} means one minute
+   */
+  public CompletionStage<View> view(boolean withCollections, @Nullable Duration timeout) {
+    var limit = timeout == null ? DEFAULT_TIMEOUT : timeout;
+    CompletionStage<List<CollectionTelemetry>> collections =
+        withCollections
+            ? dependencies.local().collections()
+            : CompletableFuture.completedFuture(List.of());
+    return collections
+        .thenApply(this::view)
+        .toCompletableFuture()
+        .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(failure -> fail(failure, limit));
+  }
+
+  private static View fail(Throwable failure, Duration limit) {
+    if (failure instanceof TimeoutException) {
+      throw new RejectedException(new Rejection.Timeout("Telemetry", limit));
+    }
+    throw failure instanceof CompletionException known ? known : new CompletionException(failure);
+  }
+
+  private View view(List<CollectionTelemetry> collections) {
+    return new View(
+        dependencies.facts(),
+        dependencies.local().collectionCount(),
+        collections,
+        dependencies.cluster().status(),
+        dependencies.facts().cluster().isPresent() ? metadata() : Map.of(),
+        dependencies.rest().responses(dependencies.local()::exists),
+        dependencies.grpc().responses(dependencies.local()::exists),
+        dependencies.process().get(),
+        dependencies.host().get(),
+        dependencies.quotas().get(),
+        dependencies.auditBytes().get());
+  }
+
+  private Map<String, String> metadata() {
+    var all = new HashMap<String, String>();
+    for (var key : dependencies.cluster().metadataKeys()) {
+      dependencies.cluster().metadata(key).ifPresent(json -> all.put(key, json));
+    }
+    return all;
+  }
+}

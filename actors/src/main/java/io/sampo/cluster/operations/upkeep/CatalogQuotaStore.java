@@ -1,0 +1,23 @@
+package io.sampo.cluster.operations.upkeep;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Stores the quota configuration under a reserved key of the cluster metadata. */
+public record CatalogQuotaStore(Catalog catalog, MetadataGateway gateway) implements Quotas.Store {
+  /** The metadata key, which is hidden from key listings. */
+  public static final String KEY = "sampo/quotas";
+
+  @Override
+  public Optional<String> read() {
+    return Optional.ofNullable(catalog.state().keys().get(KEY));
+  }
+
+  @Override
+  public CompletionStage<Boolean> write(String json) {
+    return gateway.execute(new CatalogCommand.SetKey(KEY, json), null);
+  }
+}

@@ -1,0 +1,56 @@
+package io.sampo.cluster.operations.upkeep;
+
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.schema.FieldSchema.FieldType;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** A problem that the node reports to operators through the issues API. */
+public sealed interface Issue {
+  /** Returns when the issue was last observed. */
+  Instant seen();
+
+  /** A slow read filtered on a payload field without an index. */
+  record UnindexedField(String collection, JsonPath field, FieldType type, Instant seen)
+      implements Issue {}
+
+  /** The node has so many collections that their memory and file overhead matters. */
+  record TooManyCollections(int collections, Instant seen) implements Issue {}
+
+  /**
+   * Two replicas have diverged and have not been repaired yet.
+   *
+   * @param peer the peer whose replica differs
+   * @param from the peer that it was compared with
+   */
+  record DivergedReplicas(String collection, int shard, PeerId peer, PeerId from, Instant seen)
+      implements Issue {}
+
+  /** A local shard cannot be opened. */
+  record UnopenableShard(String collection, int shard, String reason, Instant seen)
+      implements Issue {}
+
+  /** A payload index could not be loaded or built on this peer. */
+  record FailedIndex(String collection, JsonPath field, String reason, Instant seen)
+      implements Issue {}
+
+  /**
+   * A peer's clock differs too much from this peer's.
+   *
+   * @param ahead negative if that clock is behind
+   */
+  record ClockSkew(PeerId peer, Duration ahead, Instant seen) implements Issue {}
+
+  /** Returns the affected collection, or {@code null} for a node-level issue. */
+  default @Nullable String relatedCollection() {
+    return switch (this) {
+      case UnindexedField field -> field.collection();
+      case DivergedReplicas replicas -> replicas.collection();
+      case UnopenableShard shard -> shard.collection();
+      case FailedIndex index -> index.collection();
+      case ClockSkew _, TooManyCollections _ -> null;
+    };
+  }
+}

@@ -1,0 +1,29 @@
+package io.sampo.cluster.operations.upkeep;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The memory and disk usage, in percent, at which nodes reject writes. Stored as JSON under these
+ * component names.
+ *
+ * @param releaseMarginPercent how far usage must drop below a limit before writes resume; {@code
+ *     null} means 5
+ */
+@JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record QuotaConfig(
+    boolean enabled,
+    @Nullable Integer maxResidentMemoryPercent,
+    @Nullable Integer maxDiskUsagePercent,
+    @Nullable Integer releaseMarginPercent) {
+  public static final QuotaConfig NONE = new QuotaConfig(false, null, null, null);
+
+  private static final int DEFAULT_MARGIN = 5;
+
+  int margin() {
+    return releaseMarginPercent == null ? DEFAULT_MARGIN : releaseMarginPercent;
+  }
+}

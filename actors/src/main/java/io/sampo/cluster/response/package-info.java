@@ -1,7 +1,0 @@
-/**
- * Response memory accounting shared by the REST and gRPC servers. Independent of both protocols.
- */
-@NullMarked
-package io.sampo.cluster.response;
-
-import org.jspecify.annotations.NullMarked;

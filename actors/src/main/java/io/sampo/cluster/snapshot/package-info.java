@@ -1,8 +1,0 @@
-/**
- * Creates, stores, downloads and restores snapshots and backups. This package reaches replicas
- * through their handles and is independent of the REST and gRPC layers.
- */
-@NullMarked
-package io.sampo.cluster.snapshot;
-
-import org.jspecify.annotations.NullMarked;

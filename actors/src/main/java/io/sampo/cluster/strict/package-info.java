@@ -1,9 +1,0 @@
-/**
- * Strict mode: checks requests against a collection's limits and computes their rate limit cost.
- * Stateless except for {@link io.sampo.cluster.strict.RateLimits}, and independent of routing and
- * shards.
- */
-@NullMarked
-package io.sampo.cluster.strict;
-
-import org.jspecify.annotations.NullMarked;

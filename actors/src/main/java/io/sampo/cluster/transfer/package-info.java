@@ -1,8 +1,0 @@
-/**
- * The parts of a transfer that depend on the catalog: frozen source files, and point migration
- * during resharding.
- */
-@NullMarked
-package io.sampo.cluster.transfer;
-
-import org.jspecify.annotations.NullMarked;

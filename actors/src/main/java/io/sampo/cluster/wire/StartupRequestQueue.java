@@ -1,0 +1,61 @@
+package io.sampo.cluster.wire;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Delays requests that arrive during startup until their service is registered. The number and
+ * total size of waiting requests are bounded. Thread-safe.
+ */
+final class StartupRequestQueue {
+  private final int maxRequests;
+  private final long maxBytes;
+  private final Map<Service, CompletableFuture<Void>> begun = new ConcurrentHashMap<>();
+  private int requests;
+  private long bytes;
+
+  StartupRequestQueue(int maxRequests, long maxBytes) {
+    this.maxRequests = maxRequests;
+    this.maxBytes = maxBytes;
+  }
+
+  /** Marks a service as registered, and resumes its waiting requests on another thread. */
+  void begin(Service service) {
+    of(service).completeAsync(() -> null, Thread::startVirtualThread);
+  }
+
+  /**
+   * Waits until a service is registered.
+   *
+   * @param size the request's size in bytes
+   * @return a stage that fails at once with an {@code IllegalStateException} if too many requests
+   *     wait
+   */
+  CompletionStage<Void> await(Service service, int size) {
+    if (!room(size)) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException(service + " is not served yet"));
+    }
+    return of(service).whenComplete((_, _) -> left(size));
+  }
+
+  private CompletableFuture<Void> of(Service service) {
+    return begun.computeIfAbsent(service, _ -> new CompletableFuture<>());
+  }
+
+  private synchronized boolean room(int size) {
+    if (requests == maxRequests || bytes + size > maxBytes) {
+      return false;
+    }
+    requests++;
+    bytes += size;
+    return true;
+  }
+
+  private synchronized void left(int size) {
+    requests--;
+    bytes -= size;
+  }
+}

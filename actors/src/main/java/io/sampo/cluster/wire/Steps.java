@@ -1,9 +1,0 @@
-package io.sampo.cluster.wire;
-
-import java.util.concurrent.CompletionStage;
-
-/**
- * The two responses to a two-phase request, such as "logged" and "applied" for replicated
- * operations.
- */
-public record Steps(CompletionStage<byte[]> first, CompletionStage<byte[]> last) {}

@@ -1,0 +1,26 @@
+package io.sampo.cluster.control.coordinator;
+
+import io.sampo.cluster.recorded.GoldenFile;
+import org.junit.jupiter.api.Test;
+
+class RecordedCoordinatorMessagesTest {
+  @Test
+  void requestsAreAsReleased() {
+    new GoldenFile<>(
+            "coordinator-request",
+            CoordinatorRequest.class,
+            CoordinatorCodec::write,
+            CoordinatorCodec::request)
+        .check();
+  }
+
+  @Test
+  void answersAreAsReleased() {
+    new GoldenFile<>(
+            "coordinator-answer",
+            Coordinator.Response.class,
+            CoordinatorCodec::write,
+            CoordinatorCodec::respond)
+        .check();
+  }
+}

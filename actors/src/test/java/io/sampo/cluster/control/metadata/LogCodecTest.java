@@ -1,0 +1,93 @@
+package io.sampo.cluster.control.metadata;
+
+import static io.sampo.cluster.control.metadata.MetadataFixtures.id;
+import static io.sampo.cluster.control.metadata.MetadataFixtures.keySet;
+import static io.sampo.cluster.control.metadata.MetadataFixtures.peer;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.cluster.control.catalog.CatalogChange;
+import io.sampo.cluster.control.catalog.CatalogMachine;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CommandOutcome;
+import io.sampo.storage.model.Rejection;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LogCodecTest {
+  @Test
+  void everyOperationRoundTrips() {
+    var made =
+        CatalogMachine.decide(
+                CatalogState.EMPTY,
+                MetadataFixtures.collection("c", MetadataFixtures.userMetadata()),
+                Long.MAX_VALUE)
+            .change(id(7));
+    var operations =
+        List.of(
+            new LogOperation.Acquire(null, id(1)),
+            new LogOperation.Acquire(Long.MAX_VALUE, id(1)),
+            new LogOperation.Append(3, id(2), 4, List.of(made, keySet(2))),
+            new LogOperation.Append(
+                3,
+                id(2),
+                4,
+                List.of(
+                    new CatalogChange(
+                        id(3),
+                        List.of(),
+                        new CommandOutcome(false, new Rejection.NotFound("it"))))),
+            new LogOperation.Append(3, id(2), 4, List.of()),
+            new LogOperation.Announce(peer(5, 1)),
+            new LogOperation.Form(new ControlClusterGeneration(2, 5)),
+            new LogOperation.Lost(5));
+    for (var operation : operations) {
+      assertThat(LogCodec.readOperation(LogCodec.write(operation))).isEqualTo(operation);
+    }
+    assertThat(kinds(operations))
+        .containsExactlyInAnyOrder(LogOperation.class.getPermittedSubclasses());
+  }
+
+  @Test
+  void everyResultRoundTrips() {
+    var responses =
+        List.of(
+            new LogResult.Done(),
+            new LogResult.Acquired(1, Long.MAX_VALUE),
+            new LogResult.Fenced(2),
+            new LogResult.Conflict(3));
+    for (var response : responses) {
+      assertThat(LogCodec.readResponse(LogCodec.write(response))).isEqualTo(response);
+    }
+    assertThat(kinds(responses))
+        .containsExactlyInAnyOrder(LogResult.class.getPermittedSubclasses());
+  }
+
+  private static List<Class<?>> kinds(List<?> values) {
+    var kinds = new ArrayList<Class<?>>();
+    values.forEach(
+        value -> {
+          if (!kinds.contains(value.getClass())) {
+            kinds.add(value.getClass());
+          }
+        });
+    return kinds;
+  }
+
+  @Test
+  void whatALaterVersionAddsIsIgnored() {
+    assertThat(LogCodec.readOperation("{\"kind\":\"lost\",\"member\":5,\"new\":1}".getBytes(UTF_8)))
+        .isEqualTo(new LogOperation.Lost(5));
+  }
+
+  @Test
+  void anUnknownKindIsAFailure() {
+    for (var bytes : List.of("{\"kind\":\"later\"}", "{}", "", "\u0000")) {
+      assertThatThrownBy(() -> LogCodec.readOperation(bytes.getBytes(UTF_8)))
+          .isInstanceOf(UncheckedIOException.class);
+    }
+  }
+}

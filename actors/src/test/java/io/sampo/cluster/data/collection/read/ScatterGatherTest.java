@@ -1,0 +1,110 @@
+package io.sampo.cluster.data.collection.read;
+
+import static io.sampo.cluster.control.catalog.ThreeReplicas.SELF;
+import static io.sampo.cluster.control.catalog.ThreeReplicas.SHARD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogReplicas;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.data.collection.routing.ReadShard;
+import io.sampo.cluster.data.collection.routing.RemoteReplicas;
+import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
+import io.sampo.cluster.data.collection.routing.ShardRouter;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ReplicaDeactivator;
+import io.sampo.shard.replication.ReplicaSets;
+import io.sampo.shard.replication.WriteCoordinator;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+class ScatterGatherTest {
+  private static final Deadline DEADLINE = Deadline.in("test", Duration.ofDays(1));
+  private static final ShardRead.Count ALL = new ShardRead.Count(Filter.ALL, true);
+
+  private final List<View> asked = new ArrayList<>();
+
+  /** A shard view whose reads are completed by the test. */
+  private final class View implements ShardView {
+    final CompletableFuture<Object> found = new CompletableFuture<>();
+    private final boolean remote;
+
+    View(boolean remote) {
+      this.remote = remote;
+    }
+
+    @Override
+    public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
+      assertThat(deadline).isSameAs(DEADLINE);
+      asked.add(this);
+      return found.thenApply(request::respond);
+    }
+
+    @Override
+    public boolean isRemote() {
+      return remote;
+    }
+  }
+
+  /** Returns a placeholder router that the test never routes through. */
+  private static ShardRouter router() {
+    var catalog = new Catalog(CatalogState.EMPTY);
+    var sets = new ReplicaSets(new CatalogReplicas(catalog), SELF);
+    var peers = PeerView.alone(SELF);
+    var deactivation =
+        new ReplicaDeactivator(
+            sets,
+            new CatalogReplicas(catalog),
+            (_, _, _, _, _) -> new CompletableFuture<>(),
+            peers,
+            System::nanoTime,
+            SystemScheduler.INSTANCE);
+    return new ShardRouter(
+        SHARD,
+        new ShardRouter.Dependencies(
+            _ -> Optional.empty(),
+            RemoteReplicas.none(),
+            sets,
+            peers,
+            new WriteCoordinator(sets, deactivation, SystemScheduler.INSTANCE),
+            deactivation,
+            new ReshardingWriteFence(catalog),
+            SystemScheduler.INSTANCE));
+  }
+
+  private static ScatterGather over(View... views) {
+    var sources = new ArrayList<ScatterGather.Source>();
+    for (var view : views) {
+      var shard = new ShardId(sources.size());
+      sources.add(new ScatterGather.Source(new ReadShard(null, shard, router(), null), view));
+    }
+    return new ScatterGather(sources);
+  }
+
+  @Test
+  void allShardsAreAskedBeforeAnyHasAnsweredThoseOfOtherPeersFirst() {
+    var here = new View(false);
+    var there = new View(true);
+    var farther = new View(true);
+
+    var counts = over(here, there, farther).ask(_ -> ALL, (_, count) -> count, DEADLINE);
+
+    assertThat(asked).containsExactly(there, farther, here);
+    farther.found.complete(3L);
+    here.found.complete(1L);
+    assertThat(counts.toCompletableFuture()).isNotDone();
+    there.found.complete(2L);
+    assertThat(counts.toCompletableFuture()).isCompletedWithValue(List.of(1L, 2L, 3L));
+  }
+}

@@ -1,0 +1,120 @@
+package io.sampo.cluster.data.collection.routing;
+
+import static io.sampo.cluster.control.catalog.CatalogFixtures.COLLECTION_ID;
+import static io.sampo.shard.model.ReplicaState.ACTIVE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogCommand.AbortResharding;
+import io.sampo.cluster.control.catalog.CatalogCommand.AdvanceResharding;
+import io.sampo.cluster.control.catalog.CatalogCommand.EndResharding;
+import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
+import io.sampo.cluster.control.catalog.CatalogFixtures;
+import io.sampo.cluster.control.catalog.ReshardingEntry;
+import io.sampo.cluster.control.catalog.ReshardingStage;
+import io.sampo.cluster.operations.resharding.ReshardingRings;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.Stamp;
+import io.sampo.storage.model.UpdateRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class ReshardingWriteFenceTest {
+  private static final ReplicaId SHARD = new ReplicaId(COLLECTION_ID, new ShardId(0));
+
+  private final Catalog catalog =
+      new Catalog(CatalogFixtures.with(List.of(Map.of(1L, ACTIVE), Map.of(1L, ACTIVE)), List.of()));
+  private final ReshardingWriteFence gate = new ReshardingWriteFence(catalog);
+
+  private void agree(CatalogCommand command) {
+    catalog.publish(CatalogFixtures.after(catalog.state(), command));
+  }
+
+  private void start(boolean up) {
+    agree(new StartResharding(COLLECTION_ID, new UUID(1, 2), up, null, List.of(new PeerId(1))));
+    catalog.publish(CatalogFixtures.opened(catalog.state()));
+  }
+
+  private ReshardingEntry running() {
+    return Objects.requireNonNull(CatalogFixtures.entry(catalog.state()).resharding());
+  }
+
+  private void advance(ReshardingStage next) {
+    agree(new AdvanceResharding(COLLECTION_ID, running().number(), running().since(), next));
+  }
+
+  private boolean admits(PointSelector points, long ring) {
+    return gate.admits(SHARD, ShardWrite.Points.of(new UpdateRequest.Delete(points, null), ring));
+  }
+
+  private PointSelector point(boolean moves) {
+    var division = ReshardingRings.of(CatalogFixtures.entry(catalog.state())).orElseThrow();
+    return new PointSelector.Ids(
+        LongStream.range(0, 1000)
+            .mapToObj(PointId::num)
+            .filter(id -> division.moves(id) == moves)
+            .limit(1)
+            .toList());
+  }
+
+  @Test
+  void writesToPointsThatMoveWaitWhileTheseAreHandedOver() {
+    var all = new PointSelector.Matching(Filter.ALL);
+    start(true);
+    var moving = point(true);
+    var staying = point(false);
+    assertThat(admits(moving, 0)).isTrue();
+    assertThat(admits(all, 0)).isTrue();
+    for (var stage :
+        List.of(ReshardingStage.HANDING_OVER, ReshardingStage.READ_HASH_RING_COMMITTED)) {
+      advance(stage);
+      assertThat(admits(moving, 0)).as("%s", stage).isFalse();
+      assertThat(admits(all, 0)).as("%s", stage).isFalse();
+      assertThat(admits(staying, 0)).as("%s", stage).isTrue();
+    }
+    advance(ReshardingStage.WRITE_HASH_RING_COMMITTED);
+    long ring = running().number();
+    assertThat(admits(moving, ring)).isTrue();
+    assertThat(admits(all, ring)).isTrue();
+  }
+
+  @Test
+  void aWriteSplitByAStaleRingMustBeSplitAgain() {
+    start(true);
+    var staying = point(false);
+    advance(ReshardingStage.HANDING_OVER);
+    advance(ReshardingStage.READ_HASH_RING_COMMITTED);
+    assertThat(admits(staying, running().number())).as("too early").isFalse();
+    advance(ReshardingStage.WRITE_HASH_RING_COMMITTED);
+    long ring = running().number();
+    agree(new EndResharding(COLLECTION_ID, ring));
+    assertThat(admits(staying, 0)).as("too late").isFalse();
+    assertThat(admits(staying, ring)).isTrue();
+  }
+
+  @Test
+  void copiesComeOnlyWhileTheirReshardingNeedsThem() {
+    var stamp = new Stamp(new PeerId(1), 1, 1, 1);
+    var copy = List.of(PointState.of(PointId.num(1), PointStamps.put(stamp)));
+    var gone = List.of(PointState.of(PointId.num(1), PointStamps.deleted(stamp)));
+    start(false);
+    long number = running().number();
+    assertThat(gate.admits(SHARD, new ShardWrite.Moved(number, copy))).isTrue();
+    assertThat(gate.admits(SHARD, new ShardWrite.Moved(number - 1, copy))).isFalse();
+    agree(new AbortResharding(COLLECTION_ID, 0, "test"));
+    assertThat(gate.admits(SHARD, new ShardWrite.Moved(number, copy))).isFalse();
+    assertThat(gate.admits(SHARD, new ShardWrite.Moved(number, gone))).isTrue();
+  }
+}

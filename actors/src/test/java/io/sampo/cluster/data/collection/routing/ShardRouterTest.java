@@ -1,0 +1,367 @@
+package io.sampo.cluster.data.collection.routing;
+
+import static io.sampo.cluster.control.catalog.ThreeReplicas.OTHER;
+import static io.sampo.cluster.control.catalog.ThreeReplicas.SELF;
+import static io.sampo.cluster.control.catalog.ThreeReplicas.SHARD;
+import static io.sampo.cluster.control.catalog.ThreeReplicas.state;
+import static io.sampo.shard.model.ReplicaState.ACTIVE;
+import static io.sampo.shard.model.ReplicaState.DEAD;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogReplicas;
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ReplicaDeactivator;
+import io.sampo.shard.replication.ReplicaSets;
+import io.sampo.shard.replication.WriteCoordinator;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ReadOptions.Consistency;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+class ShardRouterTest {
+  private static final ShardWrite NOTHING =
+      new ShardWrite.Schema(new UpdateOperation.DeleteVectorName("none"));
+
+  /** A timeout shorter than the default write timeout. */
+  private static final Duration SOON = Duration.ofSeconds(4);
+
+  /** Hop budget of a write that must not be forwarded again. */
+  private static final int NO_HOPS = 0;
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private static final ReadOptions OF_ALL =
+      new ReadOptions(new Consistency.Level(Consistency.Name.ALL), null);
+
+  private static final ShardView UNREACHABLE =
+      rejecting(new Rejection.Internal("the peer cannot answer"));
+  private static final ShardView GONE =
+      rejecting(new Rejection.Precondition("no local replica of shard 0"));
+  private static final ShardView NOT_READY =
+      rejecting(new Rejection.ShardUnavailable("the replica is Partial"));
+  private static final ShardView FIVE =
+      new StubShardView(_ -> CompletableFuture.completedFuture(5L));
+
+  private final LocalView here = StubLocalReplica.unread("here");
+  private volatile ShardView there = StubLocalReplica.unread("there");
+  private final StubLocalReplica own = new StubLocalReplica(here);
+  private final Catalog catalog = new Catalog(state(1, ACTIVE, ACTIVE, ACTIVE));
+  private final ReplicaSets sets = new ReplicaSets(new CatalogReplicas(catalog), SELF);
+  private final List<PeerId> handedTo = new ArrayList<>();
+  private final List<PeerId> viewed = new CopyOnWriteArrayList<>();
+  private final ShardRouter router = router();
+
+  private ShardRouter router() {
+    var peers = PeerView.alone(SELF);
+    var deactivation =
+        new ReplicaDeactivator(
+            sets,
+            new CatalogReplicas(catalog),
+            (_, _, _, _, _) ->
+                CompletableFuture.failedFuture(new IllegalStateException("no claims here")),
+            peers,
+            System::nanoTime,
+            SystemScheduler.INSTANCE);
+    return new ShardRouter(
+        SHARD,
+        new ShardRouter.Dependencies(
+            _ -> own.handle(),
+            new StubRemoteReplicas(),
+            sets,
+            peers,
+            new WriteCoordinator(sets, deactivation, SystemScheduler.INSTANCE),
+            deactivation,
+            new ReshardingWriteFence(catalog),
+            SystemScheduler.INSTANCE));
+  }
+
+  /** A stub of the replicas on other peers. */
+  private final class StubRemoteReplicas implements RemoteReplicas {
+    @Override
+    public CompletionStage<ShardStats> stats(PeerId peer, ReplicaId replica) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ShardView view(PeerId peer, ReplicaId replica) {
+      viewed.add(peer);
+      return there;
+    }
+
+    @Override
+    public CompletionStage<UpdateResult> write(
+        PeerId peer,
+        ReplicaId replica,
+        ShardWrite write,
+        WriteOptions options,
+        int hops,
+        Optional<ForwardingDeadline> handover,
+        Duration limit) {
+      handedTo.add(peer);
+      return CompletableFuture.completedFuture(new UpdateResult(7L, UpdateResult.Status.COMPLETED));
+    }
+  }
+
+  /** A stub remote shard view that responds to every read with the result of {@code end}. */
+  private record StubShardView(Function<ShardRead<?>, CompletionStage<?>> end)
+      implements ShardView {
+    @Override
+    @SuppressWarnings("unchecked") // each test stubs a result of the type that it reads
+    public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
+      return (CompletionStage<A>) end.apply(request);
+    }
+  }
+
+  private static ShardView rejecting(Rejection why) {
+    return new StubShardView(_ -> CompletableFuture.failedFuture(new RejectedException(why)));
+  }
+
+  /** Returns a view that sends each read to the next of {@code views}, repeating the last one. */
+  private static ShardView inTurn(ShardView... views) {
+    var asked = new AtomicInteger();
+    return new StubShardView(
+        request ->
+            views[Math.min(asked.getAndIncrement(), views.length - 1)].read(
+                request, Deadline.in("Count", PATIENCE)));
+  }
+
+  @Test
+  void theReplicaHereIsReadFirst() {
+    assertThat(router.view()).isSameAs(here);
+  }
+
+  @Test
+  void aPeerRecoveringAnotherShardIsReadLast() {
+    var serving = Map.of(2L, ACTIVE, 3L, ACTIVE);
+    catalog.publish(state(2, Map.of(0, serving, 1, Map.of(2L, DEAD, 3L, ACTIVE))));
+    router.view();
+    router.view();
+    assertThat(viewed).extracting(PeerId::value).containsExactly(3L, 2L, 3L, 2L);
+
+    viewed.clear();
+    catalog.publish(state(3, Map.of(0, serving, 1, serving)));
+    router.view();
+    router.view();
+    assertThat(viewed).extracting(PeerId::value).containsExactly(2L, 3L, 3L, 2L);
+  }
+
+  @Test
+  void aReadWaitsForANewReplicaThatDoesNotKnowYetThatItServes() {
+    catalog.publish(state(2, ACTIVE, DEAD, DEAD));
+    own.arrival = new CompletableFuture<>();
+
+    var read =
+        router
+            .view()
+            .read(new ShardRead.Count(Filter.ALL, true), Deadline.in("Count", PATIENCE))
+            .toCompletableFuture();
+    assertThat(read).isNotDone();
+    own.arrival.complete(null);
+
+    // The read reaches the replica now, and fails because its view is a stub.
+    assertThatThrownBy(() -> read.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        .hasMessageContaining("1 of 1 read operations failed:\n  read");
+  }
+
+  @Test
+  void aReplicaThatBeginsToServeWhileARouteIsSoughtIsFound() {
+    catalog.publish(state(2, ACTIVE, DEAD, DEAD));
+    own.emptyViews = 1;
+
+    assertThat(router.view()).isInstanceOf(ReplicaSetView.class);
+  }
+
+  @Test
+  void aReadThatComesToAReplicaThatIsGoneLooksForItsWayAgain() {
+    catalog.publish(state(2, DEAD, ACTIVE, DEAD));
+    there = GONE;
+    var read = patientCount();
+    assertThat(read).isNotDone();
+
+    there = FIVE;
+
+    assertThat(read).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  /** This peer's catalog shows the second replica as serving, but not yet the first as dropped. */
+  @Test
+  void aReadThatFindsOneReplicaGoneAndOneNotReadyLooksForItsWayAgain() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    there = inTurn(GONE, NOT_READY, FIVE);
+
+    assertThat(patientCount()).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void aReadWaitsForAReplicaElsewhereThatIsNotReadyWhereTheOtherIsLost() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    there = inTurn(NOT_READY, UNREACHABLE, FIVE);
+
+    assertThat(patientCount()).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void aReadOfAllReplicasWaitsForOneThatIsNotReady() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+    there = inTurn(FIVE, NOT_READY, FIVE);
+
+    assertThat(patientCount(OF_ALL)).succeedsWithin(PATIENCE).isEqualTo(5L);
+  }
+
+  @Test
+  void aReadOfAllReplicasEndsAtOnceWhereOneIsLost() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+    there = inTurn(UNREACHABLE, NOT_READY, FIVE);
+
+    assertThat(patientCount(OF_ALL)).isCompletedExceptionally();
+  }
+
+  @Test
+  void aReadThatNoPeerFinishesBeforeItsDeadlineTimesOut() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+    there = UNREACHABLE;
+    var expired = Deadline.in("Count", Duration.ofSeconds(-1));
+
+    assertThat(router.view().read(new ShardRead.Count(Filter.ALL, true), expired))
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("Timeout");
+  }
+
+  @Test
+  void aReadThatWaitsInVainTellsWhatEachReplicaSaid() {
+    own.caughtUp = false;
+    there = UNREACHABLE;
+
+    assertThat(patientCount())
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("3 of 3 read operations failed")
+        .withMessageContaining("the replica does not know yet whether it has all writes")
+        .withMessageContaining("the peer cannot answer");
+  }
+
+  @Test
+  void aReadThatFailsElsewhereWaitsForTheReplicaHere() {
+    own.caughtUp = false;
+    there = UNREACHABLE;
+    var read = patientCount();
+    assertThat(read).isNotDone();
+
+    own.caughtUp = true;
+
+    // The read reaches the local replica now, and fails because its view is a stub.
+    assertThatThrownBy(() -> read.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        .hasRootCauseInstanceOf(UnsupportedOperationException.class);
+  }
+
+  @Test
+  void aReadThatFailsElsewhereEndsAtOnceWhereTheReplicaHereIsDead() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    own.caughtUp = false;
+    there = UNREACHABLE;
+
+    assertThat(patientCount()).isCompletedExceptionally();
+  }
+
+  private CompletableFuture<Long> patientCount() {
+    return patientCount(ReadOptions.DEFAULT);
+  }
+
+  private CompletableFuture<Long> patientCount(ReadOptions options) {
+    return router
+        .retryingView(options)
+        .read(new ShardRead.Count(Filter.ALL, true), Deadline.in("Count", PATIENCE))
+        .toCompletableFuture();
+  }
+
+  /**
+   * The catalog decides, because a full disk can prevent the replica from persisting its Dead
+   * state.
+   */
+  @Test
+  void aReplicaCommittedAsDeadIsNotRead() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+
+    assertThat(router.view()).isNotSameAs(here);
+    catalog.publish(state(3, DEAD, DEAD, DEAD));
+    assertThatThrownBy(router::view).isInstanceOf(RejectedException.class);
+  }
+
+  /** Strong ordering routes writes to the highest peer, regardless of its replica's state. */
+  @Test
+  void aReplicaThatHasNotHeardYetThatItIsDeadLeadsNoWrite() {
+    own.leads = true;
+    catalog.publish(state(2, Map.of(0, Map.of(0L, ACTIVE, 1L, DEAD))));
+
+    var written = router.write(NOTHING, new WriteOptions(true, WriteOptions.Ordering.STRONG, null));
+
+    assertThat(written).succeedsWithin(PATIENCE);
+    assertThat(handedTo).containsExactly(new PeerId(0));
+  }
+
+  @Test
+  void aWriteWithoutHopsLeftWaitsForALeader() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    own.leads = true;
+
+    var write = router.write(NOTHING, WriteOptions.WAIT, NO_HOPS, Optional.empty());
+    assertThat(write).isNotDone();
+    catalog.publish(state(3, ACTIVE, DEAD, DEAD));
+
+    assertThat(write)
+        .succeedsWithin(Duration.ofSeconds(20))
+        .isEqualTo(new UpdateResult(1L, UpdateResult.Status.COMPLETED));
+    assertThat(handedTo).isEmpty();
+  }
+
+  @Test
+  void aWriteWithoutHopsLeftWaitsNoLongerThanItsTimeout() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    var hasty = new WriteOptions(true, WriteOptions.Ordering.WEAK, Duration.ofMillis(1));
+
+    var write = router.write(NOTHING, hasty, NO_HOPS, Optional.empty());
+
+    assertThatThrownBy(() -> write.get(SOON.toMillis(), TimeUnit.MILLISECONDS))
+        .cause()
+        .isInstanceOf(RejectedException.class)
+        .hasMessageContaining("the peers do not agree on who leads shard 0");
+    assertThat(own.operations).isZero();
+    assertThat(handedTo).isEmpty();
+  }
+
+  @Test
+  void aWriteIsForwardedToTheLeader() {
+    catalog.publish(state(2, DEAD, ACTIVE, DEAD));
+
+    assertThat(router.write(NOTHING, WriteOptions.WAIT))
+        .succeedsWithin(Duration.ofSeconds(20))
+        .isEqualTo(new UpdateResult(7L, UpdateResult.Status.COMPLETED));
+    assertThat(handedTo).containsExactly(OTHER);
+  }
+}

@@ -1,0 +1,164 @@
+package io.sampo.cluster.data.remote.client;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
+import io.sampo.cluster.data.collection.routing.PointsMovedException;
+import io.sampo.cluster.data.collection.routing.RemoteReplicas;
+import io.sampo.cluster.data.collection.routing.ShardStats;
+import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.remote.codec.BatchResults;
+import io.sampo.cluster.data.remote.codec.ReplicationCodec.Batch;
+import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
+import io.sampo.cluster.data.remote.codec.ShardRequest;
+import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.remote.server.SimulatedShardServer;
+import io.sampo.cluster.operations.resharding.ReshardingPort;
+import io.sampo.cluster.operations.telemetry.RemoteCallRecorder;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.storage.digest.Digest;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.Failures;
+import io.sampo.storage.shard.ShardView;
+import io.sampo.transfer.port.TransferPort;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The client side of the shard protocol for one simulated peer, with the real classes on both ends.
+ */
+public final class SimulatedShardTransport implements ShardTransport, ReplicationTransport {
+  /** The simulated network between client and server. */
+  public interface Network {
+    /**
+     * Runs {@code work} on the peer and returns its responses in order. A lost response fails its
+     * future.
+     */
+    <T> List<CompletableFuture<T>> ask(
+        PeerId to,
+        int responses,
+        Function<SimulatedShardServer, List<CompletionStage<T>>> work,
+        Duration limit);
+  }
+
+  private final Network network;
+
+  public SimulatedShardTransport(Network network) {
+    this.network = network;
+  }
+
+  /** Returns the real replica client, using this transport. */
+  public ReplicaClient client(Catalog catalog, PeerId self) {
+    return new PeerReplicaClient(
+        this,
+        this,
+        () -> catalog.state().index(),
+        self,
+        new RemoteCallRecorder(InstantSource.system(), () -> 0));
+  }
+
+  /** Returns the real transfer port, using this transport. */
+  public TransferPort transfers(
+      Catalog catalog, Supplier<MetadataGateway> gateway, PeerView others) {
+    return new PeerTransfers(this, catalog, gateway, others);
+  }
+
+  /** Returns the real resharding port, using this transport. */
+  public ReshardingPort reshardings(
+      Catalog catalog, MetadataGateway gateway, PeerView others, Scheduler scheduler) {
+    return new PeerReshardings(this, replicas(), catalog, () -> gateway, others, scheduler);
+  }
+
+  /** Returns remote replicas that forward writes as the real implementation does. */
+  public RemoteReplicas replicas() {
+    return new RemoteReplicas() {
+      @Override
+      public CompletionStage<ShardStats> stats(PeerId peer, ReplicaId replica) {
+        throw new UnsupportedOperationException();
+      }
+
+      @Override
+      public ShardView view(PeerId peer, ReplicaId replica) {
+        throw new UnsupportedOperationException();
+      }
+
+      @Override
+      public CompletionStage<UpdateResult> write(
+          PeerId peer,
+          ReplicaId replica,
+          ShardWrite write,
+          WriteOptions options,
+          int hops,
+          Optional<ForwardingDeadline> handover,
+          Duration limit) {
+        return network
+            .<UpdateResult>ask(
+                peer, 1, end -> List.of(end.write(replica, write, options, hops, handover)), limit)
+            .getFirst()
+            .exceptionally(
+                failure -> {
+                  throw new CompletionException(rejected(peer, Failures.cause(failure)));
+                });
+      }
+    };
+  }
+
+  /** Requests the content digest of a replica from the peer. */
+  public CompletionStage<Digest> digest(PeerId peer, ReplicaId replica) {
+    return network
+        .<Digest>ask(peer, 1, end -> List.of(end.digest(replica)), Duration.ofSeconds(60))
+        .getFirst();
+  }
+
+  @Override
+  public CompletionStage<ShardResponse> send(
+      PeerId peer, ReplicaId replica, ShardRequest<?> request, String operation, Duration limit) {
+    return network
+        .<ShardResponse>ask(peer, 1, end -> List.of(end.respond(replica, request, limit)), limit)
+        .getFirst()
+        .exceptionally(
+            failure -> {
+              throw new CompletionException(rejected(peer, Failures.cause(failure)));
+            });
+  }
+
+  private static RuntimeException rejected(PeerId peer, Throwable why) {
+    if (why instanceof PointsMovedException moved) {
+      return moved;
+    }
+    return why instanceof RejectedException rejected
+        ? new RejectedException(rejected.rejection())
+        : new RejectedException(
+            new Rejection.Internal("peer " + peer + " cannot answer: " + why.getMessage()));
+  }
+
+  @Override
+  public Function<PeerId, BatchResults> send(Batch batch, Duration limit) {
+    return peer -> {
+      var responses =
+          network.<List<Result>>ask(
+              peer,
+              2,
+              end -> {
+                var results = end.take(batch);
+                return List.of(results.logged(), results.applied());
+              },
+              limit);
+      return new BatchResults(responses.getFirst(), responses.getLast());
+    };
+  }
+}

@@ -1,0 +1,127 @@
+package io.sampo.cluster.data.remote.server;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.data.collection.routing.ForwardingDeadline;
+import io.sampo.cluster.data.collection.routing.ShardWrite;
+import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.cluster.data.remote.codec.BatchResults;
+import io.sampo.cluster.data.remote.codec.ReadRequest;
+import io.sampo.cluster.data.remote.codec.ReplicationCodec;
+import io.sampo.cluster.data.remote.codec.ReplicationRequest;
+import io.sampo.cluster.data.remote.codec.RequestEnvelope;
+import io.sampo.cluster.data.remote.codec.ResponseType;
+import io.sampo.cluster.data.remote.codec.ShardRequest;
+import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.remote.codec.TransferRequest;
+import io.sampo.cluster.data.transfer.PointMover;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.shard.replication.Replication;
+import io.sampo.storage.digest.Digest;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardRead;
+import io.sampo.transfer.model.StepResult;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** The server side of the shard protocol for one simulated process, built from the real classes. */
+public final class SimulatedShardServer {
+  /** Simulates copying a replica's files from another peer. */
+  public interface Files {
+    /** Completes when the local replica has installed the source's files. */
+    CompletionStage<Void> take(PeerId source, ReplicaId replica);
+  }
+
+  private final ReplicaRegistry replicas;
+  private final ServedReplicas served;
+  private final ReplicationHandler replicationHandler;
+  private final boolean joinsPoints;
+  private final ReplicationServer copies;
+  private final Files files;
+  private final Scheduler process;
+  private final LocalUpdates updates;
+  private final PointMover mover;
+
+  public SimulatedShardServer(
+      ReplicaRegistry replicas,
+      Catalog catalog,
+      Replication replication,
+      Scheduler process,
+      LocalUpdates updates,
+      PointMover mover,
+      Files files,
+      boolean joinsPoints) {
+    this.joinsPoints = joinsPoints;
+    this.updates = updates;
+    this.mover = mover;
+    this.served = new ServedReplicas(replicas, process, process);
+    this.replicationHandler = new ReplicationHandler(served, catalog, replication, updates);
+    this.copies = new ReplicationServer(replicas, replication.sets(), catalog, process, process);
+    this.replicas = replicas;
+    this.process = process;
+    this.files = files;
+  }
+
+  public CompletionStage<ShardResponse> respond(ReplicaId id, ShardRequest<?> ask, Duration limit) {
+    return CompletableFuture.completedFuture(ask)
+        .thenComposeAsync(_ -> begin(id, ask, limit), process);
+  }
+
+  private CompletionStage<ShardResponse> begin(ReplicaId id, ShardRequest<?> ask, Duration limit) {
+    return switch (ask) {
+      case ReadRequest<?> r ->
+          new ReadHandler(served, process)
+              .handle(
+                  new RequestEnvelope(
+                      id.collection(), id.shard().value(), "Read", limit.toMillis(), r),
+                  r,
+                  Reservation.UNLIMITED);
+      case ReplicationRequest.PointJoin r when !joinsPoints -> r.respondNow(StepResult.DONE);
+      case ReplicationRequest<?> r -> replicationHandler.handle(id, r, limit);
+      case TransferRequest.TakeFiles r ->
+          r.respond(
+              served
+                  .opened(id)
+                  .thenCompose(_ -> files.take(new PeerId(r.source()), id))
+                  .thenApply(_ -> StepResult.DONE));
+      case TransferRequest.GivePoints r ->
+          r.respond(mover.migrate(id, r.resharding()).thenApply(ResponseType::step));
+      case TransferRequest.Clean r -> r.respond(mover.clean(id).thenApply(ResponseType::step));
+      case TransferRequest<?> r -> throw new UnsupportedOperationException("not simulated: " + r);
+    };
+  }
+
+  public CompletionStage<Digest> digest(ReplicaId id) {
+    return CompletableFuture.supplyAsync(
+        () ->
+            replicas
+                .find(id)
+                .orElseThrow()
+                .data()
+                .readSync(
+                    new ShardRead.ComputeDigest(), Deadline.in("Digest", Duration.ofSeconds(60))),
+        process);
+  }
+
+  /** Handles a write forwarded by another peer. */
+  public CompletionStage<UpdateResult> write(
+      ReplicaId id,
+      ShardWrite write,
+      WriteOptions options,
+      int hops,
+      Optional<ForwardingDeadline> handover) {
+    return CompletableFuture.completedFuture(write)
+        .thenComposeAsync(it -> updates.write(id, it, options, hops, handover), process);
+  }
+
+  public BatchResults take(ReplicationCodec.Batch batch) {
+    return copies.take(CompletableFuture.completedFuture(batch));
+  }
+}

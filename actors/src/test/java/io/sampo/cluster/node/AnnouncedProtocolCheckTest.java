@@ -1,0 +1,61 @@
+package io.sampo.cluster.node;
+
+import static io.sampo.cluster.control.consensus.FakeGroup.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.LogCodec;
+import io.sampo.cluster.control.metadata.LogOperation.Announce;
+import io.sampo.cluster.control.metadata.MemoryStore;
+import io.sampo.cluster.control.metadata.Metadata;
+import io.sampo.cluster.control.metadata.MetadataState;
+import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.wire.Protocol;
+import io.sampo.cluster.wire.Service;
+import io.sampo.cluster.wire.TestPeer;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class AnnouncedProtocolCheckTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final TestPeer here = TestPeer.start();
+  private final TestPeer there = TestPeer.start();
+  private final Metadata metadata = new Metadata(ClusterState.EMPTY);
+  private final MetadataState state = new MetadataState(new MemoryStore(), metadata);
+  private final AnnouncedProtocolCheck readers =
+      new AnnouncedProtocolCheck(new PeerId(1), metadata, here.network());
+
+  @AfterEach
+  void close() {
+    here.close();
+    there.close();
+  }
+
+  private void announce(int index, MemberId member, String uri) {
+    var peer = new Peers.Peer(member.value(), uri, "1.20.0", new UUID(1, index));
+    state.apply(index, LogCodec.write(new Announce(peer)));
+  }
+
+  @Test
+  void aPeerReadsAllOnlyWhenItHasSaidSo() throws Exception {
+    announce(1, member(1), here.uri());
+    assertThat(readers.unsupportedBy(Protocol.CURRENT)).isEmpty();
+
+    announce(2, member(2), there.uri());
+    assertThat(readers.unsupportedBy(Protocol.CURRENT)).contains("2 at " + there.uri());
+
+    there.network().onRequest(Service.JOIN, CompletableFuture::completedFuture);
+    here.network()
+        .ask(there.network().address(), Service.JOIN, new byte[0], PATIENCE)
+        .toCompletableFuture()
+        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    assertThat(readers.unsupportedBy(Protocol.CURRENT)).isEmpty();
+  }
+}

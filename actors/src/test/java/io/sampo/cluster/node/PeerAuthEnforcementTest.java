@@ -1,0 +1,55 @@
+package io.sampo.cluster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.LogCodec;
+import io.sampo.cluster.control.metadata.LogOperation;
+import io.sampo.cluster.control.metadata.MemoryStore;
+import io.sampo.cluster.control.metadata.Metadata;
+import io.sampo.cluster.control.metadata.MetadataState;
+import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.wire.PeerAuth;
+import io.sampo.cluster.wire.PeerKeys;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.PeerId;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PeerAuthEnforcementTest {
+  private static final long SELF = 1;
+  private static final long OTHER = 2;
+
+  @TempDir Path storage = Path.of(".");
+
+  /** Starts a peer's authentication, then announces the given members to it one by one. */
+  private PeerAuth start(boolean enabled, long... members) {
+    var auth = new PeerAuth(new PeerKeys(List.of("key")), enabled, System::nanoTime);
+    var metadata = new Metadata(ClusterState.EMPTY);
+    PeerAuthEnforcement.start(
+        auth, new PeerId(SELF), metadata, LocalDisk.INSTANCE, storage, Runnable::run);
+    var state = new MetadataState(new MemoryStore(), metadata);
+    for (long member : members) {
+      var peer = new Peers.Peer(member, "http://peer-" + member + ":6335", "1", new UUID(0, 0));
+      state.apply(state.applied() + 1, LogCodec.write(new LogOperation.Announce(peer)));
+    }
+    return auth;
+  }
+
+  @Test
+  void aPeerDoesNotEnforceBeforeItKnowsThatAllMembersAuthenticate() {
+    assertThat(start(true).isEnforced()).isFalse();
+    assertThat(start(true, OTHER, SELF).isEnforced()).isFalse();
+  }
+
+  @Test
+  void theFirstPeerEnforcesAtOnceAndAfterARestartUntilItIsSwitchedOff() {
+    assertThat(start(true, SELF).isEnforced()).isTrue();
+    assertThat(start(true, OTHER, SELF).isEnforced()).isTrue();
+    assertThat(start(false, SELF).isEnforced()).isFalse();
+    assertThat(start(true, OTHER, SELF).isEnforced()).isFalse();
+  }
+}

@@ -1,0 +1,380 @@
+package io.sampo.cluster.operations.balance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogMachine;
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.LogCodec;
+import io.sampo.cluster.control.metadata.LogOperation;
+import io.sampo.cluster.control.metadata.MemoryStore;
+import io.sampo.cluster.control.metadata.Metadata;
+import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.cluster.control.metadata.MetadataState;
+import io.sampo.cluster.control.metadata.Peers;
+import io.sampo.cluster.operations.balance.BalanceReport.Planned;
+import io.sampo.cluster.operations.balance.core.BalanceStep;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.transfer.model.TransferMethod;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the balancer on real metadata with a fake clock. Transfers finish between balancer passes.
+ */
+class BalancerTest {
+  private static final UUID CLUSTER = new UUID(9, 9);
+  private static final UUID LIFE = new UUID(1, 2);
+  private static final Duration GRACE = Duration.ofMinutes(10);
+
+  private final Metadata metadata = new Metadata(ClusterState.EMPTY);
+  private final MetadataState state = new MetadataState(new MemoryStore(), metadata);
+  private final Set<PeerId> here = new HashSet<>();
+  private final List<CatalogCommand> done = new ArrayList<>();
+  private long index;
+  private long commands;
+  private long nanos;
+
+  /** Simulated search load of each replica in bytes per second, by shard id. */
+  private final Map<Integer, Long> traffic = new HashMap<>();
+
+  private final Map<Integer, Long> searched = new HashMap<>();
+
+  private void log(LogOperation operation) {
+    state.apply(++index, LogCodec.write(operation));
+  }
+
+  @BeforeEach
+  void fourPeers() {
+    log(new LogOperation.Acquire(null, CLUSTER));
+    LongStream.rangeClosed(1, 4).forEach(this::comes);
+  }
+
+  private void comes(long peer) {
+    var member = MemberId.of(new PeerId(peer), 0).value();
+    log(
+        new LogOperation.Announce(
+            new Peers.Peer(member, "http://127.0.0.1:" + peer, "1", new UUID(0, peer))));
+    here.add(new PeerId(peer));
+  }
+
+  private CompletionStage<Boolean> execute(CatalogCommand command) {
+    var change =
+        CatalogMachine.decide(metadata.catalog().state(), command, Long.MAX_VALUE)
+            .change(new UUID(8, ++commands));
+    var rejection = change.outcome().refusal();
+    if (rejection != null) {
+      return CompletableFuture.failedStage(new RejectedException(rejection));
+    }
+    var head = metadata.state().journal();
+    log(new LogOperation.Append(head.epoch(), CLUSTER, head.sequence(), List.of(change)));
+    done.add(command);
+    return CompletableFuture.completedStage(true);
+  }
+
+  private Balancer balancer(BalanceMode auto) {
+    return new Balancer(
+        new Balancer.Dependencies(
+            new PeerId(1),
+            new BalanceSettings(auto, GRACE, 2, ""),
+            false,
+            metadata,
+            here::contains,
+            () -> false,
+            this::execute,
+            () -> CompletableFuture.completedStage(uses()),
+            () -> nanos,
+            Runnable::run));
+  }
+
+  /** Creates a collection with replication factor 2 and all replicas on peers 1 and 2. */
+  private void collection(int shards) {
+    var placement = new HashMap<ShardId, List<PeerId>>();
+    for (int shard = 0; shard < shards; shard++) {
+      placement.put(new ShardId(shard), List.of(new PeerId(1), new PeerId(2)));
+    }
+    execute(
+        new CatalogCommand.CreateCollection(
+            "c",
+            LIFE,
+            MetadataFixtures.collection("c", null).config(),
+            placement,
+            ReplicaState.ACTIVE));
+    factor(2);
+  }
+
+  private void factor(int factor) {
+    var params = new CollectionDiff.ParamsDiff(factor, null, null, null, null, null, null);
+    execute(
+        new CatalogCommand.UpdateCollection(
+            "c", new CollectionDiff(null, null, null, null, params, null, null, null)));
+  }
+
+  /** Runs {@code times} balancer passes one second apart, and finishes transfers between them. */
+  private void look(Balancer balancer, int times) {
+    for (int i = 0; i < times; i++) {
+      nanos += Duration.ofSeconds(1).toNanos();
+      traffic.forEach((shard, bytes) -> searched.merge(shard, bytes, Long::sum));
+      balancer.act().toCompletableFuture().join();
+      var entry = metadata.catalog().state().collections().get("c");
+      if (entry != null) {
+        entry
+            .transfers()
+            .forEach(
+                it -> {
+                  execute(new CatalogCommand.OpenTransfer(LIFE, it.number()));
+                  execute(new CatalogCommand.FinishTransfer(LIFE, it.number()));
+                });
+      }
+    }
+  }
+
+  private List<Set<Long>> replicas() {
+    return metadata.catalog().state().resolve("c").orElseThrow().shards().values().stream()
+        .map(Map::keySet)
+        .toList();
+  }
+
+  @Test
+  void replicasOfALostPeerAreReplacedOnlyIfTheBalancerMayAct() {
+    collection(3);
+    var first = balancer(BalanceMode.PLAN);
+    look(first, 10);
+    here.remove(new PeerId(2));
+    look(first, 590);
+    assertThat(replicas()).as("within the grace").containsOnly(Set.of(1L, 2L));
+
+    look(first, 13);
+    assertThat(replicas()).as("in the middle").contains(Set.of(1L, 2L));
+    here.add(new PeerId(2)); // the lost peer returns after its replicas were replaced
+    look(balancer(BalanceMode.PLAN), 30);
+
+    assertThat(replicas()).allSatisfy(peers -> assertThat(peers).hasSize(2));
+    assertThat(metadata.catalog().state().keys()).as("orders that are left").isEmpty();
+  }
+
+  @Test
+  void aPeerThatComesBackWithAnEmptyDiskGetsItsShare() {
+    collection(3);
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 10);
+
+    execute(balancer.replacement(new PeerId(2)).orElseThrow());
+    execute(new CatalogCommand.RemovePeer(new PeerId(2), true));
+    look(balancer, 3);
+    comes(5);
+    look(balancer, 5);
+    assertThat(replicas())
+        .as("nobody else is awaited")
+        .allMatch(peers -> peers.stream().filter(peer -> peer != 2).count() == 2);
+    look(balancer, 15);
+
+    assertThat(held(5)).isOne();
+  }
+
+  @Test
+  void aReplicaThatIsGivenToAPeerThatHasJustLeftIsMadeElsewhere() {
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 10);
+
+    execute(new CatalogCommand.RemovePeer(new PeerId(2), false));
+    collection(1);
+    look(balancer, 20);
+
+    assertThat(replicas().getFirst()).hasSize(2).doesNotContain(2L);
+  }
+
+  @Test
+  void lostReplicasAreReplacedWhileAReshardingWaitsForThem() {
+    collection(2);
+    execute(new CatalogCommand.StartResharding(LIFE, CLUSTER, false, null, List.of(new PeerId(1))));
+    here.remove(new PeerId(2));
+
+    look(balancer(BalanceMode.PLAN), 630);
+
+    assertThat(replicas()).allMatch(peers -> peers.size() == 2 && !peers.contains(2L));
+  }
+
+  @Test
+  void byDefaultThePlanIsReportedButNothingMoves() {
+    collection(4);
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 20);
+    assertThat(replicas()).containsOnly(Set.of(1L, 2L));
+    var report = balancer.report().toCompletableFuture().join();
+    assertThat(report.steps()).hasSize(4).noneMatch(Planned::automatic);
+
+    balancer.change(BalanceMode.ON).toCompletableFuture().join();
+    look(balancer, 20);
+    assertThat(LongStream.rangeClosed(1, 4).map(this::held)).containsOnly(2L);
+    balancer.change(null).toCompletableFuture().join();
+    assertThat(metadata.catalog().state().keys()).isEmpty();
+  }
+
+  private List<ReplicaUsage> uses() {
+    var uses = new ArrayList<ReplicaUsage>();
+    searched.forEach(
+        (shard, bytes) ->
+            replicas()
+                .get(shard)
+                .forEach(
+                    peer ->
+                        uses.add(
+                            new ReplicaUsage(
+                                new ReplicaId(LIFE, new ShardId(shard)),
+                                new PeerId(peer),
+                                0,
+                                bytes))));
+    return uses;
+  }
+
+  @Test
+  void shardsThatAreSearchedMuchMoveApartAndStayThere() {
+    collection(8);
+    var balancer = balancer(BalanceMode.ON);
+    look(balancer, 60);
+    var even = replicas();
+    var hot =
+        IntStream.range(0, 8)
+            .filter(shard -> even.get(shard).contains(1L))
+            .limit(2)
+            .boxed()
+            .toList();
+    hot.forEach(shard -> traffic.put(shard, 100L << 20));
+
+    look(balancer, 60);
+    assertThat(replicas()).as("after a burst").isEqualTo(even);
+    look(balancer, 1800);
+    assertThat(replicas().get(hot.getFirst()))
+        .doesNotContainAnyElementsOf(replicas().get(hot.getLast()));
+    assertThat(LongStream.rangeClosed(1, 4).map(this::held)).containsOnly(4L);
+
+    done.clear();
+    var random = new Random(1);
+    for (int turn = 0; turn < 20; turn++) {
+      for (int shard = 0; shard < 8; shard++) {
+        traffic.put(shard, ((hot.contains(shard) ? 100L : 0) + random.nextLong(10)) << 20);
+      }
+      look(balancer, 600);
+    }
+    assertThat(done).as("moves for noise").isEmpty();
+  }
+
+  @Test
+  void replicasOfAShardGoToDifferentZones() {
+    collection(4);
+    for (long peer = 1; peer <= 4; peer++) {
+      var zone = peer <= 2 ? "north" : "south";
+      execute(BalancerState.set(new PeerId(peer), new BalancerState.PeerAttributes(zone, false)));
+    }
+    look(balancer(BalanceMode.ON), 30);
+    assertThat(replicas())
+        .allSatisfy(peers -> assertThat(peers).filteredOn(peer -> peer <= 2).hasSize(1));
+  }
+
+  @Test
+  void listenersNeitherGetNorGiveReplicas() {
+    collection(4);
+    execute(BalancerState.set(new PeerId(3), new BalancerState.PeerAttributes("", true)));
+    look(balancer(BalanceMode.ON), 30);
+    assertThat(held(3)).isZero();
+    assertThat(held(4)).isPositive();
+  }
+
+  private long held(long peer) {
+    return replicas().stream().filter(peers -> peers.contains(peer)).count();
+  }
+
+  @Test
+  void aChangedFactorIsCarriedOutOnceAndLaterReplicasAreLeftAlone() {
+    collection(2);
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 10);
+    factor(3);
+    look(balancer, 20);
+    assertThat(replicas()).allMatch(peers -> peers.size() == 3);
+    factor(1);
+    look(balancer, 20);
+    assertThat(replicas()).allMatch(peers -> peers.size() == 1);
+
+    long from = replicas().getFirst().iterator().next();
+    long to = from % 4 + 1;
+    execute(
+        new CatalogCommand.StartTransfer(
+            LIFE, new ShardId(0), new PeerId(from), new PeerId(to), true, TransferMethod.SNAPSHOT));
+    look(balancer, 20);
+    assertThat(replicas().getFirst()).as("one that an operator added").hasSize(2);
+  }
+
+  @Test
+  void aPeerIsEmptiedAndThenRemovedAndItsKeysWithIt() {
+    collection(3);
+    var balancer = balancer(BalanceMode.OFF);
+    look(balancer, 10);
+    var drained = balancer.drain(new PeerId(2), Duration.ofHours(1)).toCompletableFuture();
+    look(balancer, 10);
+    assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 3L, 4L);
+    assertThat(replicas()).allMatch(peers -> peers.size() == 2 && !peers.contains(2L));
+    assertThat(drained.join()).isTrue();
+    assertThat(balancer.drain(new PeerId(2), null).toCompletableFuture().join())
+        .as("asked again")
+        .isTrue();
+    look(balancer, 2);
+    assertThat(metadata.catalog().state().keys()).isEmpty();
+  }
+
+  @Test
+  void theLastPeerCannotBeDrained() {
+    var balancer = balancer(BalanceMode.OFF);
+    for (long peer = 2; peer <= 4; peer++) {
+      execute(BalancerState.drain(new PeerId(peer), true));
+    }
+    assertThatThrownBy(() -> balancer.drain(new PeerId(1), null).toCompletableFuture().join())
+        .hasMessageContaining("Cannot empty peer 1: no other peer would stay in the cluster");
+    assertThat(balancer.cancelDrain(new PeerId(3)).toCompletableFuture().join()).isTrue();
+    assertThat(BalancerState.of(metadata.catalog().state().keys()).draining())
+        .containsExactlyInAnyOrder(new PeerId(2), new PeerId(4));
+  }
+
+  @Test
+  void metadataKeysFromClientsDoNotControlTheBalancer() {
+    collection(1);
+    for (var key :
+        List.of(
+            "sampo/balance",
+            "sampo/drain/x",
+            "sampo/peer/1",
+            "sampo/replicas/" + LIFE,
+            "sampo/replicas/7")) {
+      for (var json : List.of("{\"a\": {\"b\": 1}}", "[1]", "\"on and on\"", "-1")) {
+        execute(new CatalogCommand.SetKey(key, json));
+        var balancer = balancer(BalanceMode.PLAN);
+        look(balancer, 2);
+        assertThat(replicas()).containsExactly(Set.of(1L, 2L));
+        assertThat(balancer.report().toCompletableFuture().join().steps())
+            .extracting(Planned::step)
+            .noneMatch(BalanceStep.Drop.class::isInstance);
+      }
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.sampo.cluster.operations.snapshot;
+
+import static io.sampo.cluster.operations.snapshot.ScriptedServer.broken;
+import static io.sampo.cluster.operations.snapshot.ScriptedServer.reply;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpHandler;
+import io.sampo.cluster.operations.snapshot.SnapshotStore.StoredFile;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests S3 behavior that the test bucket lacks: throttling, broken connections and archived
+ * objects.
+ */
+class S3SnapshotStoreTest {
+  private static final HttpHandler SLOW_DOWN = reply(503, error("SlowDown"));
+  private static final byte[] CONTENT = "abc".getBytes(StandardCharsets.US_ASCII);
+
+  @TempDir Path folder = Path.of(".");
+
+  private static String error(String code) {
+    return "<Error><Code>%s</Code><Message>%s</Message></Error>".formatted(code, code);
+  }
+
+  private static S3SnapshotStore store(ScriptedServer server) {
+    var endpoint = URI.create("http://" + LoopbackNames.WITH_UNDERSCORE + ":" + server.port());
+    var settings =
+        new BucketSettings(
+            "b", "", "us-east-1", "key", "secret", Optional.of("token"), Optional.of(endpoint));
+    return new S3SnapshotStore(settings, BucketClients.of(settings, Duration.ofNanos(1)));
+  }
+
+  @Test
+  void aThrottledUploadIsRetriedWithItsDigestAndSessionToken() throws IOException {
+    try (var server =
+        new ScriptedServer(SLOW_DOWN, SLOW_DOWN, SLOW_DOWN, SLOW_DOWN, SLOW_DOWN, reply(200, ""))) {
+      store(server).add(Files.write(folder.resolve("file"), CONTENT), "a");
+
+      assertThat(server.headers("Content-MD5")).hasSize(6).containsOnly("kAFQmDzST7DWlj99KOF/cg==");
+      assertThat(server.headers("X-Amz-Security-Token")).containsOnly("token");
+      assertThat(server.headers("Host")).allMatch(host -> host.startsWith("node_1.test:"));
+    }
+  }
+
+  @Test
+  void everyPartOfALargeUploadHasADigest() throws IOException {
+    try (var server =
+        new ScriptedServer(
+            reply(200, "<Result><UploadId>u</UploadId></Result>"),
+            reply(200, ""),
+            reply(200, ""),
+            reply(200, "<Result/>"))) {
+      store(server).add(Files.write(folder.resolve("file"), new byte[(16 << 20) + 1]), "a");
+
+      assertThat(server.headers("Content-MD5").subList(1, 3))
+          .containsExactly("LHq4Wokyg+mMkx6VEa3Rgg==", "k7iFrf4NoInN9jSQT9WfcQ==");
+    }
+  }
+
+  @Test
+  void retriesAreBounded() throws IOException {
+    try (var server = new ScriptedServer(SLOW_DOWN)) {
+      assertThatThrownBy(() -> store(server).write("a", CONTENT)).hasMessageContaining("503");
+      assertThat(server.requests()).hasSize(BucketClients.MAX_ATTEMPTS);
+    }
+  }
+
+  @Test
+  void aBrokenDownloadContinuesInTheSameObject() throws IOException {
+    try (var server =
+            new ScriptedServer(
+                broken(200, "0123", 10, "ETag", "\"v1\""),
+                SLOW_DOWN,
+                broken(206, "45", 6, "Content-Range", "bytes 4-9/10"),
+                reply(206, "6789", "Content-Range", "bytes 6-9/10"));
+        var in = store(server).read("a")) {
+      assertThat(in).hasContent("0123456789");
+      assertThat(server.headers("Range"))
+          .containsExactly("null", "bytes=4-9", "bytes=4-9", "bytes=6-9");
+      assertThat(server.headers("If-Match").getLast()).isEqualTo("\"v1\"");
+    }
+  }
+
+  @Test
+  void aDownloadIsNotContinuedWithAnotherPartThanItAskedFor() throws IOException {
+    try (var server = new ScriptedServer(broken(200, "0123", 10), reply(200, "0123456789"));
+        var in = store(server).read("a")) {
+      assertThatThrownBy(in::readAllBytes).hasMessageContaining("does not serve byte ranges");
+    }
+  }
+
+  @Test
+  void archivedObjectsAreMarkedAndReadingThemSaysWhatToDo() throws IOException {
+    var object =
+        "<Contents><Key>%s</Key><Size>1</Size><StorageClass>%s</StorageClass>"
+            + "<LastModified>2026-01-01T00:00:00Z</LastModified></Contents>";
+    var listing =
+        object.formatted("a", "GLACIER")
+            + object.formatted("b", "DEEP_ARCHIVE")
+            + object.formatted("c", "GLACIER_IR");
+    try (var server =
+        new ScriptedServer(
+            reply(200, "<ListBucketResult>" + listing + "</ListBucketResult>"),
+            reply(403, error("InvalidObjectState")))) {
+      var store = store(server);
+
+      assertThat(store.list(""))
+          .extracting(StoredFile::archived)
+          .containsExactly(true, true, false);
+      assertThatThrownBy(() -> store.read("a")).hasMessageContaining("a is archived in s3://b");
+    }
+  }
+}

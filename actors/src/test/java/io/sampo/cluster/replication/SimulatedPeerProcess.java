@@ -1,0 +1,419 @@
+package io.sampo.cluster.replication;
+
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogReplicas;
+import io.sampo.cluster.control.consensus.FakeGroup;
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.coordinator.MetadataGateway;
+import io.sampo.cluster.control.coordinator.PeerProtocolCheck;
+import io.sampo.cluster.control.formation.Heartbeat;
+import io.sampo.cluster.control.formation.Liveness;
+import io.sampo.cluster.data.collection.routing.ReshardingWriteFence;
+import io.sampo.cluster.data.collection.routing.RoutingTable;
+import io.sampo.cluster.data.collection.routing.ShardRouter;
+import io.sampo.cluster.data.collection.write.LocalUpdates;
+import io.sampo.cluster.data.hosting.DepartingReplicas;
+import io.sampo.cluster.data.hosting.DesiredReplicas;
+import io.sampo.cluster.data.hosting.HostedFiles;
+import io.sampo.cluster.data.hosting.ShardFolders;
+import io.sampo.cluster.data.remote.client.SimulatedShardTransport;
+import io.sampo.cluster.data.remote.server.SimulatedShardServer;
+import io.sampo.cluster.data.transfer.PointMover;
+import io.sampo.cluster.operations.resharding.ReshardingPort;
+import io.sampo.shard.actor.ModelledDisk;
+import io.sampo.shard.actor.ReplicaHandle;
+import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.actor.ReplicaSettings;
+import io.sampo.shard.actor.SimulatedReplicas;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.Replicator;
+import io.sampo.shard.port.TombstonePolicy;
+import io.sampo.shard.replication.DigestAntiEntropy;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.ReplicaSetReplicator;
+import io.sampo.shard.replication.ReplicaSets;
+import io.sampo.shard.replication.Replication;
+import io.sampo.shard.replication.TombstoneRetention;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.transfer.points.PointFeed;
+import io.sampo.transfer.port.TransferPort;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * One process of a simulated peer, assembled from the real classes. Holds the state that a crash
+ * loses.
+ */
+final class SimulatedPeerProcess {
+  private static final Duration BEAT = Duration.ofMillis(250);
+  private static final Duration SILENCE = Duration.ofMillis(1500);
+  private static final Duration FLUSH = Duration.ofSeconds(5);
+  private static final long FILES_NANOS = 1_000_000_000;
+
+  final VirtualProcess process;
+  final Catalog catalog;
+  final ReplicaRegistry registry;
+  final SimulatedPeerView view;
+  final ReplicaSets sets;
+  final MetadataGateway gateway;
+  final TransferPort transfers;
+  final ReshardingPort reshardings;
+  final RoutingTable routes;
+  final SimulatedReplicas replicas;
+  private final SimulatedPeer peer;
+  private final SimulatedCluster cluster;
+  private final SplittableRandom random;
+  private final Liveness liveness = new Liveness(SILENCE);
+  private final SimulatedShardTransport line = new SimulatedShardTransport(new Network());
+  private final Replication replication;
+  private final SimulatedShardServer end;
+  private final DesiredReplicas desired;
+  private final HostedFiles files;
+
+  /** Replica snapshots downloaded from other peers, by local path. */
+  private final Map<Path, ModelledDisk.ReplicaImage> come = new HashMap<>();
+
+  SimulatedPeerProcess(SimulatedPeer peer, SimulatedCluster cluster, SplittableRandom random) {
+    this.peer = peer;
+    this.cluster = cluster;
+    this.random = random;
+    process = new VirtualProcess(cluster.time(), random.split(), cluster::bug);
+    catalog = new Catalog(peer.knows(), process);
+    registry = new ReplicaRegistry(process);
+    view = new SimulatedPeerView(peer, cluster, liveness);
+    var committed = new CatalogReplicas(catalog);
+    sets = new ReplicaSets(committed, peer.id());
+    var client = client();
+    gateway = gateway();
+    replication =
+        Replication.of(
+            sets,
+            new Replication.Dependencies(
+                peer.id(),
+                committed,
+                gateway::declareDead,
+                view,
+                registry,
+                client,
+                process::nanoTime,
+                () -> {},
+                process,
+                process));
+    routes = routes();
+    reshardings = line.reshardings(catalog, gateway, view, process);
+    transfers = transfers();
+    replicas =
+        new SimulatedReplicas(
+            registry,
+            peer.disk(),
+            new ReplicaSettings(
+                FLUSH,
+                Long.MAX_VALUE,
+                () -> peer.isFull() ? 0 : Long.MAX_VALUE,
+                (_, _) -> {},
+                peer.disk(),
+                new StampRecorder(new ReplicaSetReplicator(sets, client)),
+                deletions(),
+                peer.id(),
+                peer::clock),
+            process,
+            () -> random.nextLong(100_000, 3_000_000));
+    end = end();
+    var folders = new ShardFolders(Path.of("p" + peer.id()));
+    files =
+        new HostedFiles(
+            Path.of("frozen"),
+            catalog,
+            folders,
+            peer.id(),
+            () -> Long.MAX_VALUE,
+            adopt -> replicas.adopt(adopt, come.get(adopt.frozen())));
+    desired =
+        new DesiredReplicas(
+            catalog,
+            folders,
+            peer.id(),
+            OptimizersConfig.UNSET,
+            replicas::want,
+            new DepartingReplicas(registry, client, departed(), peer.id(), process, process),
+            replica -> peer.disk().logged(replica.id()).isPresent());
+  }
+
+  private SimulatedShardServer end() {
+    var updates = new LocalUpdates(routes, registry);
+    var feed = new PointFeed(registry, process::nanoTime, process);
+    var mover = new PointMover(catalog, feed, updates::merge, process::nanoTime);
+    return new SimulatedShardServer(
+        registry,
+        catalog,
+        replication,
+        process,
+        updates,
+        mover,
+        this::takeFiles,
+        !lacks(SafetyMechanism.JOIN));
+  }
+
+  private boolean lacks(SafetyMechanism guard) {
+    return cluster.lacks(guard);
+  }
+
+  private ReplicaClient client() {
+    var client = line.client(catalog, peer.id());
+    return lacks(SafetyMechanism.CLAIM)
+        ? SafetyMechanism.change(
+            ReplicaClient.class,
+            client,
+            "missing",
+            (ask, _) -> unclaimed((CompletionStage<?>) ask.get()))
+        : client;
+  }
+
+  private static CompletionStage<?> unclaimed(CompletionStage<?> offered) {
+    return offered.thenApply(
+        offer ->
+            new ReplicaClient.DeltaResponse(
+                ((ReplicaClient.DeltaResponse) offer).missing(), Optional.empty()));
+  }
+
+  private MetadataGateway gateway() {
+    return new MetadataGateway(
+        new FakeGroup(FakeGroup.leading(peer.member()))
+            .see(() -> FakeGroup.following(peer.member(), cluster.consensus().leaderOf(peer))),
+        (request, limit) -> cluster.consensus().ask(peer, request, limit),
+        PeerProtocolCheck.alone(),
+        catalog,
+        peer.id(),
+        peer::clock,
+        process::nanoTime,
+        peer::newId,
+        process);
+  }
+
+  private RoutingTable routes() {
+    return new RoutingTable(
+        catalog,
+        new ShardRouter.Dependencies(
+            registry::find,
+            line.replicas(),
+            sets,
+            lacks(SafetyMechanism.HANDOVER) ? endless() : view,
+            replication.writeCoordinator(),
+            replication.deactivation(),
+            new ReshardingWriteFence(catalog),
+            process));
+  }
+
+  /**
+   * Returns a view in which deadlines set by other peers never expire, so a forwarded write can
+   * start arbitrarily late.
+   */
+  private PeerView endless() {
+    return SafetyMechanism.change(
+        PeerView.class,
+        view,
+        "hasPassed",
+        (ask, arguments) -> arguments.getLast().equals(peer.id()) && (boolean) ask.get());
+  }
+
+  private TransferPort transfers() {
+    var whole = line.transfers(catalog, () -> gateway, view);
+    var step =
+        lacks(SafetyMechanism.KNOWN)
+            ? "awaitActiveReplicas"
+            : lacks(SafetyMechanism.GIVE_BACK) ? "recoverTargetWrites" : "";
+    return step.isEmpty()
+        ? whole
+        : SafetyMechanism.change(
+            TransferPort.class, whole, step, (_, _) -> CompletableFuture.completedFuture(null));
+  }
+
+  private TombstonePolicy deletions() {
+    return lacks(SafetyMechanism.TOMBSTONES)
+        ? (_, _) -> Long.MAX_VALUE
+        : new TombstoneRetention(sets, view);
+  }
+
+  /**
+   * Returns the view used for dropped replicas. To disable their retention, it reports peers as
+   * removed, since a removed peer retains nothing.
+   */
+  private PeerView departed() {
+    return lacks(SafetyMechanism.DEPARTURE)
+        ? SafetyMechanism.change(PeerView.class, view, "isRemoved", (_, _) -> true)
+        : view;
+  }
+
+  void start() {
+    new DigestAntiEntropy(
+            new DigestAntiEntropy.Dependencies(
+                registry,
+                sets,
+                line.client(catalog, peer.id()),
+                (other, replica, _) -> line.digest(other, replica),
+                new DigestMismatchCheck(),
+                process::nanoTime,
+                process,
+                process))
+        .start();
+    registry.readableIf(
+        replica -> liveness.isAwake(process.nanoTime()) || !sets.hasOthers(replica));
+    if (!lacks(SafetyMechanism.STALL)) {
+      liveness.onStall(replication.caughtUp()::markAllStale);
+    }
+    if (!lacks(SafetyMechanism.PARTITION_HEALING)) {
+      liveness.onBeat(replication.partitionHealing()::check);
+    }
+    if (lacks(SafetyMechanism.CAUGHT_UP_CHECK)) {
+      registry.onOpened(id -> registry.find(id).ifPresent(ReplicaHandle::markCaughtUp));
+    }
+    replication.caughtUp().start();
+    if (lacks(SafetyMechanism.LACKING)) {
+      registry.onMissedWrite(id -> registry.find(id).ifPresent(ReplicaHandle::markCaughtUp));
+    }
+    replication.deactivation().start();
+    if (!lacks(SafetyMechanism.ANTI_ENTROPY)) {
+      replication.antiEntropy().start();
+    }
+    catalog.listen(_ -> desired.publish(new CompletableFuture<>()));
+    desired.publish(new CompletableFuture<>());
+    beat();
+    process.repeat(BEAT, process, this::beat);
+  }
+
+  private void beat() {
+    liveness.tick(process.nanoTime());
+    var heartbeat =
+        new Heartbeat(
+            peer.member(),
+            peer.clock().toEpochMilli(),
+            0,
+            cluster.consensus().leaderOf(peer).isPresent(),
+            catalog.state().index(),
+            Optional.empty());
+    for (var other : cluster.peers()) {
+      if (other != peer) {
+        cluster.network().send(peer, other, () -> other.life().hear(heartbeat));
+      }
+    }
+  }
+
+  private void hear(Heartbeat heartbeat) {
+    liveness.recordHeartbeat(heartbeat, process.nanoTime(), peer.clock().toEpochMilli());
+  }
+
+  /** Handles a full disk, on which neither metadata nor operations can be persisted. */
+  void cannotLog() {
+    if (!lacks(SafetyMechanism.LACKING)) {
+      replication.caughtUp().markAllStale();
+    }
+  }
+
+  /** Returns the time since the peer's last heartbeat, for use by the coordinator. */
+  Optional<Duration> silence(PeerId other) {
+    long now = process.nanoTime();
+    return other.equals(peer.id())
+        ? Optional.of(Duration.ZERO)
+        : Optional.of(MemberId.of(other, 0))
+            .filter(member -> liveness.opensShards(member, now))
+            .flatMap(member -> liveness.age(member, now));
+  }
+
+  private boolean isFilled(ReplicaId replica) {
+    return lacks(SafetyMechanism.FILLED) || files.isTransferTarget(replica);
+  }
+
+  /** Copies a replica from the source peer, modelling {@link io.sampo.transfer.files.FileCopy}. */
+  CompletionStage<Void> takeFiles(PeerId source, ReplicaId replica) {
+    if (!isFilled(replica)) {
+      return CompletableFuture.failedFuture(new IllegalStateException("it is not filled"));
+    }
+    return cluster
+        .network()
+        .ask(
+            peer,
+            cluster.peer(source),
+            1,
+            other -> List.of(other.life().replicas.freeze(replica)),
+            30 * FILES_NANOS)
+        .getFirst()
+        .thenCompose(
+            frozen -> {
+              var name = Path.of("incoming-" + come.size());
+              come.put(name, frozen);
+              return process
+                  .pause(Duration.ofNanos(random.nextLong(FILES_NANOS)))
+                  .thenCompose(_ -> files.adopt(replica, name, () -> isFilled(replica)));
+            });
+  }
+
+  /** Delivers requests to the current process of the target peer. */
+  private final class Network implements SimulatedShardTransport.Network {
+    @Override
+    public <T> List<CompletableFuture<T>> ask(
+        PeerId to,
+        int responses,
+        Function<SimulatedShardServer, List<CompletionStage<T>>> work,
+        Duration limit) {
+      return cluster
+          .network()
+          .ask(
+              peer,
+              cluster.peer(to),
+              responses,
+              other -> work.apply(other.life().end),
+              limit.toNanos());
+    }
+  }
+
+  /**
+   * Checks reported digest mismatches. Simulated disks never corrupt data, so replicas with the
+   * same operations must hold the same points. A write between two digest reads can cause a
+   * harmless false mismatch.
+   */
+  private final class DigestMismatchCheck implements DigestAntiEntropy.Listener {
+    @Override
+    public void differs(ReplicaId replica, PeerId other) {
+      var theirs = cluster.peer(other).disk().logged(replica).map(ReplicaFsmState::versionVector);
+      if (peer.disk().logged(replica).map(ReplicaFsmState::versionVector).equals(theirs)
+          && !peer.disk().points(replica).equals(cluster.peer(other).disk().points(replica))) {
+        cluster.bug(
+            new AssertionError(
+                "SameOperationsSamePoints: replicas on peers %s and %s differ"
+                    .formatted(peer.id(), other)));
+      }
+    }
+
+    @Override
+    public void agrees(ReplicaId replica, PeerId other) {}
+  }
+
+  /** A replicator wrapper that reports the stamps assigned to writes. */
+  private final class StampRecorder implements Replicator {
+    private final Replicator copying;
+
+    StampRecorder(Replicator copying) {
+      this.copying = copying;
+    }
+
+    @Override
+    public List<List<RemoteWrite>> send(
+        ReplicaId replica, List<OperationLogged> operations, boolean await) {
+      operations.forEach(taken -> cluster.stamped(replica, taken));
+      return copying.send(replica, operations, await);
+    }
+  }
+}

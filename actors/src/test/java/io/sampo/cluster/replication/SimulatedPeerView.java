@@ -1,0 +1,105 @@
+package io.sampo.cluster.replication;
+
+import io.sampo.cluster.control.consensus.MemberId;
+import io.sampo.cluster.control.formation.Heartbeat;
+import io.sampo.cluster.control.formation.Liveness;
+import io.sampo.shard.replication.PeerView;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+/** One simulated peer's view of the other peers, based on their heartbeats. */
+final class SimulatedPeerView implements PeerView {
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  private final SimulatedPeer self;
+  private final SimulatedCluster cluster;
+  private final Liveness liveness;
+
+  SimulatedPeerView(SimulatedPeer self, SimulatedCluster cluster, Liveness liveness) {
+    this.self = self;
+    this.cluster = cluster;
+    this.liveness = liveness;
+  }
+
+  @Override
+  public List<PeerId> alive() {
+    return known().stream().filter(this::isAlive).toList();
+  }
+
+  @Override
+  public boolean isAlive(PeerId peer) {
+    return peer.equals(self.id())
+        || liveness.isAlive(MemberId.of(peer, 0), cluster.time().nowNanos());
+  }
+
+  @Override
+  public List<PeerId> known() {
+    return cluster.peers().stream().map(SimulatedPeer::id).toList();
+  }
+
+  @Override
+  public CompletionStage<Void> awaitCatalog(long index, Duration limit) {
+    if (heartbeats().allMatch(heard -> heard.catalogIndex() >= index)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return limit.isNegative()
+        ? CompletableFuture.failedFuture(new TimeoutException("not all peers have the metadata"))
+        : self.process().pause(POLL).thenCompose(_ -> awaitCatalog(index, limit.minus(POLL)));
+  }
+
+  private Stream<Heartbeat> heartbeats() {
+    return known().stream()
+        .flatMap(
+            peer -> liveness.heartbeat(MemberId.of(peer, 0), cluster.time().nowNanos()).stream());
+  }
+
+  @Override
+  public boolean mayHaveMissedMetadata() {
+    long now = cluster.time().nowNanos();
+    return !cluster.lacks(SafetyMechanism.WAKING)
+        && liveness.hasJustWoken(now)
+        && !(liveness.hasHeardAllSinceWaking(now, now().toEpochMilli()) && isUpToDate());
+  }
+
+  @Override
+  public Instant now() {
+    return self.clock();
+  }
+
+  @Override
+  public boolean hasPassed(Instant moment, PeerId onClockOf) {
+    return now()
+        .isAfter(onClockOf.equals(self.id()) ? moment : liveness.onOwnClock(moment, onClockOf));
+  }
+
+  @Override
+  public boolean hasQuorum() {
+    boolean majority = alive().size() > known().size() / 2;
+    if (!majority) {
+      self.isAlone();
+    }
+    return majority;
+  }
+
+  @Override
+  public boolean isInformed() {
+    return !self.isFull();
+  }
+
+  @Override
+  public boolean isUpToDate() {
+    long index = self.knows().index();
+    return hasQuorum() && heartbeats().allMatch(heard -> heard.catalogIndex() <= index);
+  }
+
+  @Override
+  public boolean isRemoved() {
+    return false;
+  }
+}

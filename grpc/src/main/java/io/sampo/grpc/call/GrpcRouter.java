@@ -1,0 +1,87 @@
+package io.sampo.grpc.call;
+
+import io.grpc.Status;
+import io.sampo.cluster.data.access.AuthResult;
+import io.sampo.cluster.data.access.ClientSecurity;
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.access.Rights;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.grpc.GrpcServiceException;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/** Authenticates a request and dispatches it to the gRPC method of its path. */
+public final class GrpcRouter implements Function<HttpRequest, CompletionStage<HttpResponse>> {
+  private final Map<String, RegisteredMethod> methods = new HashMap<>();
+  private final ClientSecurity entrance;
+  private final EndpointContext context;
+
+  private record RegisteredMethod(RequiredAccess access, Endpoint endpoint) {}
+
+  public GrpcRouter(List<GrpcMethod> methods, ClientSecurity entrance, EndpointContext context) {
+    this.entrance = entrance;
+    this.context = context;
+    for (var method : methods) {
+      var served = new RegisteredMethod(method.access(), endpoint(method));
+      if (this.methods.put("/" + method.name(), served) != null) {
+        throw new IllegalArgumentException("duplicate gRPC method: " + method.name());
+      }
+    }
+  }
+
+  @Override
+  public CompletionStage<HttpResponse> apply(HttpRequest request) {
+    String path = request.getUri().path();
+    var method = methods.get(path);
+    if (method != null && method.access() == RequiredAccess.OPEN) {
+      return method
+          .endpoint()
+          .handle(request, Rights.ALL)
+          .exceptionally(EndpointContext::errorResponse);
+    }
+    return entrance
+        .authenticate(
+            request.getHeader("api-key").map(HttpHeader::value),
+            request.getHeader("authorization").map(HttpHeader::value))
+        .thenCompose(
+            verdict ->
+                switch (verdict) {
+                  case AuthResult.Unauthenticated(var text) ->
+                      fail(request, Status.UNAUTHENTICATED, text);
+                  case AuthResult.Rejected(var text) ->
+                      fail(request, Status.PERMISSION_DENIED, text);
+                  case AuthResult.LookupFailed(var failure) -> fail(request, failure);
+                  case AuthResult.Authenticated(var rights) ->
+                      method == null
+                          ? fail(request, Status.UNIMPLEMENTED, "there is no method " + path)
+                          : method
+                              .endpoint()
+                              .handle(request, rights)
+                              .exceptionally(EndpointContext::errorResponse);
+                });
+  }
+
+  private CompletionStage<HttpResponse> fail(HttpRequest request, Status status, String text) {
+    return fail(request, new GrpcServiceException(status.withDescription(text)));
+  }
+
+  private CompletionStage<HttpResponse> fail(HttpRequest request, Throwable failure) {
+    request.discardEntityBytes(context.system());
+    var response = EndpointContext.errorResponse(failure);
+    context.audit(request, EndpointContext.status(response), null);
+    return CompletableFuture.completedFuture(response);
+  }
+
+  private Endpoint endpoint(GrpcMethod method) {
+    return switch (method) {
+      case GrpcMethod.Unary<?, ?> unary -> new UnaryEndpoint<>(unary, context);
+      case GrpcMethod.Streaming<?, ?> streaming -> new StreamEndpoint<>(streaming, context);
+    };
+  }
+}

@@ -1,0 +1,29 @@
+package io.sampo.grpc.error;
+
+import io.grpc.Status;
+import io.sampo.cluster.data.access.ClientText;
+import java.util.Map;
+
+/**
+ * The status and trailing metadata of a failed call.
+ *
+ * @param metadata the trailers, with lower-case names
+ */
+public record ErrorTrailers(Status status, Map<String, String> metadata) {
+  /**
+   * The limit on a status message. Percent-encoding can triple its size, and clients reset the call
+   * or the whole connection if the metadata exceeds 8 KiB.
+   */
+  private static final int MAX_MESSAGE_BYTES = 2 * 1024;
+
+  public ErrorTrailers {
+    var message = status.getDescription();
+    if (message != null) {
+      status = status.withDescription(ClientText.abbreviate(message, MAX_MESSAGE_BYTES));
+    }
+  }
+
+  ErrorTrailers(Status status) {
+    this(status, Map.of());
+  }
+}

@@ -1,0 +1,226 @@
+package io.sampo.grpc.mapping;
+
+import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.proto.Points;
+import io.sampo.storage.model.DistanceMatrix;
+import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.FacetRequest;
+import io.sampo.storage.model.FacetValue;
+import io.sampo.storage.model.GroupRequest;
+import io.sampo.storage.model.GroupRequest.WithLookup;
+import io.sampo.storage.model.MatrixRequest;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.PointGroup;
+import io.sampo.storage.model.QueryRequest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Maps the requests and results of grouped queries, facets and distance matrices. */
+public final class AggregationMapper {
+
+  private AggregationMapper() {}
+
+  /** Maps a {@code QueryGroups} request. */
+  public static GroupRequest groups(Points.QueryPointGroups m) {
+    var query =
+        Points.QueryPoints.newBuilder()
+            .addAllPrefetch(m.getPrefetchList())
+            .setUsing(m.getUsing())
+            .setFilter(m.getFilter())
+            .setParams(m.getParams());
+    if (m.hasQuery()) {
+      query.setQuery(m.getQuery());
+    }
+    if (m.hasScoreThreshold()) {
+      query.setScoreThreshold(m.getScoreThreshold());
+    }
+    if (m.hasWithPayload()) {
+      query.setWithPayload(m.getWithPayload());
+    }
+    if (m.hasWithVectors()) {
+      query.setWithVectors(m.getWithVectors());
+    }
+    if (m.hasLookupFrom()) {
+      query.setLookupFrom(m.getLookupFrom());
+    }
+    if (m.hasShardKeySelector()) {
+      query.setShardKeySelector(m.getShardKeySelector());
+    }
+    return new GroupRequest(
+        QueryMapper.query(query.build())
+            .limitedTo(
+                m.hasLimit()
+                    ? RequestOptionsMapper.count(m.getLimit())
+                    : RequestLimits.DEFAULT_LIMIT),
+        JsonPathMapper.path(m.getGroupBy()),
+        m.hasGroupSize()
+            ? RequestOptionsMapper.count(m.getGroupSize())
+            : RequestLimits.DEFAULT_GROUP_SIZE,
+        lookup(m.hasWithLookup(), m.getWithLookup()));
+  }
+
+  /** Maps a legacy {@code SearchGroups} request. */
+  public static GroupRequest groups(Points.SearchPointGroups m) {
+    var search =
+        Points.SearchPoints.newBuilder()
+            .addAllVector(m.getVectorList())
+            .setVectorName(m.getVectorName())
+            .setFilter(m.getFilter())
+            .setParams(m.getParams());
+    if (m.hasSparseIndices()) {
+      search.setSparseIndices(m.getSparseIndices());
+    }
+    if (m.hasScoreThreshold()) {
+      search.setScoreThreshold(m.getScoreThreshold());
+    }
+    if (m.hasWithPayload()) {
+      search.setWithPayload(m.getWithPayload());
+    }
+    if (m.hasWithVectors()) {
+      search.setWithVectors(m.getWithVectors());
+    }
+    if (m.hasShardKeySelector()) {
+      search.setShardKeySelector(m.getShardKeySelector());
+    }
+    return legacyGroups(
+        QueryMapper.search(search.build()),
+        m.getLimit(),
+        m.getGroupBy(),
+        m.getGroupSize(),
+        lookup(m.hasWithLookup(), m.getWithLookup()));
+  }
+
+  /** Maps a legacy {@code RecommendGroups} request. */
+  public static GroupRequest groups(Points.RecommendPointGroups m) {
+    var recommend =
+        Points.RecommendPoints.newBuilder()
+            .addAllPositive(m.getPositiveList())
+            .addAllNegative(m.getNegativeList())
+            .addAllPositiveVectors(m.getPositiveVectorsList())
+            .addAllNegativeVectors(m.getNegativeVectorsList())
+            .setStrategyValue(m.getStrategyValue())
+            .setUsing(m.getUsing())
+            .setFilter(m.getFilter())
+            .setParams(m.getParams());
+    if (m.hasScoreThreshold()) {
+      recommend.setScoreThreshold(m.getScoreThreshold());
+    }
+    if (m.hasWithPayload()) {
+      recommend.setWithPayload(m.getWithPayload());
+    }
+    if (m.hasWithVectors()) {
+      recommend.setWithVectors(m.getWithVectors());
+    }
+    if (m.hasLookupFrom()) {
+      recommend.setLookupFrom(m.getLookupFrom());
+    }
+    if (m.hasShardKeySelector()) {
+      recommend.setShardKeySelector(m.getShardKeySelector());
+    }
+    return legacyGroups(
+        LegacyQueryMapper.recommend(recommend.build()),
+        m.getLimit(),
+        m.getGroupBy(),
+        m.getGroupSize(),
+        lookup(m.hasWithLookup(), m.getWithLookup()));
+  }
+
+  private static GroupRequest legacyGroups(
+      QueryRequest query, int limit, String groupBy, int groupSize, @Nullable WithLookup lookup) {
+    return new GroupRequest(
+        query.limitedTo(RequestOptionsMapper.count(Integer.toUnsignedLong(limit))),
+        JsonPathMapper.path(groupBy),
+        RequestOptionsMapper.count(Integer.toUnsignedLong(groupSize)),
+        lookup);
+  }
+
+  private static @Nullable WithLookup lookup(boolean given, Points.WithLookup lookup) {
+    return given
+        ? new WithLookup(
+            lookup.getCollection(),
+            SelectorMapper.payload(
+                lookup.hasWithPayload(), lookup.getWithPayload(), PayloadSelector.ALL),
+            SelectorMapper.vectors(lookup.hasWithVectors(), lookup.getWithVectors()))
+        : null;
+  }
+
+  public static Points.GroupsResult groups(List<PointGroup> groups, VectorOutputFormat form) {
+    var result = Points.GroupsResult.newBuilder();
+    for (var group : groups) {
+      var one =
+          Points.PointGroup.newBuilder()
+              .setId(id(group.id()))
+              .addAllHits(ResultMapper.hits(group.hits(), form));
+      var lookup = group.lookup();
+      if (lookup != null) {
+        one.setLookup(ResultMapper.record(lookup, form));
+      }
+      result.addGroups(one);
+    }
+    return result.build();
+  }
+
+  private static Points.GroupId id(PointGroup.Id id) {
+    var result = Points.GroupId.newBuilder();
+    return switch (id) {
+      case PointGroup.Id.Text(var value) -> result.setStringValue(value).build();
+      case PointGroup.Id.Int(var value) ->
+          value < 0
+              ? result.setIntegerValue(value).build()
+              : result.setUnsignedValue(value).build();
+      case PointGroup.Id.Unsigned(var value) -> result.setUnsignedValue(value).build();
+    };
+  }
+
+  public static FacetRequest facet(Points.FacetCounts m) {
+    return new FacetRequest(
+        JsonPathMapper.path(m.getKey()),
+        m.hasLimit() ? RequestOptionsMapper.count(m.getLimit()) : RequestLimits.DEFAULT_LIMIT,
+        FilterMapper.filter(m.hasFilter(), m.getFilter()),
+        m.hasShardKeySelector() ? ShardKeyMapper.selector(m.getShardKeySelector()) : null);
+  }
+
+  public static Points.FacetHit facet(FacetHit hit) {
+    var value = Points.FacetValue.newBuilder();
+    switch (hit.value()) {
+      case FacetValue.Text(var text) -> value.setStringValue(text);
+      case FacetValue.Int(var number) -> value.setIntegerValue(number);
+      case FacetValue.Bool(var bool) -> value.setBoolValue(bool);
+    }
+    return Points.FacetHit.newBuilder().setValue(value).setCount(hit.count()).build();
+  }
+
+  public static MatrixRequest matrix(Points.SearchMatrixPoints m) {
+    return new MatrixRequest(
+        m.hasSample()
+            ? RequestOptionsMapper.count(m.getSample())
+            : RequestLimits.DEFAULT_MATRIX_SAMPLE,
+        m.hasLimit()
+            ? RequestOptionsMapper.count(m.getLimit())
+            : RequestLimits.DEFAULT_MATRIX_LIMIT,
+        FilterMapper.filter(m.hasFilter(), m.getFilter()),
+        m.getUsing(),
+        m.hasShardKeySelector() ? ShardKeyMapper.selector(m.getShardKeySelector()) : null);
+  }
+
+  public static Points.SearchMatrixPairs pairs(DistanceMatrix matrix) {
+    var result = Points.SearchMatrixPairs.newBuilder();
+    for (var cell : matrix.cells()) {
+      result.addPairs(
+          Points.SearchMatrixPair.newBuilder()
+              .setA(PointIdMapper.id(matrix.ids().get(cell.row())))
+              .setB(PointIdMapper.id(matrix.ids().get(cell.column())))
+              .setScore(cell.score()));
+    }
+    return result.build();
+  }
+
+  public static Points.SearchMatrixOffsets offsets(DistanceMatrix matrix) {
+    var result = Points.SearchMatrixOffsets.newBuilder();
+    for (var cell : matrix.cells()) {
+      result.addOffsetsRow(cell.row()).addOffsetsCol(cell.column()).addScores(cell.score());
+    }
+    matrix.ids().forEach(id -> result.addIds(PointIdMapper.id(id)));
+    return result.build();
+  }
+}

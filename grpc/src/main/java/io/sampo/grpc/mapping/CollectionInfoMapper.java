@@ -1,0 +1,123 @@
+package io.sampo.grpc.mapping;
+
+import static io.sampo.grpc.mapping.OptionalFields.set;
+
+import com.google.protobuf.Timestamp;
+import io.sampo.proto.Collections;
+import io.sampo.storage.model.Alias;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionParams;
+
+/** Maps collection info and aliases to response messages. */
+public final class CollectionInfoMapper {
+  private static final long MICROS_PER_SECOND = 1_000_000;
+  private static final int NANOS_PER_MICRO = 1000;
+
+  private CollectionInfoMapper() {}
+
+  public static Collections.CollectionInfo info(CollectionInfo info) {
+    var result =
+        Collections.CollectionInfo.newBuilder()
+            .setStatus(status(info.status()))
+            .setSegmentsCount(info.segmentsCount())
+            .setPointsCount(info.pointsCount())
+            .setIndexedVectorsCount(info.indexedVectorsCount())
+            .setConfig(config(info.config()));
+    var optimizer = result.getOptimizerStatusBuilder();
+    if (info.optimizerError() == null) {
+      optimizer.setOk(true);
+    } else {
+      optimizer.setError(info.optimizerError());
+    }
+    info.warnings().forEach(message -> result.addWarningsBuilder().setMessage(message));
+    info.payloadSchema()
+        .forEach((path, index) -> result.putPayloadSchema(path.text(), index(index)));
+    var queue = result.getUpdateQueueBuilder().setLength(info.updateQueueLength());
+    if (info.defers()) {
+      queue.setDeferredPoints(info.deferredPoints());
+    }
+    set(info.config().params().createdMicros(), created -> result.setCreatedAt(timestamp(created)));
+    return result.build();
+  }
+
+  private static Timestamp timestamp(long micros) {
+    return Timestamp.newBuilder()
+        .setSeconds(Math.floorDiv(micros, MICROS_PER_SECOND))
+        .setNanos((int) Math.floorMod(micros, MICROS_PER_SECOND) * NANOS_PER_MICRO)
+        .build();
+  }
+
+  private static Collections.CollectionStatus status(CollectionInfo.Status status) {
+    return switch (status) {
+      case GREEN -> Collections.CollectionStatus.Green;
+      case YELLOW -> Collections.CollectionStatus.Yellow;
+      case GREY -> Collections.CollectionStatus.Grey;
+      case RED -> Collections.CollectionStatus.Red;
+    };
+  }
+
+  private static Collections.PayloadSchemaInfo index(CollectionInfo.IndexInfo index) {
+    var result =
+        Collections.PayloadSchemaInfo.newBuilder()
+            .setDataType(PayloadIndexMapper.type(index.schema().type()))
+            .setPoints(index.points());
+    if (index.schema().withParams()) {
+      result.setParams(PayloadIndexMapper.params(index.schema()));
+    }
+    return result.build();
+  }
+
+  private static Collections.CollectionConfig config(CollectionConfig config) {
+    var result =
+        Collections.CollectionConfig.newBuilder()
+            .setParams(params(config.params()))
+            .setHnswConfig(IndexConfigMapper.hnsw(config.hnsw()))
+            .setOptimizerConfig(IndexConfigMapper.optimizers(config.optimizers()))
+            .setWalConfig(IndexConfigMapper.wal(config.wal()));
+    set(
+        config.quantization(),
+        quantization -> result.setQuantizationConfig(QuantizationMapper.config(quantization)));
+    set(config.strictMode(), strict -> result.setStrictModeConfig(StrictModeMapper.config(strict)));
+    set(
+        config.metadata(),
+        metadata ->
+            metadata.forEach(
+                (name, value) -> result.putMetadata(name, JsonValueMapper.fromJava(value))));
+    return result.build();
+  }
+
+  private static Collections.CollectionParams params(CollectionParams params) {
+    var result =
+        Collections.CollectionParams.newBuilder()
+            .setShardNumber(params.shardNumber())
+            .setOnDiskPayload(params.onDiskPayload())
+            .setReplicationFactor(params.replicationFactor())
+            .setWriteConsistencyFactor(params.writeConsistencyFactor())
+            .setVectorsConfig(VectorConfigMapper.vectors(params.vectors()));
+    set(params.readFanOutFactor(), result::setReadFanOutFactor);
+    set(params.readFanOutDelayMs(), result::setReadFanOutDelayMs);
+    switch (params.shardingMethod()) {
+      case AUTO -> result.setShardingMethod(Collections.ShardingMethod.Auto);
+      case CUSTOM -> result.setShardingMethod(Collections.ShardingMethod.Custom);
+      case null -> {
+        // An unset option stays unset in the response.
+      }
+    }
+    if (!params.sparseVectors().isEmpty()) {
+      result.setSparseVectorsConfig(VectorConfigMapper.sparse(params.sparseVectors()));
+    }
+    MemorySettingMapper.set(
+        params.payloadMemory(), memory -> result.getPayloadBuilder().setMemory(memory));
+    MemorySettingMapper.set(
+        params.idTracker(), memory -> result.getIdTrackerBuilder().setMemory(memory));
+    return result.build();
+  }
+
+  public static Collections.AliasDescription alias(Alias alias) {
+    return Collections.AliasDescription.newBuilder()
+        .setAliasName(alias.name())
+        .setCollectionName(alias.collection())
+        .build();
+  }
+}

@@ -1,0 +1,350 @@
+package io.sampo.grpc.mapping;
+
+import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.Violations;
+import io.sampo.grpc.error.InvalidArgumentException;
+import io.sampo.proto.Common;
+import io.sampo.proto.Points;
+import java.util.List;
+
+/**
+ * Validates point requests before they are mapped, and reports all violations together. Error paths
+ * use the protobuf field names.
+ */
+public final class PointRequestValidator {
+
+  private PointRequestValidator() {}
+
+  /** Fails the call if there are violations. */
+  public static void enforce(Violations violations) {
+    if (!violations.isEmpty()) {
+      throw new InvalidArgumentException("Validation error in body: " + violations);
+    }
+  }
+
+  /** Returns the error for a single violation that was found during mapping. */
+  static InvalidArgumentException violation(String path, String text) {
+    var violations = new Violations();
+    violations.add(path, text);
+    return new InvalidArgumentException("Validation error in body: " + violations);
+  }
+
+  /** Validates only the collection name. */
+  public static void collectionName(String collection) {
+    enforce(of(collection));
+  }
+
+  static Violations of(String collection) {
+    var violations = new Violations();
+    violations.collectionName("collection_name", collection);
+    return violations;
+  }
+
+  /** Validates the collection name and an optional filter. */
+  public static void filtered(String collection, String path, boolean given, Common.Filter filter) {
+    var v = of(collection);
+    if (given) {
+      filter(v, path, filter);
+    }
+    enforce(v);
+  }
+
+  /** Validates the collection name and the filter of a points selector. */
+  public static void selected(String collection, String path, Points.PointsSelector selector) {
+    filtered(
+        collection,
+        path + ".points_selector_one_of.filter",
+        selector.hasFilter(),
+        selector.getFilter());
+  }
+
+  public static void updateVectors(Points.UpdatePointVectors update) {
+    var v = of(update.getCollectionName());
+    if (update.getPointsCount() == 0) {
+      v.add("points", RequestLimits.NO_POINTS_TO_UPDATE);
+    }
+    if (update.hasUpdateFilter()) {
+      filter(v, "update_filter", update.getUpdateFilter());
+    }
+    enforce(v);
+  }
+
+  public static void deleteVectors(Points.DeletePointVectors delete) {
+    var v = of(delete.getCollectionName());
+    if (delete.getVectors().getNamesCount() == 0) {
+      v.add("vectors", RequestLimits.NO_VECTORS_TO_DELETE);
+    }
+    selector(v, "points_selector", delete.getPointsSelector());
+    enforce(v);
+  }
+
+  public static void updateBatch(Points.UpdateBatchPoints batch) {
+    var v = of(batch.getCollectionName());
+    for (int i = 0; i < batch.getOperationsCount(); i++) {
+      operation(v, "operations[" + i + "].operation", batch.getOperations(i));
+    }
+    enforce(v);
+  }
+
+  private static void operation(Violations v, String path, Points.PointsUpdateOperation operation) {
+    switch (operation.getOperationCase()) {
+      case UPSERT -> filter(v, path + ".update_filter", operation.getUpsert().getUpdateFilter());
+      case DELETE_POINTS -> selector(v, path + ".points", operation.getDeletePoints().getPoints());
+      case SET_PAYLOAD ->
+          selector(v, path + ".points_selector", operation.getSetPayload().getPointsSelector());
+      case OVERWRITE_PAYLOAD ->
+          selector(
+              v, path + ".points_selector", operation.getOverwritePayload().getPointsSelector());
+      case DELETE_PAYLOAD ->
+          selector(v, path + ".points_selector", operation.getDeletePayload().getPointsSelector());
+      case CLEAR_PAYLOAD -> selector(v, path + ".points", operation.getClearPayload().getPoints());
+      case UPDATE_VECTORS -> {
+        if (operation.getUpdateVectors().getPointsCount() == 0) {
+          v.add(path + ".points", RequestLimits.NO_POINTS_TO_UPDATE);
+        }
+        filter(v, path + ".update_filter", operation.getUpdateVectors().getUpdateFilter());
+      }
+      case DELETE_VECTORS -> {
+        if (operation.getDeleteVectors().getVectors().getNamesCount() == 0) {
+          v.add(path + ".vectors", RequestLimits.NO_VECTORS_TO_DELETE);
+        }
+        selector(v, path + ".points_selector", operation.getDeleteVectors().getPointsSelector());
+      }
+      case DELETE_DEPRECATED, CLEAR_PAYLOAD_DEPRECATED, OPERATION_NOT_SET -> {
+        // Nothing to validate.
+      }
+    }
+  }
+
+  private static void selector(Violations v, String path, Points.PointsSelector selector) {
+    if (selector.hasFilter()) {
+      filter(v, path + ".points_selector_one_of.filter", selector.getFilter());
+    }
+  }
+
+  public static void get(Points.GetPoints get) {
+    var v = of(get.getCollectionName());
+    readTimeout(v, "timeout", get.hasTimeout(), get.getTimeout());
+    enforce(v);
+  }
+
+  public static void scroll(Points.ScrollPoints scroll) {
+    var v = of(scroll.getCollectionName());
+    if (scroll.hasLimit()) {
+      v.atLeast("limit", Integer.toUnsignedLong(scroll.getLimit()), 1);
+    }
+    readTimeout(v, "timeout", scroll.hasTimeout(), scroll.getTimeout());
+    filter(v, "filter", scroll.getFilter());
+    enforce(v);
+  }
+
+  public static void count(Points.CountPoints count) {
+    var v = of(count.getCollectionName());
+    readTimeout(v, "timeout", count.hasTimeout(), count.getTimeout());
+    filter(v, "filter", count.getFilter());
+    enforce(v);
+  }
+
+  public static void search(Points.SearchPoints search) {
+    var v = of(search.getCollectionName());
+    search(v, "", search);
+    enforce(v);
+  }
+
+  public static void searchBatch(Points.SearchBatchPoints batch) {
+    var v = of(batch.getCollectionName());
+    readTimeout(v, "timeout", batch.hasTimeout(), batch.getTimeout());
+    for (int i = 0; i < batch.getSearchPointsCount(); i++) {
+      search(v, "search_points[" + i + "].", batch.getSearchPoints(i));
+    }
+    enforce(v);
+  }
+
+  private static void search(Violations v, String prefix, Points.SearchPoints search) {
+    v.atLeast(prefix + "limit", search.getLimit(), 1);
+    readTimeout(v, prefix + "timeout", search.hasTimeout(), search.getTimeout());
+    filter(v, prefix + "filter", search.getFilter());
+    params(v, prefix + "params", search.getParams());
+  }
+
+  public static void query(Points.QueryPoints query) {
+    var v = of(query.getCollectionName());
+    query(v, "", query);
+    enforce(v);
+  }
+
+  public static void queryBatch(Points.QueryBatchPoints batch) {
+    var v = of(batch.getCollectionName());
+    readTimeout(v, "timeout", batch.hasTimeout(), batch.getTimeout());
+    for (int i = 0; i < batch.getQueryPointsCount(); i++) {
+      query(v, "query_points[" + i + "].", batch.getQueryPoints(i));
+    }
+    enforce(v);
+  }
+
+  private static void query(Violations v, String prefix, Points.QueryPoints query) {
+    prefetches(v, prefix, query.getPrefetchList());
+    if (query.hasQuery()) {
+      query(v, prefix + "query.variant", query.getQuery());
+    }
+    if (query.hasLimit()) {
+      v.atLeast(prefix + "limit", query.getLimit(), 1);
+    }
+    readTimeout(v, prefix + "timeout", query.hasTimeout(), query.getTimeout());
+    filter(v, prefix + "filter", query.getFilter());
+    params(v, prefix + "params", query.getParams());
+  }
+
+  static void prefetches(Violations v, String prefix, List<Points.PrefetchQuery> prefetches) {
+    for (int i = 0; i < prefetches.size(); i++) {
+      var prefetch = prefetches.get(i);
+      String inner = prefix + "prefetch[" + i + "].";
+      prefetches(v, inner, prefetch.getPrefetchList());
+      if (prefetch.hasQuery()) {
+        query(v, inner + "query.variant", prefetch.getQuery());
+      }
+      if (prefetch.hasLimit()) {
+        v.atLeast(inner + "limit", prefetch.getLimit(), 1);
+      }
+      filter(v, inner + "filter", prefetch.getFilter());
+      params(v, inner + "params", prefetch.getParams());
+    }
+  }
+
+  static void query(Violations v, String path, Points.Query query) {
+    switch (query.getVariantCase()) {
+      case NEAREST_WITH_MMR -> {
+        var mmr = query.getNearestWithMmr().getMmr();
+        if (mmr.hasDiversity()) {
+          RequestLimits.FRACTION.check(v, path + ".mmr.diversity", (double) mmr.getDiversity());
+        }
+        if (mmr.hasCandidatesLimit()) {
+          RequestLimits.MMR_CANDIDATES.check(
+              v, path + ".mmr.candidates_limit", Integer.toUnsignedLong(mmr.getCandidatesLimit()));
+        }
+      }
+      case RRF -> {
+        if (query.getRrf().hasK()) {
+          v.atLeast(path + ".k", Integer.toUnsignedLong(query.getRrf().getK()), 1);
+        }
+      }
+      case RELEVANCE_FEEDBACK -> {
+        if (query.getRelevanceFeedback().getFeedbackCount() == 0) {
+          v.add(path + ".feedback", RequestLimits.NO_FEEDBACK);
+        }
+        v.atLeast(
+            path + ".strategy.variant.b",
+            (double) query.getRelevanceFeedback().getStrategy().getNaive().getB(),
+            0.0);
+      }
+      case NEAREST,
+          RECOMMEND,
+          DISCOVER,
+          CONTEXT,
+          ORDER_BY,
+          FUSION,
+          SAMPLE,
+          FORMULA,
+          TEXT,
+          VARIANT_NOT_SET -> {
+        // Nothing to validate.
+      }
+    }
+  }
+
+  static void params(Violations v, String path, Points.SearchParams params) {
+    if (params.hasHnswEf()) {
+      v.atLeast(path + ".hnsw_ef", params.getHnswEf(), 1);
+    }
+    if (params.getQuantization().hasOversampling()) {
+      RequestLimits.OVERSAMPLING.check(
+          v, path + ".quantization.oversampling", params.getQuantization().getOversampling());
+    }
+    if (params.getAcorn().hasMaxSelectivity()) {
+      RequestLimits.FRACTION.check(
+          v, path + ".acorn.max_selectivity", params.getAcorn().getMaxSelectivity());
+    }
+  }
+
+  /** Rejects a read timeout of zero. */
+  static void readTimeout(Violations v, String path, boolean given, long seconds) {
+    if (given) {
+      v.atLeast(path, seconds, 1);
+    }
+  }
+
+  /** Validates a filter. An absent filter reads as an empty one, which is valid. */
+  static void filter(Violations v, String path, Common.Filter filter) {
+    conditions(v, path + ".should", filter.getShouldList());
+    conditions(v, path + ".must", filter.getMustList());
+    conditions(v, path + ".must_not", filter.getMustNotList());
+    if (filter.hasMinShould()) {
+      RequestLimits.MIN_SHOULD_COUNT.check(
+          v, path + ".min_should.min_count", filter.getMinShould().getMinCount());
+      conditions(v, path + ".min_should.conditions", filter.getMinShould().getConditionsList());
+    }
+  }
+
+  private static void conditions(Violations v, String path, List<Common.Condition> conditions) {
+    for (int i = 0; i < conditions.size(); i++) {
+      condition(v, path + "[" + i + "].condition_one_of", conditions.get(i));
+    }
+  }
+
+  private static void condition(Violations v, String path, Common.Condition condition) {
+    switch (condition.getConditionOneOfCase()) {
+      case FIELD -> field(v, path, condition.getField());
+      case FILTER -> filter(v, path, condition.getFilter());
+      case NESTED -> filter(v, path + ".filter", condition.getNested().getFilter());
+      case SLICE -> slice(v, path, condition.getSlice());
+      case IS_EMPTY, HAS_ID, IS_NULL, HAS_VECTOR, CONDITIONONEOF_NOT_SET -> {
+        // Nothing to validate.
+      }
+    }
+  }
+
+  private static void slice(Violations v, String path, Common.SliceCondition slice) {
+    if (slice.getTotal() == 0) {
+      v.atLeast(path + ".total", 0L, 1);
+    } else if (Integer.compareUnsigned(slice.getIndex(), slice.getTotal()) >= 0) {
+      v.custom(path + ".index", RequestLimits.SLICE_OUT_OF_RANGE);
+    }
+  }
+
+  private static void field(Violations v, String path, Common.FieldCondition field) {
+    boolean any =
+        field.hasMatch()
+            || field.hasRange()
+            || field.hasDatetimeRange()
+            || field.hasGeoBoundingBox()
+            || field.hasGeoRadius()
+            || field.hasGeoPolygon()
+            || field.hasValuesCount()
+            || field.hasIsEmpty()
+            || field.hasIsNull();
+    if (!any) {
+      v.custom(path + ".match", RequestLimits.NO_FIELD_CONDITION);
+    }
+    if (field.hasGeoPolygon()) {
+      var polygon = field.getGeoPolygon();
+      ring(v, path + ".geo_polygon.exterior", polygon.getExterior().getPointsList());
+      for (int i = 0; i < polygon.getInteriorsCount(); i++) {
+        ring(
+            v, path + ".geo_polygon.interiors[" + i + "]", polygon.getInteriors(i).getPointsList());
+      }
+    }
+  }
+
+  private static void ring(Violations v, String path, List<Common.GeoPoint> points) {
+    if (points.size() < RequestLimits.MIN_RING_POINTS) {
+      v.add(
+          path + ".points",
+          "value invalid, the size must be at least %d, got %d"
+              .formatted(RequestLimits.MIN_RING_POINTS, points.size()));
+    } else if (!points.getFirst().equals(points.getLast())) {
+      v.add(
+          path + ".points",
+          "value invalid, the first and the last points should be same to form a closed line");
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.sampo.grpc.mapping;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.sampo.grpc.call.Call;
+import io.sampo.grpc.error.InvalidArgumentException;
+import io.sampo.proto.Points;
+import io.sampo.storage.model.ReadOptions;
+import io.sampo.storage.model.ReadOptions.Consistency;
+import io.sampo.storage.model.WriteOptions;
+import io.sampo.storage.model.WriteOptions.Ordering;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps the options that all read or write requests share: timeout, consistency, ordering and wait.
+ * It finds the fields by name. Timeouts are in seconds.
+ */
+public final class RequestOptionsMapper {
+  /** The longest timeout, 68 years. The cap keeps a deadline in nanoseconds from overflowing. */
+  private static final long MAX_SECONDS = Integer.MAX_VALUE;
+
+  private RequestOptionsMapper() {}
+
+  /**
+   * Returns the read options. The timeout is the shorter of the request's own and the gRPC
+   * deadline.
+   */
+  public static ReadOptions read(Call<? extends Message> call) {
+    var request = call.message();
+    var limit = timeout(request);
+    var deadline = call.timeout();
+    var shorter =
+        limit == null || (deadline != null && deadline.compareTo(limit) < 0) ? deadline : limit;
+    var consistency = field(request, "read_consistency");
+    return new ReadOptions(
+            request.hasField(consistency)
+                ? consistency((Points.ReadConsistency) request.getField(consistency))
+                : null,
+            shorter,
+            call.affinity(),
+            call.rights().readable())
+        .chargedTo(call.usage())
+        .reserving(call.memory());
+  }
+
+  private static Consistency consistency(Points.ReadConsistency consistency) {
+    return switch (consistency.getValueCase()) {
+      case FACTOR -> {
+        if (consistency.getFactor() == 0) {
+          throw new InvalidArgumentException("read consistency factor can't be zero");
+        }
+        yield new Consistency.Factor(consistency.getFactor());
+      }
+      case TYPE ->
+          new Consistency.Level(
+              switch (consistency.getType()) {
+                case All -> Consistency.Name.ALL;
+                case Majority -> Consistency.Name.MAJORITY;
+                case Quorum -> Consistency.Name.QUORUM;
+                case UNRECOGNIZED ->
+                    throw new InvalidArgumentException(
+                        "invalid read consistency type value " + consistency.getTypeValue());
+              });
+      case VALUE_NOT_SET -> throw new InvalidArgumentException("invalid read consistency message");
+    };
+  }
+
+  /** Returns the write options. */
+  public static WriteOptions write(Call<? extends Message> call) {
+    var request = call.message();
+    var ordering = (Points.WriteOrdering) request.getField(field(request, "ordering"));
+    return new WriteOptions(
+            (boolean) request.getField(field(request, "wait")),
+            switch (ordering.getType()) {
+              case Weak -> Ordering.WEAK;
+              case Medium -> Ordering.MEDIUM;
+              case Strong -> Ordering.STRONG;
+              case UNRECOGNIZED ->
+                  throw new InvalidArgumentException(
+                      "invalid write ordering type value " + ordering.getTypeValue());
+            },
+            timeout(request))
+        .chargedTo(call.usage());
+  }
+
+  private static @Nullable Duration timeout(Message request) {
+    var timeout = field(request, "timeout");
+    return seconds(request.hasField(timeout), (long) request.getField(timeout));
+  }
+
+  private static FieldDescriptor field(Message request, String name) {
+    return Objects.requireNonNull(request.getDescriptorForType().findFieldByName(name), name);
+  }
+
+  /** Maps an optional timeout in unsigned seconds; returns {@code null} if it is absent. */
+  public static @Nullable Duration seconds(boolean given, long seconds) {
+    if (!given) {
+      return null;
+    }
+    return Duration.ofSeconds(
+        Long.compareUnsigned(seconds, MAX_SECONDS) > 0 ? MAX_SECONDS : seconds);
+  }
+
+  /** Caps a uint64 count at {@code Integer.MAX_VALUE}. */
+  static int count(long unsigned) {
+    return Long.compareUnsigned(unsigned, Integer.MAX_VALUE) > 0
+        ? Integer.MAX_VALUE
+        : (int) unsigned;
+  }
+}

@@ -1,0 +1,86 @@
+package io.sampo.grpc.mapping;
+
+import io.sampo.proto.Points;
+import io.sampo.storage.model.OrderValue;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.ScrollPage;
+import io.sampo.storage.model.UpdateResult;
+import java.util.List;
+
+/** Maps points and update results to response messages. */
+public final class ResultMapper {
+  private ResultMapper() {}
+
+  public static Points.RetrievedPoint record(PointRecord record, VectorOutputFormat form) {
+    var result = Points.RetrievedPoint.newBuilder().setId(PointIdMapper.id(record.id()));
+    if (record.payload() != null) {
+      JsonValueMapper.members(record.payload(), result::putPayload);
+    }
+    if (record.vectors() != null) {
+      result.setVectors(VectorMapper.output(record.vectors(), form));
+    }
+    OptionalFields.set(record.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
+    OptionalFields.set(record.orderValue(), value -> result.setOrderValue(order(value)));
+    return result.build();
+  }
+
+  public static List<Points.RetrievedPoint> records(
+      List<PointRecord> records, VectorOutputFormat form) {
+    return records.stream().map(record -> record(record, form)).toList();
+  }
+
+  public static Points.ScoredPoint hit(ScoredPoint hit, VectorOutputFormat form) {
+    var result =
+        Points.ScoredPoint.newBuilder()
+            .setId(PointIdMapper.id(hit.id()))
+            .setScore(hit.score())
+            .setVersion(hit.version());
+    if (hit.payload() != null) {
+      JsonValueMapper.members(hit.payload(), result::putPayload);
+    }
+    if (hit.vectors() != null) {
+      result.setVectors(VectorMapper.output(hit.vectors(), form));
+    }
+    OptionalFields.set(hit.shardKey(), key -> result.setShardKey(ShardKeyMapper.key(key)));
+    OptionalFields.set(hit.orderValue(), value -> result.setOrderValue(order(value)));
+    return result.build();
+  }
+
+  public static List<Points.ScoredPoint> hits(List<ScoredPoint> hits, VectorOutputFormat form) {
+    return hits.stream().map(hit -> hit(hit, form)).toList();
+  }
+
+  public static List<Points.BatchResult> batch(
+      List<List<ScoredPoint>> batch, VectorOutputFormat form) {
+    return batch.stream()
+        .map(hits -> Points.BatchResult.newBuilder().addAllResult(hits(hits, form)).build())
+        .toList();
+  }
+
+  private static Points.OrderValue order(OrderValue value) {
+    return switch (value) {
+      case OrderValue.Int(var number) -> Points.OrderValue.newBuilder().setInt(number).build();
+      case OrderValue.Real(var number) -> Points.OrderValue.newBuilder().setFloat(number).build();
+    };
+  }
+
+  public static Points.ScrollResponse.Builder page(ScrollPage page, VectorOutputFormat form) {
+    var result = Points.ScrollResponse.newBuilder().addAllResult(records(page.points(), form));
+    OptionalFields.set(page.next(), next -> result.setNextPageOffset(PointIdMapper.id(next)));
+    return result;
+  }
+
+  public static Points.UpdateResult update(UpdateResult update) {
+    var result =
+        Points.UpdateResult.newBuilder()
+            .setStatus(
+                switch (update.status()) {
+                  case ACKNOWLEDGED -> Points.UpdateStatus.Acknowledged;
+                  case COMPLETED -> Points.UpdateStatus.Completed;
+                  case WAIT_TIMEOUT -> Points.UpdateStatus.WaitTimeout;
+                });
+    OptionalFields.set(update.operationId(), result::setOperationId);
+    return result.build();
+  }
+}

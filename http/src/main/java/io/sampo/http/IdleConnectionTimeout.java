@@ -1,0 +1,131 @@
+package io.sampo.http;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.headers.Connection;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.BidiShape;
+import org.apache.pekko.stream.Inlet;
+import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.stage.AbstractInHandler;
+import org.apache.pekko.stream.stage.AbstractOutHandler;
+import org.apache.pekko.stream.stage.GraphStage;
+import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
+
+/**
+ * A stream stage that closes idle HTTP connections. Unlike Pekko's idle timeout, it does not fire
+ * while a request is being processed. During shutdown it adds {@code Connection: close} to
+ * responses, so that clients do not send a request on a connection that is about to close.
+ */
+final class IdleConnectionTimeout
+    extends GraphStage<BidiShape<HttpRequest, HttpRequest, HttpResponse, HttpResponse>> {
+  private static final Connection LAST = Connection.create("close");
+
+  private final Inlet<HttpRequest> asked = Inlet.create("asked");
+  private final Outlet<HttpRequest> toResponse = Outlet.create("to-answer");
+  private final Inlet<HttpResponse> responded = Inlet.create("answered");
+  private final Outlet<HttpResponse> toClient = Outlet.create("to-client");
+  private final Duration limit;
+  private final BooleanSupplier kept;
+
+  /**
+   * @param limit the idle timeout
+   * @param kept whether connections stay open for further requests
+   */
+  IdleConnectionTimeout(Duration limit, BooleanSupplier kept) {
+    this.limit = limit;
+    this.kept = kept;
+  }
+
+  @Override
+  public BidiShape<HttpRequest, HttpRequest, HttpResponse, HttpResponse> shape() {
+    return BidiShape.of(asked, toResponse, responded, toClient);
+  }
+
+  @Override
+  public GraphStageLogic createLogic(Attributes attributes) {
+    return new Logic();
+  }
+
+  private final class Logic extends TimerGraphStageLogic {
+    private static final String SILENCE = "silence";
+
+    private int inFlight;
+
+    Logic() {
+      super(shape());
+      setHandler(
+          asked,
+          new AbstractInHandler() {
+            @Override
+            public void onPush() {
+              inFlight++;
+              cancelTimer(SILENCE);
+              push(toResponse, grab(asked));
+            }
+
+            @Override
+            public void onUpstreamFinish() {
+              complete(toResponse);
+            }
+          });
+      setHandler(
+          toResponse,
+          new AbstractOutHandler() {
+            @Override
+            public void onPull() {
+              pull(asked);
+            }
+
+            @Override
+            public void onDownstreamFinish(Throwable cause) {
+              cancel(asked, cause);
+            }
+          });
+      setHandler(
+          responded,
+          new AbstractInHandler() {
+            @Override
+            public void onPush() {
+              inFlight--;
+              if (inFlight == 0) {
+                scheduleOnce(SILENCE, limit);
+              }
+              var response = grab(responded);
+              push(toClient, kept.getAsBoolean() ? response : response.addHeader(LAST));
+            }
+
+            @Override
+            public void onUpstreamFinish() {
+              complete(toClient);
+            }
+          });
+      setHandler(
+          toClient,
+          new AbstractOutHandler() {
+            @Override
+            public void onPull() {
+              pull(responded);
+            }
+
+            @Override
+            public void onDownstreamFinish(Throwable cause) {
+              cancel(responded, cause);
+            }
+          });
+    }
+
+    @Override
+    public void preStart() {
+      scheduleOnce(SILENCE, limit);
+    }
+
+    @Override
+    public void onTimer(Object timer) {
+      completeStage();
+    }
+  }
+}

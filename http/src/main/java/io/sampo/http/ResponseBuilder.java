@@ -1,0 +1,189 @@
+package io.sampo.http;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.http.error.ErrorResponse;
+import io.sampo.http.json.JsonBody;
+import io.sampo.http.json.JsonPage;
+import io.sampo.http.routes.RestResponse;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.UsageAccount;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpProtocols;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCode;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds HTTP responses from results and errors: envelope, compression and status.
+ *
+ * @param usage the request's hardware usage, or {@code null} if it is not reported
+ */
+record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
+  /** Smaller responses are not worth compressing. */
+  private static final int MIN_COMPRESSED_BYTES = 1 << 10;
+
+  /** Compressing copies the text twice, so a longer result is compressed chunk by chunk. */
+  private static final int MAX_COMPRESSED_AT_ONCE_BYTES = 4 << 20;
+
+  private static final double NANOS_PER_SECOND = 1e9;
+
+  HttpResponse success(HttpRequest request, RestResponse response, long start) {
+    return switch (response) {
+      case RestResponse.Result(var body) ->
+          json(
+              request,
+              200,
+              out -> {
+                out.writeStartObject();
+                out.writeFieldName("result");
+                body.write(out);
+                end(start, out);
+              });
+      case RestResponse.Pages(var first, var memory) -> paged(request, first, memory, start);
+      case RestResponse.Bare(var body) -> json(request, 200, body);
+      case RestResponse.Accepted() ->
+          json(
+              request,
+              202,
+              out -> {
+                out.writeStartObject();
+                out.writeStringField("status", "accepted");
+                out.writeNumberField("time", seconds(start));
+                out.writeEndObject();
+              });
+      case RestResponse.File(var download) -> DownloadResponses.response(request, download);
+      case RestResponse.Unchanged() -> HttpResponse.create().withStatus(StatusCodes.NOT_MODIFIED);
+      case RestResponse.Text(var status, var text) ->
+          HttpResponse.create()
+              .withStatus(status)
+              .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, text));
+    };
+  }
+
+  /** A result of one page is sent like any other, and a longer one is streamed. */
+  private HttpResponse paged(HttpRequest request, JsonPage result, Reservation memory, long start) {
+    var begin =
+        JsonPage.of(
+            out -> {
+              out.writeStartObject();
+              out.writeFieldName("result");
+            });
+    var json = new JsonStream(begin.then(result).then(JsonPage.of(out -> end(start, out))), memory);
+    if (!json.isComplete()) {
+      return streamed(request, json.source());
+    }
+    var text = json.text();
+    if (text.length() > MAX_COMPRESSED_AT_ONCE_BYTES
+        && encoding(request, text.length()).isPresent()) {
+      return streamed(request, json.source());
+    }
+    return json(request, 200, text);
+  }
+
+  private static HttpResponse streamed(HttpRequest request, Source<ByteString, NotUsed> text) {
+    var encoding = encoding(request, Integer.MAX_VALUE);
+    var chunks = text.filter(ByteString::nonEmpty);
+    var body = encoding.isEmpty() ? chunks : chunks.via(encoding.get().compression());
+    var response =
+        HttpResponse.create()
+            .withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, body));
+    return encoding.isEmpty() ? response : encoded(response, encoding.get());
+  }
+
+  /** HTTP/1.0 has no chunks, so a streamed response ends by closing the connection. */
+  static HttpResponse framedFor(HttpRequest request, HttpResponse response) {
+    var entity = response.entity();
+    return entity.isChunked() && request.protocol().equals(HttpProtocols.HTTP_1_0)
+        ? response.withEntity(
+            HttpEntities.createCloseDelimited(entity.getContentType(), entity.getDataBytes()))
+        : response;
+  }
+
+  /** Writes the part of the envelope that follows the result. */
+  private void end(long start, JsonGenerator out) throws IOException {
+    out.writeStringField("status", "ok");
+    out.writeNumberField("time", seconds(start));
+    if (usage != null && !usage.sums().isEmpty()) {
+      out.writeObjectFieldStart("usage");
+      out.writeObjectFieldStart("hardware");
+      for (var sum : usage.sums().entrySet()) {
+        out.writeNumberField(sum.getKey().label(), sum.getValue());
+      }
+      out.writeEndObject();
+      out.writeNullField("inference");
+      out.writeEndObject();
+    }
+    out.writeEndObject();
+  }
+
+  HttpResponse error(HttpRequest request, ErrorResponse error, long start) {
+    var response =
+        json(
+            request,
+            error.status(),
+            out -> {
+              out.writeStartObject();
+              out.writeObjectFieldStart("status");
+              out.writeStringField("error", error.text());
+              out.writeEndObject();
+              out.writeNumberField("time", seconds(start));
+              out.writeEndObject();
+            });
+    return error.retryAfterSeconds().isPresent()
+        ? response.addHeader(
+            RawHeader.create("retry-after", Long.toString(error.retryAfterSeconds().getAsLong())))
+        : response;
+  }
+
+  private double seconds(long start) {
+    return (nanoClock.getAsLong() - start) / NANOS_PER_SECOND;
+  }
+
+  private static HttpResponse json(HttpRequest request, int status, JsonBody body) {
+    return json(request, status, ByteString.fromArrayUnsafe(body.toBytes()));
+  }
+
+  private static HttpResponse json(HttpRequest request, int status, ByteString text) {
+    var encoding = encoding(request, text.length());
+    var response = HttpResponse.create().withStatus(status);
+    if (encoding.isEmpty()) {
+      return response.withEntity(entity(text));
+    }
+    var compressed = ByteString.fromArrayUnsafe(encoding.get().encode(text.toArrayUnsafe()));
+    return encoded(response.withEntity(entity(compressed)), encoding.get());
+  }
+
+  private static HttpResponse encoded(HttpResponse response, ContentEncoding encoding) {
+    return response
+        .addHeader(RawHeader.create("content-encoding", encoding.token()))
+        .addHeader(RawHeader.create("vary", "accept-encoding"));
+  }
+
+  private static HttpEntity.Strict entity(ByteString text) {
+    return HttpEntities.create(ContentTypes.APPLICATION_JSON, text);
+  }
+
+  private static Optional<ContentEncoding> encoding(HttpRequest request, int length) {
+    return length < MIN_COMPRESSED_BYTES
+        ? Optional.empty()
+        : request.getHeader("accept-encoding").flatMap(h -> ContentEncoding.accepted(h.value()));
+  }
+
+  /** Returns a plain-text response, as used for authentication errors. */
+  static HttpResponse plain(StatusCode status, String text) {
+    return HttpResponse.create()
+        .withStatus(status)
+        .withEntity(HttpEntities.create(ContentTypes.NO_CONTENT_TYPE, ByteString.fromString(text)));
+  }
+}

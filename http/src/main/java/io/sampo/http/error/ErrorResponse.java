@@ -1,0 +1,98 @@
+package io.sampo.http.error;
+
+import io.sampo.cluster.data.access.ClientText;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import org.apache.pekko.http.scaladsl.model.EntityStreamException;
+import org.apache.pekko.stream.StreamIdleTimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An HTTP error response. All errors are mapped to status codes here.
+ *
+ * @param retryAfterSeconds value of the {@code Retry-After} header of a 429 or 503, if known
+ */
+public record ErrorResponse(int status, String text, OptionalLong retryAfterSeconds) {
+  private static final Logger LOG = LoggerFactory.getLogger(ErrorResponse.class);
+
+  /** An error may quote the request, and must not grow with it. */
+  private static final int MAX_TEXT_BYTES = 8 * 1024;
+
+  public ErrorResponse {
+    text = ClientText.abbreviate(text, MAX_TEXT_BYTES);
+  }
+
+  /** Maps a handler's exception to a response. An unexpected exception is a bug and is logged. */
+  public static ErrorResponse of(Throwable failure) {
+    return switch (failure) {
+      case RejectedException rejected -> of(rejected.rejection());
+      case RequestErrorException faulty -> of(faulty.fault());
+      case StorageException storage -> {
+        LOG.error("a request failed at the disk", storage);
+        yield of(rejection(storage.failure()));
+      }
+      case StreamIdleTimeoutException _ ->
+          new ErrorResponse(408, "The rest of the body did not come", OptionalLong.empty());
+      case EntityStreamException broken ->
+          of(new RequestError.Malformed(RequestError.Part.BODY, broken.info().summary()));
+      case CompletionException wrapper when wrapper.getCause() != null -> of(wrapper.getCause());
+      case ExecutionException wrapper when wrapper.getCause() != null -> of(wrapper.getCause());
+      default -> {
+        LOG.error("a request failed for a reason that is not the client's", failure);
+        yield of(new Rejection.Internal(failure.toString()));
+      }
+    };
+  }
+
+  public static ErrorResponse of(RequestError fault) {
+    int status =
+        switch (fault) {
+          case RequestError.Malformed _, RequestError.BodyTooLarge _, RequestError.BodyOverflow _ ->
+              400;
+          case RequestError.BodyWithoutKey _ -> 413;
+          case RequestError.UnknownEncoding _, RequestError.CorruptEncoding _ -> 415;
+          case RequestError.Invalid _ -> 422;
+          case RequestError.TooBusy _ -> 503;
+        };
+    var retryAfter =
+        fault instanceof RequestError.TooBusy ? OptionalLong.of(1) : OptionalLong.empty();
+    return new ErrorResponse(status, fault.text(), retryAfter);
+  }
+
+  public static ErrorResponse of(Rejection rejection) {
+    int status =
+        switch (rejection) {
+          case Rejection.BadInput _,
+              Rejection.BadRequest _,
+              Rejection.Inference _,
+              Rejection.ChecksumMismatch _ ->
+              400;
+          case Rejection.Forbidden _, Rejection.Locked _ -> 403;
+          case Rejection.NotFound _ -> 404;
+          case Rejection.Standalone _ -> 405;
+          case Rejection.Timeout _ -> 408;
+          case Rejection.AlreadyExists _ -> 409;
+          case Rejection.TooLarge _ -> 413;
+          case Rejection.RateLimited _, Rejection.Overloaded _ -> 429;
+          case Rejection.Internal _, Rejection.Precondition _ -> 500;
+          case Rejection.NotImplemented _ -> 501;
+          case Rejection.ShardUnavailable _ -> 503;
+          case Rejection.InsufficientStorage _ -> 507;
+        };
+    return new ErrorResponse(status, rejection.text(), rejection.retryAfterSeconds());
+  }
+
+  private static Rejection rejection(StorageFailure failure) {
+    return switch (failure) {
+      case StorageFailure.DiskFull _ -> new Rejection.InsufficientStorage(failure.describe());
+      case StorageFailure.Corrupt _, StorageFailure.Lost _ ->
+          new Rejection.Internal(failure.describe());
+    };
+  }
+}

@@ -1,0 +1,93 @@
+package io.sampo.http.json;
+
+import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.cluster.data.collection.api.Violations;
+import io.sampo.storage.model.Rejection;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A path in a request body, as validation errors name it; this is not always the JSON path. Readers
+ * record violations here and continue, because a format error takes precedence over a validation
+ * error. All paths below one root share the recorded violations.
+ */
+public final class ValidationPath {
+  private final Found found;
+  private final @Nullable ValidationPath parent;
+  private final String step;
+
+  private static final class Found {
+    private final Violations violations = new Violations();
+    private @Nullable Rejection rejection;
+  }
+
+  private ValidationPath(Found found, @Nullable ValidationPath parent, String step) {
+    this.found = found;
+    this.parent = parent;
+    this.step = step;
+  }
+
+  /** Returns the path of the whole body. */
+  public static ValidationPath root() {
+    return new ValidationPath(new Found(), null, "");
+  }
+
+  public ValidationPath member(String name) {
+    return new ValidationPath(found, this, name);
+  }
+
+  public ValidationPath element(int index) {
+    return new ValidationPath(found, this, "[" + index + "]");
+  }
+
+  /** Records a validation error at this path. */
+  public void report(String text) {
+    found.violations.add(path(), text);
+  }
+
+  /** Records a validation error for which Qdrant returns a message without details. */
+  public void reportCustom(String message) {
+    found.violations.custom(path(), message);
+  }
+
+  /** Validates the value of a field, if it is present, and returns it. */
+  public <T> @Nullable T check(@Nullable T value, String name, Rule<T> rule) {
+    if (value != null) {
+      rule.check(found.violations, member(name).path(), value);
+    }
+    return value;
+  }
+
+  /** Records an error to return if the body passes validation. Only the first error is kept. */
+  public void reject(Rejection rejection) {
+    if (found.rejection == null) {
+      found.rejection = rejection;
+    }
+  }
+
+  /** Returns the recorded validation errors. */
+  public Violations violations() {
+    return found.violations;
+  }
+
+  /** Returns the error to respond with although the body passed validation. */
+  public Optional<Rejection> rejection() {
+    return Optional.ofNullable(found.rejection);
+  }
+
+  private String path() {
+    var path = new StringBuilder();
+    write(path);
+    return path.toString();
+  }
+
+  private void write(StringBuilder path) {
+    if (parent != null) {
+      parent.write(path);
+    }
+    if (!path.isEmpty() && !step.startsWith("[")) {
+      path.append('.');
+    }
+    path.append(step);
+  }
+}

@@ -1,0 +1,111 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.model.FacetRequest;
+import io.sampo.storage.model.GroupRequest;
+import io.sampo.storage.model.GroupRequest.WithLookup;
+import io.sampo.storage.model.MatrixRequest;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.Query;
+import io.sampo.storage.model.QueryRequest;
+import io.sampo.storage.model.VectorSelector;
+import java.util.Objects;
+
+/** Reads aggregation requests: groups, facets and distance matrices. */
+public final class AggregationReader {
+
+  private AggregationReader() {}
+
+  /** Reads a facet request. */
+  public static FacetRequest facet(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "FacetRequest");
+    var place = at.member("facet_request");
+    var key = fields.required("key", PathParser::path);
+    int limit = QueryReader.limit(fields, place);
+    var filter = QueryReader.filter(fields, place);
+    fields.or("exact", JsonValues::bool, false);
+    return new FacetRequest(key, limit, filter, QueryReader.shardKey(fields));
+  }
+
+  /** Reads a grouped query. An offset in the request is ignored. */
+  public static GroupRequest queryGroups(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "QueryGroupsRequest");
+    var place = at.member("search_group_request");
+    var query = QueryReader.request(fields.without("limit", "offset"), place);
+    return groups(fields, place.member("group_request"), false, query);
+  }
+
+  /** Reads a legacy grouped search, in which {@code limit} and {@code group_size} are required. */
+  public static GroupRequest searchGroups(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "SearchGroupsRequest");
+    var place = at.member("search_group_request");
+    var vector = LegacySearchReader.vector(fields, place);
+    var nearest = new Query.Nearest(vector.input(), null);
+    var query = LegacySearchReader.request(fields, place, nearest, vector.name(), 0, 0);
+    return groups(fields, place.member("group_request"), true, query);
+  }
+
+  /** Reads a legacy grouped recommendation. As in Qdrant, its sizes are not validated. */
+  public static GroupRequest recommendGroups(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "RecommendGroupsRequest");
+    var examples = LegacySearchReader.recommendation(fields, at, at);
+    var query = LegacySearchReader.request(fields, at, examples, QueryReader.using(fields), 0, 0);
+    return groups(fields, ValidationPath.root(), true, query);
+  }
+
+  private static GroupRequest groups(
+      JsonFields fields, ValidationPath at, boolean sizesRequired, QueryRequest query) {
+    var groupBy = fields.required("group_by", PathParser::path);
+    if (sizesRequired) {
+      fields.required("limit", JsonValues::smallCount);
+      fields.required("group_size", JsonValues::smallCount);
+    }
+    var limit = fields.optional("limit", JsonValues::smallCount, at, Rule.atLeast(1));
+    var size = fields.optional("group_size", JsonValues::smallCount, at, Rule.atLeast(1));
+    var lookup = fields.optional("with_lookup", AggregationReader::lookup);
+    return new GroupRequest(
+        query.limitedTo(Objects.requireNonNullElse(limit, RequestLimits.DEFAULT_LIMIT)),
+        groupBy,
+        Objects.requireNonNullElse(size, RequestLimits.DEFAULT_GROUP_SIZE),
+        lookup);
+  }
+
+  private static WithLookup lookup(Json json) {
+    return JsonValues.variant(
+        JsonValues.noVariantOf("WithLookupInterface"),
+        json,
+        value -> {
+          if (value instanceof Json.Text(var collection)) {
+            return new WithLookup(collection, PayloadSelector.ALL, VectorSelector.NONE);
+          }
+          var fields = JsonFields.of(value, "WithLookup");
+          return new WithLookup(
+              fields.required("collection", JsonValues::text),
+              SelectorReader.payload(fields, PayloadSelector.ALL),
+              SelectorReader.vectors(fields));
+        });
+  }
+
+  /** Reads a distance matrix request. */
+  public static MatrixRequest matrix(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "SearchMatrixRequest");
+    var place = at.member("search_request");
+    var sample =
+        fields.optional(
+            "sample", JsonValues::smallCount, place, Rule.atLeast(RequestLimits.MIN_MATRIX_SAMPLE));
+    var limit = fields.optional("limit", JsonValues::smallCount, place, Rule.atLeast(1));
+    var filter = QueryReader.filter(fields, place);
+    QueryReader.params(fields, place);
+    return new MatrixRequest(
+        Objects.requireNonNullElse(sample, RequestLimits.DEFAULT_MATRIX_SAMPLE),
+        Objects.requireNonNullElse(limit, RequestLimits.DEFAULT_MATRIX_LIMIT),
+        filter,
+        QueryReader.using(fields),
+        QueryReader.shardKey(fields));
+  }
+}

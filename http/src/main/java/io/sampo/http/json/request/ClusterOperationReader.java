@@ -1,0 +1,247 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.api.NewShardKey;
+import io.sampo.cluster.data.collection.api.ReshardingChange;
+import io.sampo.cluster.data.collection.api.ReshardingChange.Step;
+import io.sampo.cluster.data.collection.api.ShardChange;
+import io.sampo.http.json.FormatException;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.transfer.model.TransferMethod;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/** Reads cluster operations on shards and shard keys. */
+public final class ClusterOperationReader {
+  /** Resharding operations without parameters, in the order in which Qdrant matches them. */
+  private static final Map<String, ReshardingChange> STEPS = steps();
+
+  private ClusterOperationReader() {}
+
+  private static Map<String, ReshardingChange> steps() {
+    var steps = new LinkedHashMap<String, ReshardingChange>();
+    steps.put("commit_read_hash_ring", new ReshardingChange.Await(Step.READ_RING_COMMITTED, null));
+    steps.put(
+        "commit_write_hash_ring", new ReshardingChange.Await(Step.WRITE_RING_COMMITTED, null));
+    steps.put("finish_resharding", new ReshardingChange.Await(Step.FINISHED, null));
+    steps.put("abort_resharding", new ReshardingChange.Abort());
+    return steps;
+  }
+
+  private static ReshardingChange resharding(Json json) {
+    var fields = JsonFields.of(json, "StartResharding");
+    return new ReshardingChange.Start(
+        fields.required("direction", value -> JsonValues.enumValue(value, Direction.class))
+            == Direction.UP,
+        fields.optional("uuid", ClusterOperationReader::uuid),
+        fields.optional("peer_id", ClusterOperationReader::peer),
+        fields.optional("shard_key", ClusterOperationReader::key));
+  }
+
+  /** Whether resharding adds or removes a shard. */
+  private enum Direction {
+    UP,
+    DOWN
+  }
+
+  private static UUID uuid(Json json) {
+    try {
+      return UUID.fromString(JsonValues.text(json));
+    } catch (IllegalArgumentException _) {
+      throw json.typeMismatch("a UUID");
+    }
+  }
+
+  private static ReshardingChange migrated(Json json) {
+    var fields = JsonFields.of(json, "FinishMigratingPoints");
+    fields.optional("peer_id", ClusterOperationReader::peer);
+    var shard = fields.optional("shard_id", JsonValues::u32);
+    return new ReshardingChange.Await(
+        Step.POINTS_MIGRATED, shard == null ? null : new ShardId(shard));
+  }
+
+  /** Reads the body of {@code POST /collections/{c}/cluster}. */
+  public static ShardOperation operation(Json json, ValidationPath at) {
+    return JsonValues.variant(
+        JsonValues.noVariantOf("ClusterOperations"),
+        json,
+        value -> {
+          var fields = JsonFields.of(value, "ClusterOperations");
+          if (fields.has("move_shard")) {
+            return transfer(fields, "move_shard", false, at);
+          }
+          if (fields.has("replicate_shard")) {
+            return transfer(fields, "replicate_shard", true, at);
+          }
+          if (fields.has("abort_transfer")) {
+            return change(
+                fields,
+                "abort_transfer",
+                at,
+                (one, place) -> new ShardChange.Abort(route(one, place)));
+          }
+          if (fields.has("drop_replica")) {
+            return change(
+                fields,
+                "drop_replica",
+                at,
+                (one, _) ->
+                    new ShardChange.Drop(
+                        shard(one), one.required("peer_id", ClusterOperationReader::peer)));
+          }
+          if (fields.has("restart_transfer")) {
+            return change(
+                fields,
+                "restart_transfer",
+                at,
+                (one, place) ->
+                    new ShardChange.Restart(
+                        route(one, place), one.required("method", ClusterOperationReader::method)));
+          }
+          if (fields.has("replicate_points")) {
+            return change(fields, "replicate_points", at, ClusterOperationReader::copy);
+          }
+          if (fields.has("create_sharding_key")) {
+            return new ShardOperation.CreateKey(
+                fields.required("create_sharding_key", key -> newKey(key, at)));
+          }
+          if (fields.has("drop_sharding_key")) {
+            return new ShardOperation.DropKey(
+                fields.required("drop_sharding_key", key -> dropped(key, at)));
+          }
+          if (fields.has("start_resharding")) {
+            return new ShardOperation.Reshard(
+                fields.required("start_resharding", ClusterOperationReader::resharding));
+          }
+          if (fields.has("finish_migrating_points")) {
+            return new ShardOperation.Reshard(
+                fields.required("finish_migrating_points", ClusterOperationReader::migrated));
+          }
+          for (var step : STEPS.entrySet()) {
+            if (fields.has(step.getKey())) {
+              fields.required(step.getKey(), empty -> JsonFields.of(empty, step.getKey()));
+              return new ShardOperation.Reshard(step.getValue());
+            }
+          }
+          throw new FormatException("no operation");
+        });
+  }
+
+  private static ShardOperation transfer(
+      JsonFields all, String name, boolean keepsSource, ValidationPath at) {
+    var change =
+        all.required(
+            name,
+            json -> {
+              var one = JsonFields.of(json, name);
+              return new ShardChange.Transfer(
+                  route(one, at.member(name)),
+                  keepsSource,
+                  one.optional("method", ClusterOperationReader::method));
+            });
+    var to = change.way().toShard();
+    return to != null && change.method() == TransferMethod.RESHARDING_STREAM_RECORDS
+        ? new ShardOperation.Reshard(new ReshardingChange.MigratePoints(change.way().shard(), to))
+        : new ShardOperation.Change(change);
+  }
+
+  private static ShardOperation change(
+      JsonFields all,
+      String name,
+      ValidationPath at,
+      BiFunction<JsonFields, ValidationPath, ShardChange> reader) {
+    return new ShardOperation.Change(
+        all.required(name, json -> reader.apply(JsonFields.of(json, name), at.member(name))));
+  }
+
+  private static ShardChange copy(JsonFields fields, ValidationPath at) {
+    var copy =
+        new ShardChange.CopyPoints(
+            fields.required("from_shard_key", ClusterOperationReader::key),
+            fields.required("to_shard_key", ClusterOperationReader::key),
+            Objects.requireNonNullElse(
+                fields.optional(
+                    "filter", filter -> FilterReader.filter(filter, at.member("filter"))),
+                Filter.ALL));
+    copy.fault().ifPresent(at.member("to_shard_key")::report);
+    return copy;
+  }
+
+  private static ShardId shard(JsonFields fields) {
+    return new ShardId(fields.required("shard_id", JsonValues::u32));
+  }
+
+  private static ShardChange.TransferRoute route(JsonFields fields, ValidationPath at) {
+    var to = fields.optional("to_shard_id", JsonValues::u32);
+    var route =
+        new ShardChange.TransferRoute(
+            shard(fields),
+            to == null ? null : new ShardId(to),
+            fields.required("from_peer_id", ClusterOperationReader::peer),
+            fields.required("to_peer_id", ClusterOperationReader::peer));
+    route.validationError().ifPresent(at.member("to_peer_id")::report);
+    return route;
+  }
+
+  private static TransferMethod method(Json json) {
+    return JsonValues.enumValue(json, TransferMethod.class);
+  }
+
+  /** Reads a request to create a shard key. */
+  public static NewShardKey newKey(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "CreateShardingKey");
+    return new NewShardKey(
+        fields.required("shard_key", ClusterOperationReader::key),
+        fields.optional("shards_number", JsonValues::nonZeroU32),
+        fields.optional("replication_factor", JsonValues::nonZeroU32),
+        fields.optional("placement", peers -> JsonValues.list(peers, ClusterOperationReader::peer)),
+        fields.optional("initial_state", ClusterOperationReader::state));
+  }
+
+  /** Reads a request to delete a shard key. */
+  public static ShardKey dropped(Json json, ValidationPath at) {
+    return JsonFields.of(json, "DropShardingKey")
+        .required("shard_key", ClusterOperationReader::key);
+  }
+
+  private static ShardKey key(Json json) {
+    return JsonValues.variant(JsonValues.noVariantOf("ShardKey"), json, IdReader::shardKey);
+  }
+
+  private static PeerId peer(Json json) {
+    return switch (json) {
+      case Json.Int(var number) when number >= 0 -> new PeerId(number);
+      case Json.UnsignedInt(var bits) -> new PeerId(bits);
+      case Json.Int _, Json.Real _, Json.Text _, Json.Bool _, Json.Null _, Json.Arr _, Json.Obj _ ->
+          throw json.typeMismatch("u64");
+    };
+  }
+
+  private static ReplicaState state(Json json) {
+    var text = JsonValues.text(json);
+    for (var state : ReplicaState.values()) {
+      if (state.label().equals(text)) {
+        return state;
+      }
+    }
+    throw new FormatException(
+        "unknown variant `"
+            + text
+            + "`, expected "
+            + Arrays.stream(ReplicaState.values())
+                .map(state -> "`" + state.label() + "`")
+                .collect(Collectors.joining(", ", "one of ", "")));
+  }
+}

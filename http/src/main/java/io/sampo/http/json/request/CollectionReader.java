@@ -1,0 +1,278 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.model.AliasAction;
+import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.CollectionDiff.ParamsDiff;
+import io.sampo.storage.schema.CollectionDiff.VectorDiff;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.NewCollection;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
+import io.sampo.storage.schema.ShardingMethod;
+import io.sampo.storage.schema.StrictModeConfig;
+import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.schema.WalConfig;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads requests that create and change collections and aliases. */
+public final class CollectionReader {
+  private CollectionReader() {}
+
+  /** Reads a request to create a collection. */
+  @SuppressWarnings("NullAway") // javac drops type annotations of compact constructors: metadata
+  public static NewCollection create(Json json, ValidationPath at) {
+    var fields = withOldNames(JsonFields.of(json, "CreateCollection"));
+    return new NewCollection(
+        fields.or(
+            "vectors",
+            v -> VectorConfigReader.vectors(v, at.member("vectors")),
+            VectorsConfig.NONE),
+        orElse(
+            fields.optional(
+                "sparse_vectors", s -> VectorConfigReader.sparse(s, at.member("sparse_vectors"))),
+            Map.of()),
+        fields.optional("shard_number", JsonValues::u32, at, Rule.atLeast(1)),
+        fields.optional(
+            "sharding_method", word -> JsonValues.enumValue(word, ShardingMethod.class)),
+        fields.optional("replication_factor", JsonValues::u32, at, Rule.atLeast(1)),
+        fields.optional("write_consistency_factor", JsonValues::u32, at, Rule.atLeast(1)),
+        fields.optional("on_disk_payload", JsonValues::bool),
+        payloadMemory(fields, at.member("payload")),
+        orElse(hnsw(fields, at), HnswConfig.UNSET),
+        orElse(optimizers(fields, at), OptimizersConfig.UNSET),
+        orElse(
+            fields.optional("wal_config", wal -> wal(wal, at.member("wal_config"))),
+            WalConfig.UNSET),
+        fields.optional(
+            "quantization_config",
+            config -> QuantizationReader.config(config, at.member("quantization_config"))),
+        strictMode(fields, at),
+        fields.values("metadata"),
+        idTracker(fields));
+  }
+
+  /** Reads a request to update a collection. */
+  public static CollectionDiff diff(Json json, ValidationPath at) {
+    var fields = withOldNames(JsonFields.of(json, "UpdateCollection"));
+    return new CollectionDiff(
+        fields.optional(
+            "vectors",
+            vectors ->
+                JsonValues.map(
+                    vectors, vector -> vectorDiff(vector, at.member("vectors").member("?")))),
+        fields.optional(
+            "sparse_vectors",
+            sparse -> VectorConfigReader.sparse(sparse, at.member("sparse_vectors"))),
+        hnsw(fields, at),
+        optimizers(fields, at),
+        fields.optional("params", params -> paramsDiff(params, at.member("params"))),
+        fields.optional(
+            "quantization_config",
+            config -> QuantizationReader.diff(config, at.member("quantization_config"))),
+        strictMode(fields, at),
+        fields.values("metadata"));
+  }
+
+  /** Reads a named vector to add to an existing collection. */
+  public static NewVector newVector(Json json, ValidationPath at) {
+    return VectorConfigReader.added(json, at);
+  }
+
+  /** Reads the actions of an alias update. */
+  public static List<AliasAction> aliasActions(Json json, ValidationPath at) {
+    return JsonFields.of(json, "ChangeAliasesOperation")
+        .required("actions", actions -> JsonValues.list(actions, CollectionReader::aliasAction));
+  }
+
+  private static AliasAction aliasAction(Json json) {
+    return JsonValues.variant(
+        JsonValues.noVariantOf("AliasOperations"),
+        json,
+        value -> {
+          var fields = JsonFields.of(value, "AliasOperations");
+          if (fields.has("create_alias")) {
+            return fields.required("create_alias", CollectionReader::createAlias);
+          }
+          if (fields.has("delete_alias")) {
+            return fields.required("delete_alias", CollectionReader::deleteAlias);
+          }
+          return fields.required("rename_alias", CollectionReader::renameAlias);
+        });
+  }
+
+  private static AliasAction createAlias(Json json) {
+    var fields = JsonFields.of(json, "CreateAlias");
+    return new AliasAction.Create(
+        fields.required("collection_name", JsonValues::text),
+        fields.required("alias_name", JsonValues::text));
+  }
+
+  private static AliasAction deleteAlias(Json json) {
+    return new AliasAction.Delete(
+        JsonFields.of(json, "DeleteAlias").required("alias_name", JsonValues::text));
+  }
+
+  private static AliasAction renameAlias(Json json) {
+    var fields = JsonFields.of(json, "RenameAlias");
+    return new AliasAction.Rename(
+        fields.required("old_alias_name", JsonValues::text),
+        fields.required("new_alias_name", JsonValues::text));
+  }
+
+  private static JsonFields withOldNames(JsonFields fields) {
+    return fields
+        .alias("optimizers_config", "optimizer_config")
+        .alias("quantization_config", "quantization");
+  }
+
+  private static @Nullable HnswConfig hnsw(JsonFields fields, ValidationPath at) {
+    return fields.optional(
+        "hnsw_config", hnsw -> VectorConfigReader.hnsw(hnsw, at.member("hnsw_config")));
+  }
+
+  private static @Nullable OptimizersConfig optimizers(JsonFields fields, ValidationPath at) {
+    return fields.optional(
+        "optimizers_config", config -> optimizers(config, at.member("optimizers_config")));
+  }
+
+  private static OptimizersConfig optimizers(Json json, ValidationPath at) {
+    var fields =
+        JsonFields.of(json, "OptimizersConfigDiff")
+            .alias("max_segment_size", "max_segment_size_kb")
+            .alias("memmap_threshold", "memmap_threshold_kb")
+            .alias("indexing_threshold", "indexing_threshold_kb");
+    return new OptimizersConfig(
+        fields.optional("deleted_threshold", JsonValues::f64, at, RequestLimits.FRACTION),
+        fields.optional(
+            "vacuum_min_vector_number", JsonValues::count, at, RequestLimits.VACUUM_MIN_VECTORS),
+        fields.optional("default_segment_number", JsonValues::count),
+        fields.optional("max_segment_size", JsonValues::count, at, Rule.atLeast(1L)),
+        fields.optional("memmap_threshold", JsonValues::count),
+        fields.optional("indexing_threshold", JsonValues::count),
+        fields.optional("flush_interval_sec", JsonValues::count),
+        fields.optional("max_optimization_threads", CollectionReader::threads),
+        fields.optional("prevent_unoptimized", JsonValues::bool));
+  }
+
+  private static OptimizationThreads threads(Json json) {
+    return JsonValues.variant(
+        JsonValues.noVariantOf("MaxOptimizationThreads"),
+        json,
+        value ->
+            value instanceof Json.Text(var word) && word.equals("auto")
+                ? new OptimizationThreads.Auto()
+                : new OptimizationThreads.Fixed(JsonValues.count(value)));
+  }
+
+  private static WalConfig wal(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "WalConfigDiff");
+    return new WalConfig(
+        fields.optional("wal_capacity_mb", JsonValues::count, at, Rule.atLeast(1L)),
+        fields.optional("wal_segments_ahead", JsonValues::count),
+        fields.optional("wal_retain_closed", JsonValues::count, at, Rule.atLeast(1L)));
+  }
+
+  private static @Nullable Memory payloadMemory(JsonFields fields, ValidationPath at) {
+    var payload = fields.optional("payload", json -> JsonFields.of(json, "PayloadStorageParams"));
+    return payload == null
+        ? null
+        : payload.optional("memory", VectorConfigReader::memory, at, RequestLimits.PAYLOAD_MEMORY);
+  }
+
+  private static VectorDiff vectorDiff(Json json, ValidationPath at) {
+    var fields =
+        JsonFields.of(json, "VectorParamsDiff").alias("quantization_config", "quantization");
+    return new VectorDiff(
+        fields.optional(
+            "hnsw_config", hnsw -> VectorConfigReader.hnsw(hnsw, at.member("hnsw_config"))),
+        fields.optional(
+            "quantization_config",
+            config -> QuantizationReader.diff(config, at.member("quantization_config"))),
+        fields.optional("on_disk", JsonValues::bool),
+        VectorConfigReader.denseMemory(fields, at));
+  }
+
+  private static ParamsDiff paramsDiff(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "CollectionParamsDiff");
+    return new ParamsDiff(
+        fields.optional("replication_factor", JsonValues::nonZeroU32),
+        fields.optional("write_consistency_factor", JsonValues::nonZeroU32),
+        fields.optional("read_fan_out_factor", JsonValues::u32),
+        fields.optional("read_fan_out_delay_ms", JsonValues::count),
+        fields.optional("on_disk_payload", JsonValues::bool),
+        payloadMemory(fields, at.member("payload")),
+        idTracker(fields));
+  }
+
+  private static @Nullable Memory idTracker(JsonFields fields) {
+    var tracker = fields.optional("id_tracker", json -> JsonFields.of(json, "IdTrackerParams"));
+    return tracker == null ? null : tracker.optional("memory", VectorConfigReader::memory);
+  }
+
+  private static @Nullable StrictModeConfig strictMode(JsonFields fields, ValidationPath at) {
+    return fields.optional(
+        "strict_mode_config", config -> strictMode(config, at.member("strict_mode_config")));
+  }
+
+  private static StrictModeConfig strictMode(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "StrictModeConfig");
+    return new StrictModeConfig(
+        fields.optional("enabled", JsonValues::bool),
+        fields.optional("max_query_limit", JsonValues::count, at, Rule.atLeast(1L)),
+        fields.optional("max_timeout", JsonValues::count, at, Rule.atLeast(1L)),
+        fields.optional("unindexed_filtering_retrieve", JsonValues::bool),
+        fields.optional("unindexed_filtering_update", JsonValues::bool),
+        fields.optional("search_max_hnsw_ef", JsonValues::count),
+        fields.optional("search_allow_exact", JsonValues::bool),
+        fields.optional("search_max_oversampling", JsonValues::f64),
+        fields.optional("upsert_max_batchsize", JsonValues::count),
+        fields.optional("search_max_batchsize", JsonValues::count),
+        fields.optional("max_collection_vector_size_bytes", JsonValues::count),
+        fields.optional("max_collection_payload_size_bytes", JsonValues::count),
+        fields.optional("max_points_count", JsonValues::count, at, Rule.atLeast(1L)),
+        fields.optional("read_rate_limit", JsonValues::count, at, Rule.atLeast(1L)),
+        fields.optional("write_rate_limit", JsonValues::count, at, Rule.atLeast(1L)),
+        fields.optional("filter_max_conditions", JsonValues::count),
+        fields.optional("condition_max_size", JsonValues::count),
+        fields.optional(
+            "multivector_config",
+            limits -> limits(limits, "max_vectors", at.member("multivector_config"))),
+        fields.optional(
+            "sparse_config", limits -> limits(limits, "max_length", at.member("sparse_config"))),
+        fields.optional("max_payload_index_count", JsonValues::count),
+        fields.optional(
+            "max_resident_memory_percent", JsonValues::count, at, RequestLimits.PERCENT));
+  }
+
+  /** Reads a map from vector name to limit. */
+  private static Map<String, Long> limits(Json json, String member, ValidationPath at) {
+    var limits = new LinkedHashMap<String, Long>();
+    int index = 0;
+    for (var entry : JsonValues.object(json).entrySet()) {
+      var place = at.member("config").element(index++);
+      var limit =
+          JsonFields.of(entry.getValue(), "StrictModeLimit")
+              .optional(member, JsonValues::count, place, Rule.atLeast(1L));
+      if (limit != null) {
+        limits.put(entry.getKey(), limit);
+      }
+    }
+    return limits;
+  }
+
+  private static <T> T orElse(@Nullable T value, T fallback) {
+    return Objects.requireNonNullElse(value, fallback);
+  }
+}

@@ -1,0 +1,104 @@
+package io.sampo.http.json.request;
+
+import io.sampo.http.json.EnumNames;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.model.Expression;
+import io.sampo.storage.model.Expression.Function;
+import io.sampo.storage.model.Expression.Kind;
+import java.util.List;
+
+/** Reads the expressions of a formula query. */
+final class ExpressionReader {
+  private ExpressionReader() {}
+
+  static Expression read(Json json, ValidationPath at) {
+    return switch (json) {
+      case Json.Int _, Json.UnsignedInt _, Json.Real _ ->
+          new Expression.Constant(JsonValues.f32(json));
+      case Json.Text(var name) -> new Expression.Variable(name);
+      case Json.Obj _ -> keyed(JsonFields.of(json, "Expression"), json, at);
+      case Json.Null _, Json.Bool _, Json.Arr _ -> throw json.typeMismatch("an expression");
+    };
+  }
+
+  private static Expression keyed(JsonFields fields, Json json, ValidationPath at) {
+    for (var function : Function.values()) {
+      var name = EnumNames.of(function);
+      if (fields.has(name)) {
+        return new Expression.Apply(function, fields.required(name, term -> read(term, at)));
+      }
+    }
+    for (var kind : Kind.values()) {
+      var name = EnumNames.of(kind) + "_decay";
+      if (fields.has(name)) {
+        return fields.required(name, decay -> decay(kind, decay, at));
+      }
+    }
+    if (fields.has("mult")) {
+      return new Expression.Mult(terms(fields, "mult", at));
+    }
+    if (fields.has("sum")) {
+      return new Expression.Sum(terms(fields, "sum", at));
+    }
+    if (fields.has("max")) {
+      return new Expression.Max(terms(fields, "max", at));
+    }
+    if (fields.has("min")) {
+      return new Expression.Min(terms(fields, "min", at));
+    }
+    if (fields.has("div")) {
+      return fields.required("div", div -> div(div, at));
+    }
+    if (fields.has("pow")) {
+      return fields.required("pow", pow -> pow(pow, at));
+    }
+    if (fields.has("geo_distance")) {
+      return fields.required("geo_distance", ExpressionReader::distance);
+    }
+    if (fields.has("datetime")) {
+      return new Expression.Datetime(fields.required("datetime", JsonValues::text));
+    }
+    if (fields.has("datetime_key")) {
+      return new Expression.DatetimeKey(fields.required("datetime_key", PathParser::path));
+    }
+    return new Expression.Test(FilterReader.condition(json, at));
+  }
+
+  private static List<Expression> terms(JsonFields fields, String name, ValidationPath at) {
+    return fields.required(name, list -> JsonValues.list(list, term -> read(term, at)));
+  }
+
+  private static Expression div(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "DivParams");
+    return new Expression.Div(
+        fields.required("left", term -> read(term, at)),
+        fields.required("right", term -> read(term, at)),
+        fields.optional("by_zero_default", JsonValues::f32));
+  }
+
+  private static Expression pow(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "PowParams");
+    return new Expression.Pow(
+        fields.required("base", term -> read(term, at)),
+        fields.required("exponent", term -> read(term, at)));
+  }
+
+  private static Expression distance(Json json) {
+    var fields = JsonFields.of(json, "GeoDistanceParams");
+    return new Expression.GeoDistance(
+        fields.required("origin", GeoReader::point), fields.required("to", PathParser::path));
+  }
+
+  private static Expression decay(Kind kind, Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "DecayParams");
+    return new Expression.Decay(
+        kind,
+        fields.required("x", term -> read(term, at)),
+        fields.optional("target", term -> read(term, at)),
+        fields.optional("scale", JsonValues::f32),
+        fields.optional("midpoint", JsonValues::f32));
+  }
+}

@@ -1,0 +1,180 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.http.json.FormatException;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Condition.DatetimeRange;
+import io.sampo.storage.model.Condition.Match;
+import io.sampo.storage.model.Condition.Range;
+import io.sampo.storage.model.Condition.ValuesCount;
+import io.sampo.storage.payload.Datetimes;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads field conditions of a filter, such as match, range and geo conditions. */
+final class FieldConditionReader {
+  private static final List<String> BOUNDS = List.of("lt", "gt", "gte", "lte");
+
+  private FieldConditionReader() {}
+
+  static Condition read(JsonFields fields, ValidationPath at) {
+    var key = fields.required("key", PathParser::path);
+    var range = fields.optional("range", FieldConditionReader::range);
+    var condition =
+        new Condition.Field(
+            key,
+            fields.optional("match", FieldConditionReader::match),
+            range instanceof AnyRange.Numbers(var numbers) ? numbers : null,
+            range instanceof AnyRange.DatetimeBounds(var moments) ? moments : null,
+            fields.optional("geo_bounding_box", GeoReader::box),
+            fields.optional("geo_radius", GeoReader::radius),
+            fields.optional("geo_polygon", GeoReader::polygon),
+            fields.optional("values_count", FieldConditionReader::valuesCount),
+            fields.optional("is_empty", JsonValues::bool),
+            fields.optional("is_null", JsonValues::bool));
+    if (isBare(condition)) {
+      at.member("__all__").reportCustom(RequestLimits.NO_FIELD_CONDITION);
+    }
+    return condition;
+  }
+
+  private static boolean isBare(Condition.Field condition) {
+    return Stream.of(
+            condition.match(),
+            condition.range(),
+            condition.datetimeRange(),
+            condition.geoBoundingBox(),
+            condition.geoRadius(),
+            condition.geoPolygon(),
+            condition.valuesCount(),
+            condition.isEmpty(),
+            condition.isNull())
+        .allMatch(clause -> clause == null);
+  }
+
+  private static Match match(Json json) {
+    return JsonValues.variant(
+        JsonValues.noVariantOf("MatchInterface"),
+        json,
+        value -> {
+          var fields = JsonFields.of(value, "Match");
+          if (fields.has("value")) {
+            return fields.required("value", FieldConditionReader::exactly);
+          }
+          if (fields.has("text")) {
+            return new Match.Text(fields.required("text", JsonValues::text));
+          }
+          if (fields.has("text_any")) {
+            return new Match.TextAny(fields.required("text_any", JsonValues::text));
+          }
+          if (fields.has("phrase")) {
+            return new Match.Phrase(fields.required("phrase", JsonValues::text));
+          }
+          if (fields.has("prefix")) {
+            return new Match.Prefix(fields.required("prefix", JsonValues::text));
+          }
+          if (fields.has("substring")) {
+            return new Match.Substring(fields.required("substring", JsonValues::text));
+          }
+          return fields.has("any")
+              ? fields.required("any", FieldConditionReader::any)
+              : fields.required("except", FieldConditionReader::except);
+        });
+  }
+
+  private static Match exactly(Json json) {
+    return switch (json) {
+      case Json.Text(var text) -> new Match.Keyword(text);
+      case Json.Int(var integer) -> new Match.Int(integer);
+      case Json.Bool(var bool) -> new Match.Bool(bool);
+      case Json.Null _, Json.UnsignedInt _, Json.Real _, Json.Arr _, Json.Obj _ ->
+          throw json.typeMismatch("a string, an integer or a boolean");
+    };
+  }
+
+  private static Match any(Json json) {
+    return areIntegers(json)
+        ? new Match.AnyInt(integers(json))
+        : new Match.AnyKeyword(keywords(json));
+  }
+
+  private static Match except(Json json) {
+    return areIntegers(json)
+        ? new Match.ExceptInt(integers(json))
+        : new Match.ExceptKeyword(keywords(json));
+  }
+
+  private static boolean areIntegers(Json json) {
+    var elements = JsonValues.array(json);
+    return !elements.isEmpty() && elements.getFirst() instanceof Json.Int;
+  }
+
+  private static Set<Long> integers(Json json) {
+    return new LinkedHashSet<>(JsonValues.list(json, JsonValues::i64));
+  }
+
+  private static Set<String> keywords(Json json) {
+    return new LinkedHashSet<>(JsonValues.list(json, JsonValues::text));
+  }
+
+  private sealed interface AnyRange {
+    record Numbers(Range range) implements AnyRange {}
+
+    record DatetimeBounds(DatetimeRange range) implements AnyRange {}
+  }
+
+  /** Reads a range. If any bound is a string, all bounds are read as datetimes. */
+  private static AnyRange range(Json json) {
+    var fields = JsonFields.of(json, "Range");
+    Map<String, Json> members = JsonValues.object(json);
+    boolean moments = BOUNDS.stream().anyMatch(name -> members.get(name) instanceof Json.Text);
+    return moments
+        ? new AnyRange.DatetimeBounds(
+            new DatetimeRange(
+                fields.optional("lt", FieldConditionReader::datetime),
+                fields.optional("gt", FieldConditionReader::datetime),
+                fields.optional("gte", FieldConditionReader::datetime),
+                fields.optional("lte", FieldConditionReader::datetime)))
+        : JsonValues.variant(
+            JsonValues.noVariantOf("RangeInterface"),
+            json,
+            _ ->
+                new AnyRange.Numbers(
+                    new Range(
+                        fields.optional("lt", JsonValues::f64),
+                        fields.optional("gt", JsonValues::f64),
+                        fields.optional("gte", JsonValues::f64),
+                        fields.optional("lte", JsonValues::f64))));
+  }
+
+  /** Reads a datetime as microseconds since the Unix epoch. */
+  static long datetime(Json json) {
+    var text = JsonValues.text(json);
+    return Datetimes.parseMicros(text)
+        .orElseThrow(
+            () ->
+                new FormatException(
+                    "'"
+                        + text
+                        + "' does not match accepted datetime format (RFC3339). Example:"
+                        + " 2014-01-01T00:00:00Z"));
+  }
+
+  private static ValuesCount valuesCount(Json json) {
+    var fields = JsonFields.of(json, "ValuesCount");
+    return new ValuesCount(
+        bound(fields, "lt"), bound(fields, "gt"), bound(fields, "gte"), bound(fields, "lte"));
+  }
+
+  private static @Nullable Long bound(JsonFields fields, String name) {
+    return fields.optional(name, JsonValues::count);
+  }
+}

@@ -1,0 +1,71 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.http.json.FormatException;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonValues;
+import io.sampo.storage.model.Condition.GeoBoundingBox;
+import io.sampo.storage.model.Condition.GeoPolygon;
+import io.sampo.storage.model.Condition.GeoRadius;
+import io.sampo.storage.model.GeoPoint;
+import java.util.List;
+import java.util.Objects;
+
+/** Reads geo points, boxes, circles and polygons. */
+final class GeoReader {
+
+  private GeoReader() {}
+
+  static GeoPoint point(Json json) {
+    var fields = JsonFields.of(json, "GeoPoint");
+    double lon = fields.required("lon", JsonValues::f64);
+    double lat = fields.required("lat", JsonValues::f64);
+    if (Math.abs(lon) > 180 || Math.abs(lat) > 90) {
+      throw new FormatException(
+          "Wrong format of GeoPoint payload: expected `lat` = "
+              + lat
+              + " within [-90;90] and `lon` = "
+              + lon
+              + " within [-180;180]");
+    }
+    return new GeoPoint(lon, lat);
+  }
+
+  static GeoBoundingBox box(Json json) {
+    var fields = JsonFields.of(json, "GeoBoundingBox");
+    return new GeoBoundingBox(
+        fields.required("top_left", GeoReader::point),
+        fields.required("bottom_right", GeoReader::point));
+  }
+
+  static GeoRadius radius(Json json) {
+    var fields = JsonFields.of(json, "GeoRadius");
+    return new GeoRadius(
+        fields.required("center", GeoReader::point), fields.required("radius", JsonValues::f64));
+  }
+
+  static GeoPolygon polygon(Json json) {
+    var fields = JsonFields.of(json, "GeoPolygon");
+    List<GeoPoint> exterior = fields.required("exterior", GeoReader::ring);
+    var interiors = fields.optional("interiors", rings -> JsonValues.list(rings, GeoReader::ring));
+    return new GeoPolygon(exterior, Objects.requireNonNullElse(interiors, List.of()));
+  }
+
+  private static List<GeoPoint> ring(Json json) {
+    var points =
+        JsonFields.of(json, "GeoLineString")
+            .required("points", list -> JsonValues.list(list, GeoReader::point));
+    if (points.size() < RequestLimits.MIN_RING_POINTS) {
+      throw new FormatException(
+          "Validation failed: polygon invalid, the size must be at least %d, got %d"
+              .formatted(RequestLimits.MIN_RING_POINTS, points.size()));
+    }
+    if (!points.getFirst().equals(points.getLast())) {
+      throw new FormatException(
+          "Validation failed: polygon invalid, the first and the last points should be the same to"
+              + " form a closed line");
+    }
+    return points;
+  }
+}

@@ -1,0 +1,134 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.Query;
+import io.sampo.storage.model.Query.Strategy;
+import io.sampo.storage.model.QueryRequest;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.VectorInput;
+import io.sampo.storage.schema.VectorsConfig;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Reads the legacy search, recommend and discover requests as universal queries. Qdrant still
+ * serves these endpoints but no longer documents them.
+ */
+public final class LegacySearchReader {
+  private LegacySearchReader() {}
+
+  /** Reads a nearest-neighbor search. */
+  public static QueryRequest search(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "SearchRequest");
+    var place = at.member("search_request");
+    var vector = fields.required("vector", given -> namedVector(given, place.member("vector")));
+    return request(fields, place, new Query.Nearest(vector.input, null), vector.name);
+  }
+
+  public static List<QueryRequest> searchBatch(Json json, ValidationPath at) {
+    return QueryReader.searches(json, at, LegacySearchReader::search);
+  }
+
+  /** Reads a recommendation request. */
+  public static QueryRequest recommend(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "RecommendRequest");
+    var place = at.member("recommend_request");
+    var query = recommendation(fields, place, at);
+    return request(fields, place, query, QueryReader.using(fields));
+  }
+
+  /** Reads the positive and negative examples and the strategy. */
+  static Query recommendation(JsonFields fields, ValidationPath place, ValidationPath at) {
+    var positive = QueryVariantReader.inputs(fields, "positive", place);
+    var negative = QueryVariantReader.inputs(fields, "negative", place);
+    var given = fields.optional("strategy", word -> JsonValues.enumValue(word, Strategy.class));
+    var strategy = Objects.requireNonNullElse(given, Strategy.AVERAGE_VECTOR);
+    if (positive.isEmpty() && (strategy == Strategy.AVERAGE_VECTOR || negative.isEmpty())) {
+      at.reject(new Rejection.BadRequest(RequestLimits.NO_POSITIVE_EXAMPLE));
+    }
+    return new Query.Recommend(positive, negative, strategy);
+  }
+
+  public static List<QueryRequest> recommendBatch(Json json, ValidationPath at) {
+    return QueryReader.searches(json, at, LegacySearchReader::recommend);
+  }
+
+  /** Reads a discovery request: a target, context pairs, or both. */
+  public static QueryRequest discover(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "DiscoverRequest");
+    var place = at.member("discover_request");
+    var target =
+        fields.optional("target", input -> VectorReader.input(input, place.member("target")));
+    var pairs =
+        Objects.requireNonNullElse(
+            fields.optional(
+                "context", list -> QueryVariantReader.context(list, place.member("context"))),
+            List.<Query.ContextPair>of());
+    if (target == null && pairs.isEmpty()) {
+      at.reject(new Rejection.BadRequest(RequestLimits.NO_TARGET_OR_CONTEXT));
+    }
+    var query = target == null ? new Query.Context(pairs) : new Query.Discover(target, pairs);
+    return request(fields, place, query, QueryReader.using(fields));
+  }
+
+  public static List<QueryRequest> discoverBatch(Json json, ValidationPath at) {
+    return QueryReader.searches(json, at, LegacySearchReader::discover);
+  }
+
+  private static QueryRequest request(
+      JsonFields fields, ValidationPath at, Query query, String using) {
+    int limit = fields.alias("limit", "top").required("limit", JsonValues::smallCount);
+    at.check(limit, "limit", Rule.atLeast(1));
+    return request(fields, at, query, using, limit, QueryReader.offset(fields));
+  }
+
+  static QueryRequest request(
+      JsonFields fields, ValidationPath at, Query query, String using, int limit, int offset) {
+    return new QueryRequest(
+        List.of(),
+        query,
+        using,
+        QueryReader.filter(fields, at),
+        QueryReader.params(fields, at),
+        fields.optional("score_threshold", JsonValues::f32),
+        limit,
+        offset,
+        SelectorReader.payload(fields, PayloadSelector.NONE),
+        SelectorReader.vectors(fields),
+        fields.optional("lookup_from", QueryReader::lookup),
+        QueryReader.shardKey(fields));
+  }
+
+  static NamedVector vector(JsonFields fields, ValidationPath at) {
+    return fields.required("vector", given -> namedVector(given, at.member("vector")));
+  }
+
+  record NamedVector(String name, VectorInput input) {}
+
+  /** Reads a plain dense vector, or an object with a name and a dense or sparse vector. */
+  private static NamedVector namedVector(Json json, ValidationPath at) {
+    return JsonValues.variant(
+        JsonValues.noVariantOf("NamedVectorStruct"),
+        json,
+        value -> {
+          if (value instanceof Json.Arr) {
+            return new NamedVector(VectorsConfig.UNNAMED, vector(value, at));
+          }
+          var fields = JsonFields.of(value, "NamedVector");
+          return new NamedVector(
+              fields.required("name", JsonValues::text),
+              fields.required("vector", vector -> vector(vector, at.member("vector"))));
+        });
+  }
+
+  private static VectorInput vector(Json json, ValidationPath at) {
+    return new VectorInput.Raw(
+        json instanceof Json.Arr ? VectorReader.array(json, at) : VectorReader.sparse(json, at));
+  }
+}

@@ -1,0 +1,41 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.operations.snapshot.ShardManifest;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonValues;
+import java.net.URI;
+import java.util.HashSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads partial snapshot requests and backup requests. */
+public final class PartialSnapshotReader {
+  private PartialSnapshotReader() {}
+
+  /** The URL and API key of the server to recover from. */
+  public record Source(URI server, @Nullable String apiKey) {}
+
+  /** Reads the manifest of the shard files that the calling server already has. */
+  public static ShardManifest manifest(Json json) {
+    var fields = JsonFields.of(json, "SnapshotManifest");
+    return new ShardManifest(
+        new HashSet<>(fields.required("files", files -> JsonValues.list(files, JsonValues::text))),
+        fields.optional("indexes", JsonValues::text));
+  }
+
+  /** Reads the server from which a shard is to be updated. */
+  public static Source source(Json json) {
+    var fields = JsonFields.of(json, "PartialSnapshotRecoverFrom");
+    return new Source(
+        fields.required("peer_url", RecoveryReader::location),
+        fields.optional("api_key", JsonValues::text));
+  }
+
+  /** Reads the collection names of a backup request. An empty list means all collections. */
+  public static List<String> collections(Json json) {
+    return JsonFields.of(json, "BackupRequest")
+        .only("collections")
+        .or("collections", names -> JsonValues.list(names, JsonValues::text), List.of());
+  }
+}

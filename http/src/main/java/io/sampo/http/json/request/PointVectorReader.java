@@ -1,0 +1,106 @@
+package io.sampo.http.json.request;
+
+import io.sampo.http.json.FormatException;
+import io.sampo.http.json.JsonHeapCost;
+import io.sampo.http.json.JsonReader;
+import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.schema.VectorsConfig;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Streams the vectors of points directly into float arrays, without a JSON tree. One instance reads
+ * one body, and sizes each array like the previous dense vector.
+ */
+final class PointVectorReader {
+  private static final int FIRST_GUESS = 128;
+  private static final VectorValue NOTHING = new VectorValue.Dense(new float[0]);
+
+  private final JsonReader in;
+  private int expectedLength = FIRST_GUESS;
+
+  PointVectorReader(JsonReader in) {
+    this.in = in;
+  }
+
+  /** Reads the vectors of one point: either one unnamed vector or a map of named ones. */
+  Map<String, VectorValue> vectors(ValidationPath at) {
+    return switch (in.peek()) {
+      case ARRAY -> Map.of(VectorsConfig.UNNAMED, array(at));
+      case OBJECT -> named(at);
+      case STRING, NUMBER, BOOLEAN, NULL ->
+          throw new FormatException(JsonValues.noVariantOf("VectorStruct"));
+    };
+  }
+
+  private Map<String, VectorValue> named(ValidationPath at) {
+    var start = in.mark();
+    var each = at.member("?");
+    try {
+      var vectors = new LinkedHashMap<String, VectorValue>();
+      in.beginObject();
+      for (var name = in.nextName(); name != null; name = in.nextName()) {
+        vectors.put(name, vector(each));
+      }
+      return vectors;
+    } catch (FormatException e) {
+      in.reset(start);
+      var members = in.value();
+      if (JsonValues.object(members).containsKey("model")) {
+        return Map.of(VectorsConfig.UNNAMED, InferenceReader.point(members, at));
+      }
+      throw e;
+    }
+  }
+
+  /** Reads a dense, sparse or multi-vector, or an inference object. */
+  VectorValue vector(ValidationPath at) {
+    return switch (in.peek()) {
+      case ARRAY -> array(at);
+      case OBJECT ->
+          in.convert(
+              value ->
+                  JsonValues.object(value).containsKey("model")
+                      ? InferenceReader.point(value, at)
+                      : VectorReader.sparse(value, at));
+      case STRING, NUMBER, BOOLEAN, NULL ->
+          throw new FormatException(JsonValues.noVariantOf("Vector"));
+    };
+  }
+
+  /** Reads a dense vector or a multivector. */
+  VectorValue array(ValidationPath at) {
+    in.beginArray();
+    if (!in.nextElement()) {
+      at.member("vector").report("dense vector must not be empty");
+      return NOTHING;
+    }
+    if (in.peek() != JsonReader.Kind.ARRAY) {
+      var values = in.floats(expectedLength);
+      expectedLength = values.length;
+      return new VectorValue.Dense(values);
+    }
+    boolean integers = firstRowHasOnlyIndices();
+    var rows = new ArrayList<float[]>();
+    do {
+      rows.add(row());
+    } while (in.nextElement());
+    return VectorValidation.multi(rows, rows.size() == 2 && integers, at);
+  }
+
+  private float[] row() {
+    in.charge(JsonHeapCost.LITERAL);
+    in.beginArray();
+    return in.nextElement() ? in.floats(expectedLength) : new float[0];
+  }
+
+  private boolean firstRowHasOnlyIndices() {
+    var start = in.mark();
+    boolean indices = in.convert(VectorReader::areIndices);
+    in.reset(start);
+    return indices;
+  }
+}

@@ -1,0 +1,96 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.schema.CollectionDiff.QuantizationDiff;
+import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.storage.schema.QuantizationConfig.Binary;
+import io.sampo.storage.schema.QuantizationConfig.Bits;
+import io.sampo.storage.schema.QuantizationConfig.Compression;
+import io.sampo.storage.schema.QuantizationConfig.Encoding;
+import io.sampo.storage.schema.QuantizationConfig.Product;
+import io.sampo.storage.schema.QuantizationConfig.QueryEncoding;
+import io.sampo.storage.schema.QuantizationConfig.Scalar;
+import io.sampo.storage.schema.QuantizationConfig.Turbo;
+
+/** Reads quantization settings: scalar, product, binary or turbo. */
+final class QuantizationReader {
+  private enum ScalarType {
+    INT8
+  }
+
+  private QuantizationReader() {}
+
+  static QuantizationConfig config(Json json, ValidationPath at) {
+    return JsonValues.variant(
+        JsonValues.noVariantOf("QuantizationConfig"),
+        json,
+        value -> {
+          var fields = JsonFields.of(value, "QuantizationConfig");
+          if (fields.has("scalar")) {
+            return fields.required("scalar", scalar -> scalar(scalar, at.member("scalar")));
+          }
+          if (fields.has("product")) {
+            return fields.required("product", QuantizationReader::product);
+          }
+          if (fields.has("binary")) {
+            return fields.required("binary", QuantizationReader::binary);
+          }
+          return fields.required("turbo", QuantizationReader::turbo);
+        });
+  }
+
+  /** Reads a quantization update: new settings, or {@code "Disabled"}. */
+  static QuantizationDiff diff(Json json, ValidationPath at) {
+    return JsonValues.variant(
+        JsonValues.noVariantOf("QuantizationConfigDiff"),
+        json,
+        value -> {
+          if (value instanceof Json.Text(var word) && word.equals("Disabled")) {
+            return new QuantizationDiff.Disabled();
+          }
+          return new QuantizationDiff.Replace(config(value, at));
+        });
+  }
+
+  private static QuantizationConfig scalar(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "ScalarQuantizationConfig");
+    fields.required("type", type -> JsonValues.enumValue(type, ScalarType.class));
+    var quantile = fields.optional("quantile", JsonValues::f32);
+    if (quantile != null) {
+      at.check(quantile.doubleValue(), "quantile", RequestLimits.QUANTILE);
+    }
+    return new Scalar(
+        quantile,
+        fields.optional("always_ram", JsonValues::bool),
+        fields.optional("memory", VectorConfigReader::memory));
+  }
+
+  private static QuantizationConfig product(Json json) {
+    var fields = JsonFields.of(json, "ProductQuantizationConfig");
+    return new Product(
+        fields.required("compression", word -> JsonValues.enumValue(word, Compression.class)),
+        fields.optional("always_ram", JsonValues::bool),
+        fields.optional("memory", VectorConfigReader::memory));
+  }
+
+  private static QuantizationConfig binary(Json json) {
+    var fields = JsonFields.of(json, "BinaryQuantizationConfig");
+    return new Binary(
+        fields.optional("always_ram", JsonValues::bool),
+        fields.optional("memory", VectorConfigReader::memory),
+        fields.optional("encoding", word -> JsonValues.enumValue(word, Encoding.class)),
+        fields.optional("query_encoding", word -> JsonValues.enumValue(word, QueryEncoding.class)));
+  }
+
+  private static QuantizationConfig turbo(Json json) {
+    var fields = JsonFields.of(json, "TurboQuantizationConfig");
+    return new Turbo(
+        fields.optional("bits", word -> JsonValues.enumValue(word, Bits.class)),
+        fields.optional("always_ram", JsonValues::bool),
+        fields.optional("memory", VectorConfigReader::memory));
+  }
+}

@@ -1,0 +1,212 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.cluster.data.collection.api.Rule;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.model.Query;
+import io.sampo.storage.model.Query.ContextPair;
+import io.sampo.storage.model.Query.Feedback;
+import io.sampo.storage.model.Query.Fusion;
+import io.sampo.storage.model.Query.Mmr;
+import io.sampo.storage.model.Query.Strategy;
+import io.sampo.storage.model.VectorInput;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the {@code query} field of a request: a vector, a point id, or an object that names the
+ * query type.
+ */
+final class QueryVariantReader {
+  private static final String NO_QUERY = "Expected some form of vector, id, or a type of query";
+
+  private enum Sampling {
+    RANDOM
+  }
+
+  private QueryVariantReader() {}
+
+  static Query read(Json json, ValidationPath at) {
+    return JsonValues.variant(
+        NO_QUERY,
+        json,
+        value ->
+            value instanceof Json.Obj(var members) && !isVector(members)
+                ? keyed(JsonFields.of(value, "Query"), at)
+                : new Query.Nearest(VectorReader.input(value, at), null));
+  }
+
+  /** Returns true if the object is a sparse vector or an inference object. */
+  private static boolean isVector(Map<String, Json> members) {
+    return members.containsKey("indices") || members.containsKey("model");
+  }
+
+  private static Query keyed(JsonFields fields, ValidationPath at) {
+    if (fields.has("nearest")) {
+      VectorInput input =
+          fields.required("nearest", n -> VectorReader.input(n, at.member("nearest")));
+      return new Query.Nearest(input, fields.optional("mmr", mmr -> mmr(mmr, at.member("mmr"))));
+    }
+    if (fields.has("recommend")) {
+      return fields.required("recommend", r -> recommend(r, at.member("recommend")));
+    }
+    if (fields.has("discover")) {
+      return fields.required("discover", d -> discover(d, at.member("discover")));
+    }
+    if (fields.has("context")) {
+      return new Query.Context(fields.required("context", c -> context(c, at.member("context"))));
+    }
+    if (fields.has("order_by")) {
+      return new Query.Ordered(fields.required("order_by", QueryReader::orderBy));
+    }
+    if (fields.has("fusion")) {
+      return new Query.Fuse(
+          fields.required("fusion", word -> JsonValues.enumValue(word, Fusion.class)));
+    }
+    if (fields.has("rrf")) {
+      return fields.required("rrf", rrf -> rrf(rrf, at.member("rrf")));
+    }
+    if (fields.has("formula")) {
+      var expression =
+          fields.required(
+              "formula", formula -> ExpressionReader.read(formula, at.member("formula")));
+      var defaults = fields.values("defaults");
+      return new Query.Formula(expression, Objects.requireNonNullElse(defaults, Map.of()));
+    }
+    if (fields.has("text")) {
+      return fields.required("text", text -> text(text, at.member("text")));
+    }
+    if (fields.has("sample")) {
+      fields.required("sample", word -> JsonValues.enumValue(word, Sampling.class));
+      return new Query.Sample();
+    }
+    return fields.required(
+        "relevance_feedback", f -> relevanceFeedback(f, at.member("relevance_feedback")));
+  }
+
+  private static Query text(Json json, ValidationPath at) {
+    if (json instanceof Json.Text(var text)) {
+      return new Query.Text(text, null, null);
+    }
+    var fields = JsonFields.of(json, "TextQuery");
+    var bm25 =
+        fields.optional(
+            "scoring",
+            scoring ->
+                JsonFields.of(scoring, "TextScoring")
+                    .required("bm25", params -> JsonFields.of(params, "Bm25Params")));
+    var place = at.member("scoring").member("bm25");
+    return new Query.Text(
+        fields.required("query", JsonValues::text),
+        bm25 == null ? null : parameter(bm25, "k", place, Rule.atLeast(0.0)),
+        bm25 == null ? null : parameter(bm25, "b", place, RequestLimits.FRACTION));
+  }
+
+  private static @Nullable Float parameter(
+      JsonFields fields, String name, ValidationPath at, Rule<Double> rule) {
+    var value = fields.optional(name, JsonValues::f32);
+    at.check(value == null ? null : value.doubleValue(), name, rule);
+    return value;
+  }
+
+  private static Mmr mmr(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "Mmr");
+    var diversity = fields.optional("diversity", JsonValues::f32);
+    if (diversity != null) {
+      at.check(diversity.doubleValue(), "diversity", RequestLimits.FRACTION);
+    }
+    return new Mmr(
+        diversity,
+        fields.optional("candidates_limit", JsonValues::count, at, RequestLimits.MMR_CANDIDATES));
+  }
+
+  private static Query recommend(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "RecommendInput");
+    var positive = inputs(fields, "positive", at);
+    var negative = inputs(fields, "negative", at);
+    var strategy = fields.optional("strategy", word -> JsonValues.enumValue(word, Strategy.class));
+    if (positive.isEmpty() && negative.isEmpty()) {
+      at.member("positives, negatives")
+          .reportCustom("At least one positive or negative vector/id must be provided");
+    }
+    return new Query.Recommend(
+        positive, negative, Objects.requireNonNullElse(strategy, Strategy.AVERAGE_VECTOR));
+  }
+
+  static List<VectorInput> inputs(JsonFields fields, String name, ValidationPath at) {
+    var place = at.member(name);
+    List<VectorInput> inputs =
+        fields.optional(
+            name,
+            list -> JsonValues.list(list, (json, i) -> VectorReader.input(json, place.element(i))));
+    return Objects.requireNonNullElse(inputs, List.of());
+  }
+
+  /** Reads a discovery query. Its {@code context} field is required but may be {@code null}. */
+  private static Query discover(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "DiscoverInput");
+    VectorInput target =
+        fields.required("target", input -> VectorReader.input(input, at.member("target")));
+    return new Query.Discover(
+        target, fields.required("context", pairs -> context(pairs, at.member("context"))));
+  }
+
+  /** Reads a list of context pairs, a single pair, or {@code null} for none. */
+  static List<ContextPair> context(Json json, ValidationPath at) {
+    return json.isNull()
+        ? List.of()
+        : JsonValues.oneOrMore(json, (pair, i) -> pair(pair, at.element(i)));
+  }
+
+  private static ContextPair pair(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "ContextPair");
+    return new ContextPair(
+        fields.required("positive", input -> VectorReader.input(input, at.member("positive"))),
+        fields.required("negative", input -> VectorReader.input(input, at.member("negative"))));
+  }
+
+  private static Query rrf(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "Rrf");
+    return new Query.Rrf(
+        fields.optional("k", JsonValues::count, at, Rule.atLeast(1L)),
+        fields.optional("weights", list -> JsonValues.list(list, JsonValues::f32)));
+  }
+
+  private static Query relevanceFeedback(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "RelevanceFeedbackInput");
+    VectorInput target =
+        fields.required("target", input -> VectorReader.input(input, at.member("target")));
+    var place = at.member("feedback");
+    List<Feedback> feedback =
+        fields.required(
+            "feedback",
+            list -> JsonValues.list(list, (item, i) -> feedback(item, place.element(i))));
+    if (feedback.isEmpty()) {
+      at.member("__all__").report(RequestLimits.NO_FEEDBACK);
+    }
+    var naive =
+        fields.required(
+            "strategy",
+            s -> JsonFields.of(s, "Strategy").required("naive", n -> JsonFields.of(n, "Naive")));
+    double b = naive.required("b", JsonValues::f64);
+    at.member("strategy").member("naive").check(b, "b", Rule.atLeast(0.0));
+    return new Query.RelevanceFeedback(
+        target,
+        feedback,
+        naive.required("a", JsonValues::f64),
+        b,
+        naive.required("c", JsonValues::f64));
+  }
+
+  private static Feedback feedback(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "FeedbackItem");
+    return new Feedback(
+        fields.required("example", input -> VectorReader.input(input, at.member("example"))),
+        fields.required("score", JsonValues::f32));
+  }
+}

@@ -1,0 +1,225 @@
+package io.sampo.http.json.request;
+
+import io.sampo.cluster.data.collection.api.RequestLimits;
+import io.sampo.http.json.EnumNames;
+import io.sampo.http.json.FormatException;
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonReader;
+import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardKeySelector;
+import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.payload.Payloads;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads point update requests. Each method consumes one JSON value from the stream. */
+public final class UpdateReader {
+  private static final String NO_TARGET = "Either list of point ids or filter must be provided";
+
+  /** Parses one type of update request. */
+  @FunctionalInterface
+  public interface Parser {
+    UpdateRequest read(JsonReader in, ValidationPath at);
+  }
+
+  /** The operations of a batch update, named like their JSON keys. */
+  private enum Operation {
+    UPSERT(UpdateReader::upsert),
+    DELETE(UpdateReader::delete),
+    SET_PAYLOAD(UpdateReader::setPayload),
+    OVERWRITE_PAYLOAD(UpdateReader::overwritePayload),
+    DELETE_PAYLOAD(UpdateReader::deletePayload),
+    CLEAR_PAYLOAD(UpdateReader::clearPayload),
+    UPDATE_VECTORS(UpdateReader::updateVectors),
+    DELETE_VECTORS(UpdateReader::deleteVectors);
+
+    private final Parser form;
+
+    Operation(Parser form) {
+      this.form = form;
+    }
+
+    static @Nullable Operation named(String key) {
+      for (var operation : values()) {
+        if (EnumNames.of(operation).equals(key)) {
+          return operation;
+        }
+      }
+      return null;
+    }
+  }
+
+  private UpdateReader() {}
+
+  /** Reads an upsert, given as a list of points or as a columnar batch. */
+  public static UpdateRequest upsert(JsonReader in, ValidationPath at) {
+    return UpsertReader.upsert(in, at);
+  }
+
+  /** Reads a request to update the vectors of existing points. */
+  public static UpdateRequest updateVectors(JsonReader in, ValidationPath at) {
+    return UpsertReader.updateVectors(in, at);
+  }
+
+  /** Reads a request to delete points. As in Qdrant, its filter is not validated. */
+  public static UpdateRequest delete(JsonReader in, ValidationPath at) {
+    var fields = selector(in.value());
+    return new UpdateRequest.Delete(points(fields, ValidationPath.root()), shardKey(fields));
+  }
+
+  /** Reads a request to clear payloads. As in Qdrant, its filter is not validated. */
+  public static UpdateRequest clearPayload(JsonReader in, ValidationPath at) {
+    var fields = selector(in.value());
+    return new UpdateRequest.ClearPayload(points(fields, ValidationPath.root()), shardKey(fields));
+  }
+
+  /** Reads a request to merge fields into payloads. */
+  public static UpdateRequest setPayload(JsonReader in, ValidationPath at) {
+    var fields = JsonFields.of(in.value(), "SetPayload");
+    var payload = payload(fields);
+    var key = fields.optional("key", PathParser::path);
+    return new UpdateRequest.SetPayload(payload, points(fields, at), key, shardKey(fields));
+  }
+
+  /** Reads a request to replace payloads. */
+  public static UpdateRequest overwritePayload(JsonReader in, ValidationPath at) {
+    var fields = JsonFields.of(in.value(), "SetPayload");
+    var payload = payload(fields);
+    fields.optional("key", PathParser::path);
+    return new UpdateRequest.OverwritePayload(payload, points(fields, at), shardKey(fields));
+  }
+
+  /** Reads a request to delete payload keys. */
+  public static UpdateRequest deletePayload(JsonReader in, ValidationPath at) {
+    var fields = JsonFields.of(in.value(), "DeletePayload");
+    var keys = fields.required("keys", list -> JsonValues.list(list, PathParser::path));
+    return new UpdateRequest.DeletePayload(keys, points(fields, at), shardKey(fields));
+  }
+
+  /** Reads a request to delete named vectors. */
+  public static UpdateRequest deleteVectors(JsonReader in, ValidationPath at) {
+    var fields = JsonFields.of(in.value(), "DeleteVectors").alias("vector", "vectors");
+    var names = fields.required("vector", list -> JsonValues.list(list, JsonValues::text));
+    if (names.isEmpty()) {
+      at.member("vector").report(RequestLimits.NO_VECTORS_TO_DELETE);
+    }
+    var ids = fields.optional("points", IdReader::list);
+    var filter = filter(fields, at);
+    if (ids == null && filter == null) {
+      at.reject(new Rejection.BadRequest("No filter or points provided"));
+    }
+    return new UpdateRequest.DeleteVectors(ids, filter, names, shardKey(fields));
+  }
+
+  /** Reads a batch of update operations, in order. */
+  public static List<UpdateRequest> batch(JsonReader in, ValidationPath at) {
+    if (in.peek() != JsonReader.Kind.OBJECT) {
+      throw in.value().typeMismatch("struct UpdateOperations");
+    }
+    List<UpdateRequest> operations = null;
+    in.beginObject();
+    for (var name = in.nextName(); name != null; name = in.nextName()) {
+      if (name.equals("operations")) {
+        operations = operations(in, at.member("operations"));
+      } else {
+        in.skip();
+      }
+    }
+    if (operations == null) {
+      throw new FormatException("missing field `operations`");
+    }
+    return operations;
+  }
+
+  private static List<UpdateRequest> operations(JsonReader in, ValidationPath at) {
+    if (in.peek() != JsonReader.Kind.ARRAY) {
+      throw in.value().typeMismatch("a sequence");
+    }
+    var operations = new ArrayList<UpdateRequest>();
+    in.beginArray();
+    while (in.nextElement()) {
+      int index = operations.size();
+      try {
+        operations.add(operation(in, at.element(index)));
+      } catch (FormatException e) {
+        throw e.inElement(index).inMember("operations");
+      }
+    }
+    return operations;
+  }
+
+  /** Reads one batch operation: an object whose key names the operation type. */
+  private static UpdateRequest operation(JsonReader in, ValidationPath at) {
+    UpdateRequest request = null;
+    if (in.peek() == JsonReader.Kind.OBJECT) {
+      in.beginObject();
+      for (var name = in.nextName(); name != null; name = in.nextName()) {
+        var operation = Operation.named(name);
+        if (operation == null || request != null) {
+          in.skip();
+          continue;
+        }
+        try {
+          request = operation.form.read(in, at.member(name));
+        } catch (FormatException e) {
+          throw e.inMember(name);
+        }
+      }
+    }
+    if (request == null) {
+      throw new FormatException(JsonValues.noVariantOf("UpdateOperation"));
+    }
+    return request;
+  }
+
+  private static JsonFields selector(Json json) {
+    return JsonValues.variant(
+        JsonValues.noVariantOf("PointsSelector"),
+        json,
+        value -> {
+          var fields = JsonFields.of(value, "PointsSelector");
+          points(fields, ValidationPath.root());
+          return fields;
+        });
+  }
+
+  /** Reads the target points: the ids if present, otherwise the filter. */
+  private static PointSelector points(JsonFields fields, ValidationPath at) {
+    List<PointId> ids = fields.optional("points", IdReader::list);
+    var filter = filter(fields, at);
+    if (ids != null) {
+      return new PointSelector.Ids(ids);
+    }
+    if (filter == null) {
+      throw new FormatException(NO_TARGET);
+    }
+    return new PointSelector.Matching(filter);
+  }
+
+  private static @Nullable Filter filter(JsonFields fields, ValidationPath at) {
+    return fields.optional("filter", filter -> FilterReader.filter(filter, at.member("filter")));
+  }
+
+  private static @Nullable ShardKeySelector shardKey(JsonFields fields) {
+    return fields.optional("shard_key", IdReader::shardKeys);
+  }
+
+  private static Payload payload(JsonFields fields) {
+    return fields.required("payload", UpdateReader::encode);
+  }
+
+  private static Payload encode(Json json) {
+    if (json instanceof Json.Obj object) {
+      return Payloads.encode(object.toMap());
+    }
+    throw json.typeMismatch("a map");
+  }
+}

@@ -1,0 +1,72 @@
+package io.sampo.http.json.request;
+
+import io.sampo.http.json.Json;
+import io.sampo.http.json.JsonFields;
+import io.sampo.http.json.JsonValues;
+import io.sampo.http.json.ValidationPath;
+import io.sampo.storage.model.VectorInput;
+import io.sampo.storage.model.VectorValue;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads query vectors from a JSON tree. {@link PointVectorReader} streams the vectors of points.
+ */
+final class VectorReader {
+  private VectorReader() {}
+
+  /** Reads a vector, or the id of a point whose vector is to be used. */
+  static VectorInput input(Json json, ValidationPath at) {
+    return switch (json) {
+      case Json.Arr _ -> new VectorInput.Raw(array(json, at));
+      case Json.Obj(var members) -> new VectorInput.Raw(object(json, members, at));
+      case Json.Int _, Json.UnsignedInt _, Json.Text _, Json.Real _, Json.Bool _, Json.Null _ ->
+          new VectorInput.OfPoint(IdReader.id(json));
+    };
+  }
+
+  private static VectorValue object(Json json, Map<String, Json> members, ValidationPath at) {
+    if (members.containsKey("indices")) {
+      return sparse(json, at);
+    }
+    return InferenceReader.query(json, at);
+  }
+
+  /** Reads a dense vector or a multivector. */
+  static VectorValue array(Json json, ValidationPath at) {
+    var elements = JsonValues.array(json);
+    return !elements.isEmpty() && elements.getFirst() instanceof Json.Arr
+        ? rows(elements, at)
+        : new VectorValue.Dense(JsonValues.floats(json));
+  }
+
+  private static VectorValue rows(List<Json> elements, ValidationPath at) {
+    var rows = JsonValues.list(new Json.Arr(elements), JsonValues::floats);
+    boolean maybeSparse = elements.size() == 2 && areIndices(elements.getFirst());
+    return VectorValidation.multi(rows, maybeSparse, at);
+  }
+
+  static boolean areIndices(Json row) {
+    return JsonValues.array(row).stream()
+        .allMatch(e -> e instanceof Json.Int(var value) && value >= 0);
+  }
+
+  static VectorValue.Sparse sparse(Json json, ValidationPath at) {
+    var fields = JsonFields.of(json, "SparseVector");
+    var indices = fields.required("indices", VectorReader::indices);
+    var values = fields.required("values", JsonValues::floats);
+    VectorValidation.sparse(indices, values.length, at);
+    return new VectorValue.Sparse(indices, values);
+  }
+
+  private static int[] indices(Json json) {
+    return JsonValues.array(json).stream().mapToInt(VectorReader::index).toArray();
+  }
+
+  private static int index(Json json) {
+    if (json instanceof Json.Int(var value) && value >= 0 && value <= 0xFFFF_FFFFL) {
+      return (int) value;
+    }
+    throw json.typeMismatch("u32");
+  }
+}

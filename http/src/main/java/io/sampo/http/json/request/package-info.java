@@ -1,0 +1,5 @@
+/** Reads and validates REST request bodies. Must not know routes or responses. */
+@NullMarked
+package io.sampo.http.json.request;
+
+import org.jspecify.annotations.NullMarked;

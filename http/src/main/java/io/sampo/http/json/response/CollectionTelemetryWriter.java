@@ -1,0 +1,276 @@
+package io.sampo.http.json.response;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.operations.telemetry.Anonymization;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Local;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Remote;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry.Shard;
+import io.sampo.http.json.EnumNames;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.shard.ShardStats;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the per-collection part of the telemetry. */
+final class CollectionTelemetryWriter {
+  private static final int CONFIG_LEVEL = 2;
+  private static final int SHARDS_LEVEL = 3;
+  private static final int SEGMENTS_LEVEL = 4;
+
+  private final Anonymization anonymity;
+
+  CollectionTelemetryWriter(Anonymization anonymity) {
+    this.anonymity = anonymity;
+  }
+
+  /** Writes one collection; below detail level 2, only a summary. */
+  void write(CollectionTelemetry collection, int level, JsonGenerator out) throws IOException {
+    JsonObjectWriter.object(
+        out,
+        all -> {
+          if (level < CONFIG_LEVEL) {
+            summary(collection, all);
+          } else {
+            whole(collection, level, all);
+          }
+        });
+  }
+
+  private void summary(CollectionTelemetry collection, JsonObjectWriter members)
+      throws IOException {
+    long vectors =
+        collection.local().stream()
+            .flatMap(local -> local.stats().vectorsByName().values().stream())
+            .mapToLong(Long::longValue)
+            .sum();
+    members.field("vectors", anonymity.count(vectors));
+    var fault =
+        collection.local().stream()
+            .map(local -> local.info().optimizerError())
+            .filter(error -> error != null)
+            .findFirst();
+    optimizers("optimizers_status", fault.orElse(null), members);
+    members.object("params", params -> ConfigWriter.params(config(collection).params(), params));
+  }
+
+  private static void optimizers(String name, @Nullable String fault, JsonObjectWriter members)
+      throws IOException {
+    if (fault == null) {
+      members.field(name, "ok");
+    } else {
+      members.object(name, status -> status.field("error", fault));
+    }
+  }
+
+  private void whole(CollectionTelemetry collection, int level, JsonObjectWriter members)
+      throws IOException {
+    members
+        .field("id", anonymity.name(collection.name()))
+        .optional("init_time_ms", collection.opening().map(time -> time.toMillis()).orElse(null));
+    var out = members.out();
+    out.writeFieldName("config");
+    ConfigWriter.write(config(collection), out);
+    if (level < SHARDS_LEVEL) {
+      return;
+    }
+    out.writeArrayFieldStart("shards");
+    for (var shard : collection.shards()) {
+      JsonObjectWriter.object(out, one -> shard(collection, shard, level, one));
+    }
+    out.writeEndArray();
+    out.writeArrayFieldStart("transfers");
+    for (var transfer : collection.transfers()) {
+      JsonObjectWriter.object(out, one -> ClusterWriter.transfer(transfer, one));
+    }
+    out.writeEndArray();
+    out.writeArrayFieldStart("resharding");
+    var resharding = collection.resharding();
+    if (resharding != null) {
+      JsonObjectWriter.object(out, one -> ClusterWriter.resharding(resharding, one));
+    }
+    out.writeEndArray();
+  }
+
+  /** Returns the collection's configuration, without user-defined names if anonymization is on. */
+  private CollectionConfig config(CollectionTelemetry collection) {
+    var config = collection.config();
+    if (anonymity == Anonymization.NONE) {
+      return config;
+    }
+    var params = config.params();
+    var vectors = params.vectors();
+    return new CollectionConfig(
+        new CollectionParams(
+            vectors.single() ? vectors : new VectorsConfig(false, withoutNames(vectors.byName())),
+            withoutNames(params.sparseVectors()),
+            params.shardNumber(),
+            params.shardingMethod(),
+            params.replicationFactor(),
+            params.writeConsistencyFactor(),
+            params.readFanOutFactor(),
+            params.readFanOutDelayMs(),
+            params.onDiskPayload(),
+            params.payloadMemory(),
+            params.idTracker(),
+            params.createdMicros()),
+        config.hnsw(),
+        config.optimizers(),
+        config.wal(),
+        config.quantization(),
+        null,
+        null);
+  }
+
+  private <T> Map<String, T> withoutNames(Map<String, T> byName) {
+    var all = new LinkedHashMap<String, T>();
+    byName.forEach((name, value) -> all.put(anonymity.name(name), value));
+    return all;
+  }
+
+  private void shard(
+      CollectionTelemetry collection, Shard shard, int level, JsonObjectWriter members)
+      throws IOException {
+    members.field("id", shard.id()).field("key", key(shard.key()));
+    if (shard.local().isPresent()) {
+      members.object(
+          "local", local -> local(collection, shard.id(), shard.local().get(), level, local));
+    } else {
+      members.field("local", null);
+    }
+    var out = members.out();
+    out.writeArrayFieldStart("remote");
+    for (var remote : shard.remote()) {
+      JsonObjectWriter.object(out, one -> remote(shard.id(), remote, level, one));
+    }
+    out.writeEndArray();
+    members
+        .object(
+            "replicate_states",
+            states -> {
+              for (var state : shard.states().entrySet()) {
+                states.field(state.getKey().toString(), state.getValue().label());
+              }
+            })
+        .object(
+            "partial_snapshot",
+            partial ->
+                partial
+                    .field("ongoing_create_snapshot_requests", 0)
+                    .field("is_recovering", false)
+                    .field("recovery_timestamp", 0));
+  }
+
+  private @Nullable Object key(@Nullable ShardKey key) {
+    return key == null || anonymity == Anonymization.NONE ? key : anonymity.name(key.toString());
+  }
+
+  private static void remote(int shard, Remote remote, int level, JsonObjectWriter members)
+      throws IOException {
+    members
+        .field("shard_id", shard)
+        .field("peer_id", remote.peer().value())
+        .object(
+            "searches",
+            searches -> TelemetryWriter.durations(remote.calls().searches(), level, searches))
+        .object(
+            "updates",
+            updates -> TelemetryWriter.durations(remote.calls().updates(), level, updates));
+  }
+
+  private void local(
+      CollectionTelemetry collection, int shard, Local local, int level, JsonObjectWriter members)
+      throws IOException {
+    var info = local.info();
+    ShardStats stats = local.stats();
+    var byName = stats.vectorsByName();
+    members
+        .field("variant_name", "local shard")
+        .field("status", status(info.status()))
+        .field("total_optimized_points", anonymity.count(stats.optimizations().points()))
+        .field("vectors_size_bytes", anonymity.count(stats.vectorBytes()))
+        .field("payloads_size_bytes", anonymity.count(stats.payloadBytes()))
+        .field("num_points", anonymity.count(info.points()))
+        .field(
+            "num_vectors",
+            anonymity.count(byName.values().stream().mapToLong(Long::longValue).sum()))
+        .object("num_vectors_by_name", names -> byName(collection, byName, names));
+    if (level >= SEGMENTS_LEVEL) {
+      var out = members.out();
+      out.writeArrayFieldStart("segments");
+      var writer = new SegmentTelemetryWriter(anonymity);
+      for (var segment : stats.segments()) {
+        JsonObjectWriter.object(out, one -> writer.write(collection.name(), shard, segment, one));
+      }
+      out.writeEndArray();
+    }
+    members.object("optimizations", all -> optimizations(collection, shard, local, level, all));
+    members.field("async_scorer", false);
+    if (level >= SEGMENTS_LEVEL) {
+      members.object(
+          "indexed_only_excluded_vectors",
+          names -> byName(collection, stats.leftOutByName(), names));
+    }
+    members.object(
+        "update_queue",
+        queue ->
+            queue
+                .field("length", local.pendingUpdates())
+                .field("op_num", local.lastOperation())
+                .optional("deferred_points", info.deferred() == 0 ? null : info.deferred()));
+  }
+
+  /** Writes one count for each named vector of the collection. */
+  private void byName(
+      CollectionTelemetry collection, Map<String, Long> counts, JsonObjectWriter members)
+      throws IOException {
+    for (var name : collection.config().params().vectors().byName().keySet()) {
+      members.field(anonymity.name(name), anonymity.count(counts.getOrDefault(name, 0L)));
+    }
+  }
+
+  private static String status(CollectionInfo.Status status) {
+    return EnumNames.of(status);
+  }
+
+  private void optimizations(
+      CollectionTelemetry collection, int shard, Local local, int level, JsonObjectWriter members)
+      throws IOException {
+    optimizers("status", local.info().optimizerError(), members);
+    var done = local.stats().optimizations();
+    members.object(
+        "optimizations",
+        all ->
+            all.field("count", done.count())
+                .field("total_duration_micros", done.total().toNanos() / 1000)
+                .optional("last_responded", done.last() == null ? null : done.last().toString()));
+    if (level >= SEGMENTS_LEVEL) {
+      OptimizationsWriter.log(collection.name(), shard, local.stats().optimizer(), members.out());
+    }
+  }
+
+  /** Writes the hardware usage counters, summed over the replicas. */
+  void usage(List<Local> replicas, JsonObjectWriter members) throws IOException {
+    members
+        .field("cpu", sum(replicas, usage -> usage.vectorBytesCompared()))
+        .field("payload_io_read", sum(replicas, usage -> usage.payloadBytesRead()))
+        .field("payload_io_write", sum(replicas, usage -> usage.payloadBytesWritten()))
+        .field("payload_index_io_read", sum(replicas, usage -> usage.indexBytesRead()))
+        .field("payload_index_io_write", sum(replicas, usage -> usage.indexBytesWritten()))
+        .field("vector_io_read", sum(replicas, usage -> usage.vectorBytesRead()))
+        .field("vector_io_write", sum(replicas, usage -> usage.vectorBytesWritten()));
+  }
+
+  private long sum(List<Local> replicas, ToLongFunction<ShardStats.Usage> figure) {
+    return anonymity.count(
+        replicas.stream().mapToLong(local -> figure.applyAsLong(local.stats().usage())).sum());
+  }
+}

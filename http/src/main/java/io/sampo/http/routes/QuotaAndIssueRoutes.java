@@ -1,0 +1,62 @@
+package io.sampo.http.routes;
+
+import io.sampo.cluster.data.access.RequiredAccess;
+import io.sampo.cluster.data.access.Rights;
+import io.sampo.cluster.operations.upkeep.Issue;
+import io.sampo.cluster.operations.upkeep.QuotasAndIssues;
+import io.sampo.http.json.response.QuotaAndIssueJson;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** The {@code /issues} and {@code /quotas} endpoints. */
+public final class QuotaAndIssueRoutes {
+  private QuotaAndIssueRoutes() {}
+
+  public static List<Route> of(QuotasAndIssues upkeep) {
+    return List.of(
+        Route.withoutBody(
+            RequiredAccess.ANY,
+            "GET",
+            "/issues",
+            call -> {
+              var issues =
+                  upkeep.issues().list().stream()
+                      .filter(issue -> isVisible(issue, call.rights()))
+                      .toList();
+              return RestResponses.now(out -> QuotaAndIssueJson.issues(issues, out));
+            }),
+        Route.withoutBody(
+            RequiredAccess.MANAGE,
+            "DELETE",
+            "/issues",
+            _ -> {
+              upkeep.issues().clear();
+              return RestResponses.now(out -> out.writeBoolean(true));
+            }),
+        Route.withoutBody(
+            RequiredAccess.READ_ALL,
+            "GET",
+            "/quotas",
+            _ -> {
+              var status = upkeep.quotas().status();
+              return RestResponses.later(
+                  upkeep.peers().all(),
+                  (peers, out) -> QuotaAndIssueJson.quotas(status, peers, out));
+            }),
+        Route.withBody(RequiredAccess.MANAGE, "PUT", "/quotas", call -> change(upkeep, call)));
+  }
+
+  private static boolean isVisible(Issue issue, Rights rights) {
+    var collection = issue.relatedCollection();
+    return collection == null ? rights.isGlobal() : rights.sees(collection);
+  }
+
+  /**
+   * Updates the quotas. Always waits until this peer has applied them, whatever {@code wait} says.
+   */
+  private static CompletionStage<RestResponse> change(QuotasAndIssues upkeep, RestCall call) {
+    RequestParams.bool(call, "wait");
+    var config = RequestBodies.read(call, QuotaAndIssueJson::quotas);
+    return RestResponses.bool(upkeep.quotas().change(config));
+  }
+}

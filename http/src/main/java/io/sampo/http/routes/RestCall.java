@@ -1,0 +1,61 @@
+package io.sampo.http.routes;
+
+import io.sampo.cluster.data.access.Rights;
+import io.sampo.http.json.JsonReader;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.UsageAccount;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A REST request as an endpoint sees it.
+ *
+ * @param path decoded values of the path variables
+ * @param query decoded query parameters; for a repeated name, the last value
+ * @param contentType media type of the body without parameters, or empty
+ * @param rights the client's permissions
+ * @param affinity routing key that selects the replicas for a read, or {@code null}
+ * @param body empty if the endpoint takes no body or a multipart form
+ * @param usage collects hardware usage, or {@code null} if it is not reported
+ * @param memory the request's reservation, which already covers the body
+ */
+public record RestCall(
+    Map<String, String> path,
+    Map<String, String> query,
+    String contentType,
+    Rights rights,
+    @Nullable String affinity,
+    byte[] body,
+    MultipartUpload upload,
+    @Nullable UsageAccount usage,
+    Reservation memory) {
+  /** Creates a call with all permissions and no multipart form. */
+  public RestCall(
+      Map<String, String> path,
+      Map<String, String> query,
+      String contentType,
+      @Nullable String affinity,
+      byte[] body) {
+    this(
+        path,
+        query,
+        contentType,
+        Rights.ALL,
+        affinity,
+        body,
+        MultipartUpload.NONE,
+        null,
+        Reservation.UNLIMITED);
+  }
+
+  /** Returns a parser for the body that charges its allocations to this request. */
+  JsonReader reader() {
+    return JsonReader.of(body, memory);
+  }
+
+  /** Returns the value of a path variable. */
+  String variable(String name) {
+    return Objects.requireNonNull(path.get(name), name);
+  }
+}

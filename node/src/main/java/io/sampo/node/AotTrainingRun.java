@@ -1,0 +1,266 @@
+package io.sampo.node;
+
+import io.sampo.cluster.wire.FreePorts;
+import io.sampo.node.config.Configuration;
+import io.sampo.node.config.LoadResult;
+import io.sampo.storage.memory.LargePages;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The training run for the JVM's AOT cache, run only by the build. It starts a standalone server or
+ * three peers in this process, sends typical first requests over REST and gRPC, recovers a peer
+ * that missed writes, and adds a shard. On exit the JVM writes the cache.
+ */
+public final class AotTrainingRun {
+  private static final int ROUNDS = 5;
+  private static final int POINTS_MISSED = 20; // enough for every shard to get some
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  private static final String COLLECTION = "/collections/rehearsal";
+  private static final String POINTS = COLLECTION + "/points?wait=true";
+  private static final String REPLICAS = COLLECTION + "/cluster";
+
+  private final HttpClient client = HttpClient.newBuilder().connectTimeout(LIMIT).build();
+  private final Path folder;
+
+  /** The ports of a server in this process. */
+  private record Server(int httpPort, int grpcPort) {}
+
+  /** A server and the command line that starts it. */
+  private record Start(Server server, List<String> arguments) {}
+
+  private AotTrainingRun(Path folder) {
+    this.folder = folder;
+  }
+
+  /**
+   * Runs the training workload.
+   *
+   * @param arguments an empty directory, and the mode: {@code alone} or {@code cluster}
+   */
+  public static void main(String[] arguments) {
+    try {
+      var run = new AotTrainingRun(Path.of(arguments[0]));
+      switch (arguments[1]) {
+        case "alone" -> run.use(run.start("alone", "", List.of()));
+        case "cluster" -> run.cluster();
+        default -> throw new IllegalArgumentException(arguments[1]);
+      }
+    } catch (Exception e) {
+      e.printStackTrace();
+      Runtime.getRuntime().halt(ExitCode.FAILED.number());
+    }
+    System.exit(ExitCode.STOPPED.number());
+  }
+
+  private void cluster() throws Exception {
+    var uri = "http://127.0.0.1:" + FreePorts.next();
+    var first = start("first", peer(URI.create(uri).getPort()), List.of("--uri", uri));
+    var second = joining("second", uri);
+    var node = node(second);
+    awaitVote(second.server());
+    use(second.server());
+    var third = joining("third", uri);
+    Main.main(third.arguments().toArray(String[]::new));
+    awaitVote(third.server());
+    recoverPeer(first, second, node);
+    search(first);
+    reshard(first);
+    request(first, "DELETE", COLLECTION, "");
+    try (var arena = Arena.ofConfined()) { // larger shards allocate huge pages
+      LargePages.allocate(LargePages.SIZE, arena);
+    }
+    request(first, "PUT", "/cluster/metadata/keys/rehearsal?wait=true", "1");
+    request(first, "DELETE", "/cluster/metadata/keys/rehearsal?wait=true", "");
+    request(first, "GET", "/collections", "");
+  }
+
+  private static String peer(int port) {
+    return "cluster: {enabled: true, p2p: {port: %d}}".formatted(port);
+  }
+
+  private Start joining(String name, String bootstrap) throws IOException {
+    int port = FreePorts.next();
+    return prepare(
+        name, peer(port), List.of("--uri", "http://127.0.0.1:" + port, "--bootstrap", bootstrap));
+  }
+
+  private Server start(String name, String more, List<String> flags) throws Exception {
+    var start = prepare(name, more, flags);
+    Main.main(start.arguments().toArray(String[]::new));
+    probe(start.server());
+    return start.server();
+  }
+
+  private void probe(Server server) throws Exception {
+    request(server, "GET", "/", "");
+    request(server, "GET", "/healthz", "");
+    request(server, "GET", "/readyz", "");
+  }
+
+  private Start prepare(String name, String more, List<String> flags) throws IOException {
+    var server = new Server(FreePorts.next(), FreePorts.next());
+    var home = Files.createDirectory(folder.resolve(name));
+    var settings = home.resolve("rehearsal.yaml");
+    Files.writeString(
+        settings,
+        """
+        log_level: WARN
+        storage: {storage_path: '%s', snapshots_path: '%s'}
+        service: {host: 127.0.0.1, http_port: %d, grpc_port: %d}
+        %s
+        """
+            .formatted(
+                home.resolve("storage"),
+                home.resolve("snapshots"),
+                server.httpPort(),
+                server.grpcPort(),
+                more));
+    var arguments = new ArrayList<>(List.of("--config-path", settings.toString()));
+    arguments.addAll(flags);
+    return new Start(server, arguments);
+  }
+
+  /** Starts a node that can be stopped before the process ends. */
+  private Node node(Start start) throws Exception {
+    var flags = CommandLineParser.parse(start.arguments().toArray(String[]::new), Map.of());
+    if (flags instanceof CommandLineParser.Outcome.Start(var given)
+        && Configuration.load(folder, Map.of(), given.configPath())
+            instanceof LoadResult.Valid usable) {
+      var node = Node.start(usable.settings(), ClusterArguments.of(given, true));
+      probe(start.server());
+      return node;
+    }
+    throw new IOException("the settings of the rehearsal are not understood");
+  }
+
+  /**
+   * Stops one of three peers, writes to the others, and waits until the restarted peer has caught
+   * up.
+   */
+  private void recoverPeer(Server first, Start second, Node node) throws Exception {
+    create(first);
+    for (var id = 0; id < POINTS_MISSED; id++) {
+      write(first, id);
+    }
+    node.metrics().text();
+    node.stop();
+    for (var id = 0; id < POINTS_MISSED; id++) { // the same ids, so that every shard is written
+      write(first, id);
+    }
+    await(first, REPLICAS, AotTrainingRun::isIncomplete);
+    node(second);
+    await(first, REPLICAS, response -> !isIncomplete(response));
+  }
+
+  private void reshard(Server server) throws Exception {
+    request(server, "POST", REPLICAS, "{\"start_resharding\": {\"direction\": \"up\"}}");
+    await(server, REPLICAS, response -> !response.contains("resharding_operations"));
+  }
+
+  private static boolean isIncomplete(String replicas) {
+    return Stream.of("Dead", "Recovery", "Partial").anyMatch(replicas::contains);
+  }
+
+  /**
+   * Waits until the peer is a Raft voter. It then has the log and is about to join the control
+   * cluster.
+   */
+  private void awaitVote(Server peer) throws Exception {
+    await(peer, "/cluster", response -> response.contains("\"is_voter\":true"));
+    request(peer, "GET", "/readyz", "");
+  }
+
+  private void await(Server server, String path, Predicate<String> wanted) throws Exception {
+    long deadline = System.nanoTime() + LIMIT.toNanos();
+    for (var response = ""; !wanted.test(response); response = request(server, "GET", path, "")) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException(path + " is still " + response + " after " + LIMIT);
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
+  /** Sends the requests that are typical of a server's first minute. */
+  private void use(Server server) throws Exception {
+    create(server);
+    for (var round = 0; round < ROUNDS; round++) {
+      write(server, round);
+      search(server);
+    }
+    request(server, "POST", COLLECTION + "/points/scroll", "{\"limit\": 2}");
+    request(server, "POST", COLLECTION + "/points/count", "{}");
+    request(server, "GET", "/collections", "");
+    request(server, "GET", COLLECTION, "");
+    request(server, "GET", "/collections/nowhere", "");
+    AotGrpcCalls.call(server.grpcPort(), ROUNDS, LIMIT);
+    request(server, "DELETE", COLLECTION, "");
+  }
+
+  private void search(Server server) throws Exception {
+    request(
+        server,
+        "POST",
+        COLLECTION + "/points/query",
+        """
+          {"query": [1, 0, 0, 1], "limit": 3, "with_payload": true, "with_vector": true,
+            "filter": {"must": [{"key": "word", "match": {"value": "a"}}]}}
+          """);
+  }
+
+  private void create(Server server) throws Exception {
+    request(
+        server,
+        "PUT",
+        COLLECTION,
+        """
+        {"vectors": {"size": 4, "distance": "Cosine"}, "shard_number": 3, "replication_factor": 2}
+        """);
+  }
+
+  private void write(Server server, int round) throws Exception {
+    request(server, "PUT", POINTS, point(round));
+  }
+
+  private static String point(int round) {
+    return """
+    {"points": [{"id": %d, "vector": [0.1, 0.2, 0.3, %d],
+      "payload": {"word": "a", "number": %d, "list": [1.5, true, null]}}]}
+    """
+        .formatted(round, round, round);
+  }
+
+  private String request(Server server, String method, String path, String body) throws Exception {
+    var response = send(server, method, path, body);
+    if (response.statusCode() == 500) {
+      throw new IOException(path + ": " + response.statusCode() + " " + response.body());
+    }
+    return response.body();
+  }
+
+  private HttpResponse<String> send(Server server, String method, String path, String body)
+      throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.httpPort() + path))
+            .timeout(LIMIT)
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    return client.send(request, BodyHandlers.ofString());
+  }
+}

@@ -1,0 +1,178 @@
+package io.sampo.node;
+
+import ch.qos.logback.core.AsyncAppenderBase;
+import ch.qos.logback.core.ContextBase;
+import ch.qos.logback.core.encoder.EncoderBase;
+import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.TimeBasedRollingPolicy;
+import com.fasterxml.jackson.core.JsonFactory;
+import io.sampo.cluster.data.access.AuditLog;
+import io.sampo.cluster.data.access.ClientText;
+import io.sampo.cluster.data.access.Credentials;
+import io.sampo.node.config.ServiceSettings;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.time.InstantSource;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the audit log as JSON lines, with one file per day or hour. A request blocks only if the
+ * queue of unwritten lines is full. Thread-safe.
+ */
+final class FileAuditLog implements AuditLog {
+  private static final int MAX_WAITING = 1024;
+
+  /** Holds any valid collection name: 255 characters of up to four bytes. */
+  private static final int MAX_FIELD_BYTES = 1024;
+
+  private static final String FORWARDED = "x-forwarded-for";
+
+  private final ServiceSettings.Audit settings;
+  private final InstantSource clock;
+  private final JsonFactory json = new JsonFactory();
+  private final ContextBase context = new ContextBase();
+  private final RollingFileAppender<byte[]> files = new RollingFileAppender<>();
+  private final AsyncAppenderBase<byte[]> waiting = new AsyncAppenderBase<>();
+
+  private FileAuditLog(ServiceSettings.Audit settings, InstantSource clock) {
+    this.settings = settings;
+    this.clock = clock;
+  }
+
+  /** Creates the directory and starts the writer. */
+  static FileAuditLog open(ServiceSettings.Audit settings, InstantSource clock)
+      throws StartFailure {
+    try {
+      Files.createDirectories(settings.folder());
+    } catch (IOException e) {
+      throw new StartFailure("The folder of audit.dir cannot be made: " + e, e);
+    }
+    if (!Files.isWritable(settings.folder())) {
+      throw new StartFailure("Nothing can be written to audit.dir, " + settings.folder());
+    }
+    var log = new FileAuditLog(settings, clock);
+    log.start();
+    return log;
+  }
+
+  private void start() {
+    var rolling = new TimeBasedRollingPolicy<byte[]>();
+    rolling.setContext(context);
+    rolling.setParent(files);
+    rolling.setFileNamePattern(
+        settings
+            .folder()
+            .resolve(
+                "audit.%d{" + (settings.hourly() ? "yyyy-MM-dd-HH" : "yyyy-MM-dd") + ", UTC}.log")
+            .toString());
+    // Logback counts only archived files, and 0 means that all are kept.
+    rolling.setMaxHistory(settings.mostFiles() == 0 ? 0 : Math.max(settings.mostFiles() - 1, 1));
+    rolling.setCleanHistoryOnStart(true);
+    rolling.start();
+    files.setContext(context);
+    files.setName("audit");
+    files.setEncoder(new Bytes());
+    files.setRollingPolicy(rolling);
+    files.start();
+    waiting.setContext(context);
+    waiting.setName("audit-queue");
+    waiting.setQueueSize(MAX_WAITING);
+    waiting.addAppender(files);
+    waiting.start();
+  }
+
+  @Override
+  public boolean isKept() {
+    return true;
+  }
+
+  @Override
+  public void record(
+      String operation,
+      @Nullable String collection,
+      int status,
+      Optional<InetAddress> from,
+      Function<String, Optional<String>> headers) {
+    var shown = Credentials.in(headers);
+    var line = new ByteArrayOutputStream(200);
+    try (var object = json.createGenerator(line)) {
+      object.writeStartObject();
+      object.writeStringField("timestamp", clock.instant().toString());
+      object.writeStringField("operation", bounded(operation));
+      if (collection != null) {
+        object.writeStringField("collection", bounded(collection));
+      }
+      object.writeNumberField("status", status);
+      object.writeStringField("client", bounded(client(from, headers)));
+      object.writeStringField("shown", shown.kind().name().toLowerCase(Locale.ROOT));
+      if (shown.subject() != null) {
+        object.writeStringField("subject", bounded(shown.subject()));
+      }
+      object.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    line.write('\n');
+    waiting.doAppend(line.toByteArray());
+  }
+
+  private static String bounded(String field) {
+    return ClientText.abbreviate(field, MAX_FIELD_BYTES);
+  }
+
+  /**
+   * Returns the client's address. In {@code X-Forwarded-For} the first entry is the client and the
+   * rest are proxies.
+   */
+  private String client(Optional<InetAddress> from, Function<String, Optional<String>> headers) {
+    return (settings.trustsForwarded() ? headers.apply(FORWARDED) : Optional.<String>empty())
+        .map(all -> all.split(",", 2)[0].strip())
+        .filter(first -> !first.isEmpty())
+        .or(() -> from.map(InetAddress::getHostAddress))
+        .orElse("");
+  }
+
+  @Override
+  public OptionalLong bytes() {
+    try (var all = Files.list(settings.folder())) {
+      return OptionalLong.of(all.mapToLong(file -> file.toFile().length()).sum());
+    } catch (IOException _) {
+      return OptionalLong.empty();
+    }
+  }
+
+  /** Flushes the queued lines, waiting at most one second. */
+  @Override
+  public void close() {
+    waiting.stop();
+    files.stop();
+    context.stop();
+  }
+
+  /** A pass-through encoder; lines are already formatted on the request's thread. */
+  private static final class Bytes extends EncoderBase<byte[]> {
+    private static final byte[] NOTHING = {};
+
+    @Override
+    public byte[] headerBytes() {
+      return NOTHING;
+    }
+
+    @Override
+    public byte[] encode(byte[] line) {
+      return line;
+    }
+
+    @Override
+    public byte[] footerBytes() {
+      return NOTHING;
+    }
+  }
+}

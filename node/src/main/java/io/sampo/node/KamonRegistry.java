@@ -1,0 +1,71 @@
+package io.sampo.node;
+
+import io.sampo.cluster.operations.telemetry.Anonymization;
+import io.sampo.cluster.operations.telemetry.CollectionTelemetry;
+import io.sampo.node.config.KamonConfig;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import kamon.metric.MetricBuilding;
+import kamon.metric.MetricRegistry;
+import kamon.prometheus.PrometheusSettings;
+import kamon.prometheus.ScrapeDataBuilder;
+import kamon.tag.TagSet;
+
+/**
+ * The Kamon registry of one node, and its values in Prometheus' text format. The registry is never
+ * reset and has no thread or timer: a scrape shows everything that was recorded since the start
+ * (decision 0012). Thread-safe.
+ */
+final class KamonRegistry {
+  private final Instruments instruments = new Instruments(KamonConfig.registry());
+  private final List<Runnable> refreshes = new CopyOnWriteArrayList<>();
+
+  /** The factory from which modules create their instruments. */
+  private record Instruments(MetricRegistry registry) implements MetricBuilding {}
+
+  /** Loaded at the first scrape. */
+  private static final class Format {
+    static final PrometheusSettings.Generic SETTINGS = KamonConfig.format();
+  }
+
+  private KamonRegistry() {}
+
+  /** Creates an empty registry. */
+  static KamonRegistry start() {
+    return new KamonRegistry();
+  }
+
+  /** Registers instruments, or returns the existing instrument of the same name. */
+  MetricBuilding instruments() {
+    return instruments;
+  }
+
+  /** Runs {@code refresh} before each scrape. It must not block or throw. */
+  void beforeEach(Runnable refresh) {
+    refreshes.add(refresh);
+  }
+
+  /** Renders the node's instruments, followed by gauges for the replicas of these collections. */
+  String text(List<CollectionTelemetry> collections, Anonymization anonymity) {
+    // A registry per scrape, because the labels depend on the request and on the current replicas.
+    var replicas = new Instruments(KamonConfig.registry());
+    ReplicaMetrics.record(replicas, collections, anonymity);
+    return text() + format(replicas).replace(ReplicaMetrics.ESCAPE, '\\');
+  }
+
+  /** Renders the node's instruments in Prometheus text format 0.0.4. */
+  String text() {
+    refreshes.forEach(Runnable::run);
+    return format(instruments);
+  }
+
+  private static String format(Instruments instruments) {
+    var now = instruments.registry().snapshot(false);
+    return new ScrapeDataBuilder(Format.SETTINGS, TagSet.Empty())
+        .appendCounters(now.counters())
+        .appendGauges(now.gauges())
+        .appendHistograms(now.histograms())
+        .appendHistograms(now.timers())
+        .build();
+  }
+}

@@ -1,0 +1,83 @@
+package io.sampo.node;
+
+import io.sampo.storage.io.FileNames;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.WholeFiles;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recognises a storage folder that Qdrant wrote. Sampo cannot read it and uses some of the same
+ * file names, so starting on it would overwrite Qdrant's files. Only reads.
+ */
+final class QdrantStorageDetector {
+  private static final Logger LOG = LoggerFactory.getLogger(QdrantStorageDetector.class);
+
+  private static final String RAFT_STATE = "raft_state.json";
+
+  private QdrantStorageDetector() {}
+
+  /** Fails the start on such a folder. Must be called before anything is written to it. */
+  static void reject(Path storage) throws StartFailure {
+    var raftState = raftState(storage);
+    var found = qdrantFile(storage, raftState);
+    if (found.isEmpty()) {
+      return;
+    }
+    if (raftState.contains("\"applied\"")) { // a field that only Sampo writes
+      LOG.warn(
+          "{} was written by Qdrant. Sampo has run in this folder before, and does not read"
+              + " Qdrant's data: move Qdrant's files out of it",
+          found.get());
+      return;
+    }
+    throw new StartFailure(
+        ("storage folder %s was written by Qdrant (it contains %s), and Sampo cannot read Qdrant's"
+                + " files. The folder was left untouched. To move the data, run Qdrant on this"
+                + " folder, start Sampo with an empty storage.storage_path, and copy the"
+                + " collections through the API, for example with QdrantClient.migrate of the"
+                + " Python client")
+            .formatted(storage, storage.relativize(found.get())));
+  }
+
+  private static Optional<Path> qdrantFile(Path storage, String raftState) {
+    if (raftState.contains("\"apply_progress_queue\"")) {
+      return Optional.of(storage.resolve(RAFT_STATE));
+    }
+    var ofNode = Stream.of("collections_meta_wal", "aliases/data.json").map(storage::resolve);
+    var ofCollections =
+        children(storage.resolve("collections")).stream().flatMap(QdrantStorageDetector::markers);
+    return Stream.concat(ofNode, ofCollections).filter(LocalDisk.INSTANCE::exists).findFirst();
+  }
+
+  /** Returns the paths that exist in a Qdrant collection but never in a Sampo collection. */
+  private static Stream<Path> markers(Path collection) {
+    return Stream.concat(
+        Stream.of(collection.resolve("version.info")),
+        children(collection).stream().map(shard -> shard.resolve("wal")));
+  }
+
+  private static List<Path> children(Path folder) {
+    try {
+      return WholeFiles.isFolder(folder) ? FileNames.children(folder) : List.of();
+    } catch (StorageException _) {
+      // an unreadable directory such as lost+found; real problems are reported on opening
+      return List.of();
+    }
+  }
+
+  private static String raftState(Path storage) {
+    try {
+      return new String(
+          LocalDisk.INSTANCE.read(storage.resolve(RAFT_STATE)), StandardCharsets.UTF_8);
+    } catch (StorageException _) {
+      return "";
+    }
+  }
+}

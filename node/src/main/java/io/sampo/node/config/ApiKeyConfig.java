@@ -1,0 +1,38 @@
+package io.sampo.node.config;
+
+import io.sampo.cluster.data.access.ApiKeys;
+import io.sampo.cluster.wire.PeerKeys;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Reads the API key and JWT settings. */
+final class ApiKeyConfig {
+  private ApiKeyConfig() {}
+
+  /** Returns errors for settings that are meant to restrict access but would not. */
+  static List<ConfigError> faults(MergedConfig from) {
+    if (from.flag("service.jwt_rbac") && full(from).isEmpty()) {
+      return List.of(
+          new ConfigError(
+              "service.jwt_rbac is true, but service.api_key, with which tokens are signed, is not"
+                  + " given"));
+    }
+    return List.of();
+  }
+
+  static ApiKeys of(MergedConfig from) {
+    return ApiKeys.of(
+        full(from), from.optionalText("service.read_only_api_key"), from.flag("service.jwt_rbac"));
+  }
+
+  /** Returns the keys for the peer ports, which do not accept the read-only key or tokens. */
+  static PeerKeys ofPeers(MergedConfig from) {
+    return new PeerKeys(full(from));
+  }
+
+  private static List<String> full(MergedConfig from) {
+    return Stream.of("service.api_key", "service.alt_api_key")
+        .flatMap(key -> from.optionalText(key).stream())
+        .toList();
+  }
+}

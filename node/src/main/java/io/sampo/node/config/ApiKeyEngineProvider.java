@@ -1,0 +1,40 @@
+package io.sampo.node.config;
+
+import io.sampo.cluster.wire.PeerAuth;
+import io.sampo.cluster.wire.PeerTlsEngines;
+import io.sampo.node.tls.ChallengeEngine;
+import io.sampo.node.tls.PlainEngine;
+import java.util.Optional;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import scala.Option;
+
+/**
+ * Supplies Pekko remoting with engines that run the API key challenge, followed by TLS or plain
+ * TCP.
+ */
+record ApiKeyEngineProvider(PeerAuth auth, Optional<PeerTlsEngines> tls)
+    implements SSLEngineProvider {
+  @Override
+  public SSLEngine createServerSSLEngine(String hostname, int port) {
+    return ChallengeEngine.accepting(
+        auth, tls.map(engines -> engines.accepting(hostname, port)).orElseGet(PlainEngine::new));
+  }
+
+  @Override
+  public SSLEngine createClientSSLEngine(String hostname, int port) {
+    return ChallengeEngine.connecting(
+        auth, tls.map(engines -> engines.connecting(hostname, port)).orElseGet(PlainEngine::new));
+  }
+
+  @Override
+  public Option<Throwable> verifyClientSession(String hostname, SSLSession session) {
+    return Option.empty();
+  }
+
+  @Override
+  public Option<Throwable> verifyServerSession(String hostname, SSLSession session) {
+    return Option.empty();
+  }
+}

@@ -1,0 +1,24 @@
+package io.sampo.node.config;
+
+/**
+ * One raw configuration value and its origin.
+ *
+ * @param path the dotted key
+ */
+record ConfigEntry(String path, RawValue value, ConfigOrigin origin) {
+
+  /** The YAML type of a raw value. */
+  sealed interface RawValue {
+    /** A single value, not yet parsed. */
+    record Scalar(String text) implements RawValue {}
+
+    /** A list. */
+    record Sequence() implements RawValue {}
+
+    /** A mapping. Its keys have their own entries. */
+    record Section() implements RawValue {}
+
+    /** An empty value or {@code null}. */
+    record Null() implements RawValue {}
+  }
+}

@@ -1,0 +1,46 @@
+package io.sampo.node.config;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The definition of a configuration key.
+ *
+ * @param path the dotted key
+ * @param builtIn the default value, or {@code null} for none
+ * @param nullable whether {@code null} in a file unsets the key instead of restoring the default
+ */
+record ConfigKey(
+    String path,
+    ValueType kind,
+    @Nullable Object builtIn,
+    boolean nullable,
+    boolean secret,
+    Support use) {
+
+  /**
+   * Returns true if an empty string is a real value of this key, and not the same as omitting it.
+   */
+  boolean mayBeEmpty() {
+    return nullable
+        && !secret
+        && switch (kind) {
+          case ValueType.Text _, ValueType.MetricName _ -> true;
+          case ValueType.Flag _,
+              ValueType.IntegerRange _,
+              ValueType.Decimal _,
+              ValueType.OneOf _,
+              ValueType.LogLevel _,
+              ValueType.Tree _ ->
+              false;
+        };
+  }
+
+  /** Whether this version implements the key. */
+  sealed interface Support {
+    /** The key is implemented. */
+    record Effective() implements Support {}
+
+    /** The key is validated but has no effect yet, which is harmless. */
+    record NoEffectYet() implements Support {}
+  }
+}

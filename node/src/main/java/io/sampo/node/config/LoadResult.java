@@ -1,0 +1,18 @@
+package io.sampo.node.config;
+
+import java.util.List;
+
+/** The result of loading the configuration. */
+public sealed interface LoadResult {
+  /**
+   * A valid configuration.
+   *
+   * @param errors problems to log as errors, which do not prevent the start
+   */
+  record Valid(
+      NodeSettings settings, List<String> notes, List<String> warnings, List<String> errors)
+      implements LoadResult {}
+
+  /** An invalid configuration, with all its errors. */
+  record Invalid(List<ConfigError> faults) implements LoadResult {}
+}

@@ -1,0 +1,138 @@
+package io.sampo.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.auth0.jwt.JWT;
+import com.auth0.jwt.algorithms.Algorithm;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.node.config.ServiceSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class FileAuditLogTest {
+  private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
+  private static final String TOKEN =
+      JWT.create().withSubject("Zoë \"Q\"").sign(Algorithm.HMAC256("secret"));
+
+  @TempDir Path folder;
+
+  private FileAuditLog open(int maxFiles, boolean trustsForwarded) throws StartFailure {
+    return FileAuditLog.open(
+        new ServiceSettings.Audit(folder, false, maxFiles, trustsForwarded),
+        InstantSource.fixed(NOW));
+  }
+
+  private static void record(FileAuditLog log, Map<String, String> headers) throws IOException {
+    var from = InetAddress.getByAddress(new byte[] {10, 0, 0, 7});
+    log.record(
+        "PUT /x", "c\n1", 200, Optional.of(from), name -> Optional.ofNullable(headers.get(name)));
+  }
+
+  private List<Path> files() throws IOException {
+    try (var all = Files.list(folder)) {
+      return all.sorted().toList();
+    }
+  }
+
+  private List<JsonNode> lines() throws IOException {
+    var json = new ObjectMapper();
+    var lines = Files.readAllLines(files().getLast());
+    var read = new ArrayList<JsonNode>();
+    for (var line : lines) {
+      read.add(json.readTree(line));
+    }
+    return read;
+  }
+
+  @Test
+  void tellsWhoAskedForWhatAndNothingOfSecrets() throws Exception {
+    try (var log = open(7, false)) {
+      record(log, Map.of("api-key", "geheim", "x-forwarded-for", "9.9.9.9"));
+      record(log, Map.of("authorization", "Bearer " + TOKEN));
+      record(log, Map.of());
+    }
+    assertThat(lines())
+        .extracting(JsonNode::toString)
+        .containsExactly(
+            line("api_key", ""),
+            line("token", ",\"subject\":\"Zoë \\\"Q\\\"\""),
+            line("nothing", ""));
+  }
+
+  private static String line(String shown, String subject) {
+    return "{\"timestamp\":\"2026-01-02T03:04:05Z\",\"operation\":\"PUT /x\",\"collection\":\"c\\n1\",\"status\":200,\"client\":\"10.0.0.7\",\"shown\":\"%s\"%s}"
+        .formatted(shown, subject);
+  }
+
+  @Test
+  void fieldsFromTheClientAreBounded() throws Exception {
+    var text = "x".repeat(100_000);
+    var token = JWT.create().withSubject(text).sign(Algorithm.HMAC256("secret"));
+    try (var log = open(7, true)) {
+      log.record(
+          text,
+          text,
+          7,
+          Optional.empty(),
+          name -> Optional.of(name.equals("api-key") ? token : text));
+    }
+    assertThat(lines().getFirst().toString()).contains("subject").hasSizeLessThan(5_000);
+  }
+
+  @Test
+  void aTrustedProxyTellsWhereTheClientIs() throws Exception {
+    try (var log = open(7, true)) {
+      record(log, Map.of("x-forwarded-for", "9.9.9.9, 10.0.0.1"));
+      record(log, Map.of());
+    }
+    assertThat(lines())
+        .extracting(line -> line.path("client").asText())
+        .containsExactly("9.9.9.9", "10.0.0.7");
+  }
+
+  @Test
+  @Timeout(60)
+  void theOldestFilesGo() throws Exception {
+    var today = LocalDate.now(ZoneOffset.UTC);
+    for (int day = 1; day <= 5; day++) {
+      Files.writeString(folder.resolve("audit." + today.minusDays(day) + ".log"), "{}\n");
+    }
+    try (var log = open(3, false)) {
+      record(log, Map.of());
+      assertThat(log.bytes()).isPresent();
+      while (files().size() > 3 && !Thread.interrupted()) {
+        Thread.onSpinWait(); // a background thread deletes old files, and stops when the log closes
+      }
+    }
+    assertThat(files())
+        .extracting(file -> file.getFileName().toString())
+        .containsExactly(
+            "audit." + today.minusDays(2) + ".log",
+            "audit." + today.minusDays(1) + ".log",
+            "audit." + today + ".log");
+  }
+
+  @Test
+  void aFolderThatCannotBeMadeEndsTheStart() throws IOException {
+    var file = Files.writeString(folder.resolve("file"), "");
+    var settings = new ServiceSettings.Audit(file.resolve("audit"), false, 7, false);
+    assertThatThrownBy(() -> FileAuditLog.open(settings, InstantSource.fixed(NOW)))
+        .isInstanceOf(StartFailure.class)
+        .hasMessageContaining("audit.dir");
+  }
+}

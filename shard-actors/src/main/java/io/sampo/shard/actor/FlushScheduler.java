@@ -1,0 +1,149 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.core.ShardWallClock;
+import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Schedules the flushes of one replica's engine, one at a time. Each flush stores the replica's FSM
+ * state and allows the WAL to be truncated. Confined to the replica's actor.
+ */
+final class FlushScheduler {
+  private static final Logger LOG = LoggerFactory.getLogger(FlushScheduler.class);
+
+  /** The result of a flush. */
+  sealed interface Outcome {
+    /**
+     * All operations up to {@code operation} are durable.
+     *
+     * @param state the FSM state stored with the flush
+     */
+    record Flushed(ReplicaFsmState state, long operation) implements Outcome {}
+
+    /** The flush failed, so the WAL cannot be truncated. */
+    record Failed(Throwable why) implements Outcome {}
+  }
+
+  private final LocalReplica replica;
+  private final ReplicaSettings settings;
+  private final ApplyWorker worker;
+  private final Consumer<Outcome> onOutcome;
+  private final ShardWallClock shardTime = new ShardWallClock();
+  private boolean flushing;
+  private long bytesSinceFlush;
+
+  /** The FSM state stored with the last flush. */
+  private ReplicaFsmState flushed;
+
+  /**
+   * Starts from the FSM state that the engine has stored.
+   *
+   * @param onOutcome called on the thread on which the engine completes a flush
+   */
+  FlushScheduler(LocalReplica replica, ReplicaSettings settings, Consumer<Outcome> onOutcome) {
+    this.replica = replica;
+    this.settings = settings;
+    this.worker = replica.worker();
+    this.onOutcome = onOutcome;
+    this.flushed = ReplicaStateCodec.read(replica.engine().replicaState());
+  }
+
+  /**
+   * Resets the cycle when the actor starts or restarts, ignoring any flush of its previous
+   * incarnation.
+   */
+  void begin() {
+    flushing = false;
+  }
+
+  /**
+   * Returns the newer of this state and the last flushed one. After a failed write the actor
+   * restarts from its initial state, but the WAL may have been truncated since; the flushed state
+   * is the one that precedes the remaining events.
+   */
+  ReplicaFsmState newest(ReplicaFsmState state) {
+    return state.lastOperation() < flushed.lastOperation() ? flushed : state;
+  }
+
+  /** Counts logged bytes, and returns true if a flush is due now. */
+  boolean logged(long bytes) {
+    bytesSinceFlush += bytes;
+    return bytesSinceFlush > settings.flushAfterBytes();
+  }
+
+  /**
+   * Starts a flush, unless one is running or nothing has changed.
+   *
+   * <p>When the worker reaches the flush, the engine has applied exactly the events of this state.
+   * The WAL can therefore be truncated up to the state's last event, even if that event is not an
+   * engine operation.
+   */
+  void flush(ReplicaFsmState state) {
+    if (flushing || state.lastOperation() == flushed.lastOperation()) {
+      return;
+    }
+    flushing = true;
+    bytesSinceFlush = 0;
+    replica
+        .engine()
+        .purgeTombstones(settings.deletions().purgeBefore(replica.id(), tombstoneMillis(state)));
+    flushBehind(
+        state,
+        flush ->
+            flush.whenComplete(
+                (operation, failure) ->
+                    onOutcome.accept(
+                        failure == null
+                            ? new Outcome.Flushed(state, operation)
+                            : new Outcome.Failed(failure))));
+  }
+
+  private long tombstoneMillis(ReplicaFsmState state) {
+    boolean wasShifted = shardTime.isShifted();
+    long millis = shardTime.forTombstones(state.latestHlt(), settings.time().millis());
+    if (shardTime.isShifted() && !wasShifted) {
+      LOG.warn(
+          "{} holds timestamps from the future: a clock was far ahead, or is far behind now. New"
+              + " writes are ordered after them, and by the current time among themselves",
+          worker.folder());
+    }
+    return millis;
+  }
+
+  /** Handles the end of a flush. After a successful one, truncates the WAL. */
+  void ended(Outcome outcome) {
+    flushing = false;
+    switch (outcome) {
+      case Outcome.Flushed(var state, long operation) -> {
+        flushed = newest(state);
+        settings.truncation().truncate(replica.id().persistenceId(), operation);
+      }
+      case Outcome.Failed _ -> {}
+    }
+  }
+
+  /** Runs the final flush before shutdown. {@code done} runs even if it fails. */
+  void flushLast(ReplicaFsmState state, Runnable done) {
+    flushBehind(state, flush -> flush.whenComplete((_, _) -> done.run()));
+  }
+
+  /** Freezes the engine's files at this state, and stores the state with them. */
+  CompletionStage<ShardSnapshotFiles> freeze(ReplicaFsmState state, Path folder) {
+    var bytes = ReplicaStateCodec.write(state);
+    var frozen = new CompletableFuture<CompletionStage<ShardSnapshotFiles>>();
+    worker.runAfterPending(() -> frozen.complete(replica.engine().freeze(folder, bytes)));
+    return frozen.thenCompose(stage -> stage);
+  }
+
+  /** Flushes after the worker has applied all previously queued operations. */
+  private void flushBehind(ReplicaFsmState state, Consumer<CompletionStage<Long>> then) {
+    var bytes = ReplicaStateCodec.write(state);
+    worker.runAfterPending(() -> then.accept(replica.engine().flush(bytes)));
+  }
+}

@@ -1,0 +1,110 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.TickSet;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.model.VersionVector.Clock;
+import io.sampo.shard.model.WalCheckpoints;
+import io.sampo.storage.model.PeerId;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+
+/** Binary codec for the {@link ReplicaFsmState} state that the engine stores with every flush. */
+public final class ReplicaStateCodec {
+  private static final byte VERSION = 2;
+
+  /** Format version that stored only the latest tick of each clock. */
+  private static final byte WITHOUT_GAPS = 1;
+
+  private static final int HEAD_BYTES = 1 + 1 + 8 + 8;
+
+  private ReplicaStateCodec() {}
+
+  static byte[] write(ReplicaFsmState replica) {
+    var coverage = replica.coverage();
+    int size =
+        HEAD_BYTES
+            + VersionVectorCodec.size(replica.versionVector())
+            + VersionVectorCodec.size(coverage.merged())
+            + Integer.BYTES;
+    for (var mark : coverage.marks()) {
+      size += Long.BYTES + VersionVectorCodec.size(mark.versionVector());
+    }
+    var buffer =
+        ByteBuffer.allocate(size)
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .put(VERSION)
+            .put(replica.state().code())
+            .putLong(replica.lastOperation())
+            .putLong(replica.latestHlt());
+    VersionVectorCodec.put(buffer, replica.versionVector());
+    VersionVectorCodec.put(buffer, coverage.merged());
+    buffer.putInt(coverage.marks().size());
+    for (var mark : coverage.marks()) {
+      buffer.putLong(mark.operation());
+      VersionVectorCodec.put(buffer, mark.versionVector());
+    }
+    return buffer.array();
+  }
+
+  /** Returns true if the state stored in a shard copy can be decoded and adopted. */
+  public static boolean isValid(byte[] bytes) {
+    try {
+      adopted(new byte[0], bytes);
+      return true;
+    } catch (RuntimeException _) {
+      return false;
+    }
+  }
+
+  /**
+   * Returns the encoded state of the first replica after it has adopted the points of the second.
+   */
+  static byte[] adopted(byte[] own, byte[] other) {
+    return write(read(own).adopting(read(other)));
+  }
+
+  /** Decodes a state. Empty input gives the state of a new replica. */
+  static ReplicaFsmState read(byte[] bytes) {
+    if (bytes.length == 0) {
+      return ReplicaFsmState.NEW;
+    }
+    var buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    byte version = buffer.get();
+    if (version != VERSION && version != WITHOUT_GAPS) {
+      throw new IllegalStateException("replica state of version " + version + " is not known");
+    }
+    var state = ReplicaState.ofCode(buffer.get());
+    long lastOperation = buffer.getLong();
+    long latestHlt = buffer.getLong();
+    if (version == WITHOUT_GAPS) {
+      var versionVector = withoutGaps(buffer);
+      var coverage =
+          new WalCheckpoints(
+              List.of(new WalCheckpoints.Checkpoint(lastOperation, versionVector)),
+              VersionVector.NONE);
+      return new ReplicaFsmState(state, versionVector, latestHlt, lastOperation, coverage);
+    }
+    var versionVector = VersionVectorCodec.read(buffer);
+    var merged = VersionVectorCodec.read(buffer);
+    var marks = new ArrayList<WalCheckpoints.Checkpoint>();
+    for (int left = buffer.getInt(); left > 0; left--) {
+      marks.add(new WalCheckpoints.Checkpoint(buffer.getLong(), VersionVectorCodec.read(buffer)));
+    }
+    return new ReplicaFsmState(
+        state, versionVector, latestHlt, lastOperation, new WalCheckpoints(marks, merged));
+  }
+
+  private static VersionVector withoutGaps(ByteBuffer buffer) {
+    var clocks = new HashMap<Clock, TickSet>();
+    for (int left = buffer.getInt(); left > 0; left--) {
+      var clock = new Clock(new PeerId(buffer.getLong()), buffer.getInt());
+      clocks.put(clock, TickSet.upTo(buffer.getLong()));
+    }
+    return new VersionVector(clocks);
+  }
+}

@@ -1,0 +1,140 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.port.DiskSpace;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.shard.LocalView;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the next updates to log from the queue. A conditional update is first resolved against
+ * all earlier operations, and blocks the queue meanwhile. A large update is logged in chunks, as
+ * fast as the worker applies them. Updates that do not fit on the disk are rejected. Confined to
+ * the replica's actor.
+ */
+final class UpdateBatcher {
+
+  /** The result of resolving a conditional update: an operation or an error. */
+  record Resolution(PendingUpdate update, @Nullable UpdateOperation to, @Nullable Throwable why) {}
+
+  private final LocalReplica replica;
+  private final ApplyWorker worker;
+  private final DiskSpace space;
+  private final Runnable wake;
+  private final Consumer<Resolution> onResolution;
+  private final UpdateChunks chunks = new UpdateChunks();
+  private @Nullable PendingUpdate resolving;
+
+  /**
+   * @param wake makes the actor poll again; called from any thread
+   * @param onResolution called on the worker's thread
+   */
+  UpdateBatcher(
+      LocalReplica replica, DiskSpace space, Runnable wake, Consumer<Resolution> onResolution) {
+    this.replica = replica;
+    this.worker = replica.worker();
+    this.space = space;
+    this.wake = wake;
+    this.onResolution = onResolution;
+  }
+
+  /** Resets the state when the actor starts or restarts. */
+  void begin() {
+    resolving = null;
+  }
+
+  /** Returns the updates to log now, which may be none. */
+  List<PendingUpdate> next() {
+    if (resolving != null || (!chunks.isEmpty() && !worker.hasRoom(wake))) {
+      return List.of();
+    }
+    var chunk = chunks.next();
+    if (chunk != null) {
+      return withSpace(List.of(chunk));
+    }
+    var group = replica.queue().takeGroup();
+    if (!group.isEmpty()
+        && group.getFirst().draft() instanceof UpdateInput.Conditional(var resolve)) {
+      resolve(group.getFirst(), resolve);
+      return List.of();
+    }
+    return withSpace(group.size() == 1 ? List.of(firstChunk(group.getFirst())) : group);
+  }
+
+  /**
+   * Splits an oversized update and returns its first chunk. A group of several updates is never
+   * oversized.
+   */
+  private PendingUpdate firstChunk(PendingUpdate update) {
+    return chunks.begin(update, UpdateQueue.MAX_GROUP_BYTES);
+  }
+
+  private void resolve(
+      PendingUpdate update, BiFunction<LocalView, Reservation, UpdateOperation> resolve) {
+    resolving = update;
+    worker.runAfterPending(
+        () -> {
+          try (var scratch = replica.backlog().openScratch()) {
+            var operation = worker.resolveHere(view -> resolve.apply(view, scratch));
+            long bytes = update.resolvedTo(new UpdateInput.Resolved(operation)).heapBytes();
+            replica.backlog().hold(replica.id().collection(), bytes, update.applied());
+            onResolution.accept(new Resolution(update, operation, null));
+          } catch (RuntimeException e) {
+            onResolution.accept(new Resolution(update, null, e));
+          }
+        });
+  }
+
+  /**
+   * Returns the updates to log after a resolution: the resolved one or, if it failed, the next
+   * ones.
+   */
+  List<PendingUpdate> resolved(Resolution resolution) {
+    if (resolution.update().applied().isDone()) {
+      return next(); // an earlier incarnation of the actor failed it
+    }
+    resolving = null;
+    if (resolution.to() == null) {
+      var why = resolution.why();
+      resolution.update().fail(why == null ? new IllegalStateException("not resolved") : why);
+      return next();
+    }
+    var update = resolution.update().resolvedTo(new UpdateInput.Resolved(resolution.to()));
+    return withSpace(List.of(firstChunk(update)));
+  }
+
+  /** Returns the group if it fits on the disk. Otherwise fails all its updates and returns none. */
+  private List<PendingUpdate> withSpace(List<PendingUpdate> group) {
+    if (group.isEmpty()
+        || space.availableBytes() >= group.stream().mapToLong(PendingUpdate::appliedBytes).sum()) {
+      return group;
+    }
+    if (group.stream().anyMatch(update -> update.draft() instanceof UpdateInput.Copied)) {
+      replica.reportMissedWrite();
+    }
+    var full = new Rejection.InsufficientStorage("no disk space is left to log the update");
+    group.forEach(update -> update.fail(full));
+    wakeIfPending();
+    return List.of();
+  }
+
+  /** Fails the partly logged or resolving update, when the actor stops or restarts. */
+  void abort(Rejection why) {
+    chunks.fail(why);
+    if (resolving != null) {
+      resolving.fail(why);
+    }
+  }
+
+  /** Wakes the actor after a group is finished, if more updates are waiting. */
+  void wakeIfPending() {
+    if (replica.queue().hasMore() || !chunks.isEmpty()) {
+      wake.run();
+    }
+  }
+}

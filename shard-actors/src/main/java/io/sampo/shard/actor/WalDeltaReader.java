@@ -1,0 +1,83 @@
+package io.sampo.shard.actor;
+
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaFsmState;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.shard.model.WalDelta;
+import io.sampo.shard.port.OperationHistory;
+import io.sampo.storage.operation.OperationSize;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads from a replica's WAL the operations that another replica is missing. Blocks. */
+record WalDeltaReader(OperationHistory history) {
+  /**
+   * Returns the operations that {@code replica} has and {@code known} lacks; at least one, if any
+   * exist.
+   */
+  WalDelta missing(
+      String persistenceId, ReplicaFsmState replica, VersionVector known, long maxBytes) {
+    if (known.covers(replica.versionVector())) {
+      return new WalDelta.Operations(List.of(), false);
+    }
+    long from = replica.coverage().from(known, history.firstRetained(persistenceId));
+    if (from < 0) {
+      return new WalDelta.Truncated();
+    }
+    var found = new Collector(maxBytes);
+    boolean whole =
+        history.read(
+            persistenceId,
+            from + 1,
+            replica.lastOperation(),
+            event ->
+                !(event instanceof OperationLogged taken)
+                    || taken.stamp().isLocal()
+                    || known.has(taken.stamp())
+                    || found.take(taken));
+    if (!whole) {
+      return new WalDelta.Truncated();
+    }
+    return new WalDelta.Operations(found.operations, found.full);
+  }
+
+  /** See {@link ReplicaHandle#loggedAfter}. */
+  WalDelta loggedAfter(
+      String persistenceId, ReplicaFsmState replica, long operation, long maxBytes) {
+    var found = new Collector(maxBytes);
+    long last = replica.lastOperation();
+    boolean kept =
+        operation == last
+            || (operation < last
+                && history.read(
+                    persistenceId,
+                    operation + 1,
+                    last,
+                    event -> event instanceof OperationLogged taken && found.take(taken)));
+    return kept && (found.full || operation + found.operations.size() == last)
+        ? new WalDelta.Operations(found.operations, found.full)
+        : new WalDelta.Truncated();
+  }
+
+  private static final class Collector {
+    final ArrayList<OperationLogged> operations = new ArrayList<>();
+    private final long maxBytes;
+    private long bytes;
+    boolean full;
+
+    Collector(long maxBytes) {
+      this.maxBytes = maxBytes;
+    }
+
+    boolean take(OperationLogged taken) {
+      long size = OperationSize.estimateBytes(taken.update());
+      if (!operations.isEmpty() && bytes + size > maxBytes) {
+        full = true;
+        return false;
+      }
+      bytes += size;
+      operations.add(taken);
+      return true;
+    }
+  }
+}

@@ -1,0 +1,15 @@
+package io.sampo.shard.port;
+
+import io.sampo.shard.model.ReplicaId;
+
+/**
+ * Decides how long a replica keeps tombstones: as long as an older write to a deleted point may
+ * still arrive.
+ */
+public interface TombstonePolicy {
+  /**
+   * Returns the hybrid logical timestamp below which tombstones may be purged; {@link
+   * Long#MAX_VALUE} if all writes originate at this replica.
+   */
+  long purgeBefore(ReplicaId replica, long nowMillis);
+}

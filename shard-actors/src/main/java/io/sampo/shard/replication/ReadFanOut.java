@@ -1,0 +1,32 @@
+package io.sampo.shard.replication;
+
+import io.sampo.storage.schema.CollectionParams;
+import java.time.Duration;
+
+/**
+ * How many replicas a read queries beyond those that its consistency requires.
+ *
+ * @param more extra replicas queried from the start
+ * @param hedgeDelay time without a response after which one more replica is queried
+ */
+public record ReadFanOut(int more, Duration hedgeDelay) {
+  /** A slower replica may be paused, and a hedged request is cheap. */
+  private static final Duration USUAL_HEDGE_DELAY = Duration.ofMillis(100);
+
+  /** More replicas than any shard has; callers add to it, which must not overflow. */
+  private static final int MAX_MORE = Short.MAX_VALUE;
+
+  /** The default for collections without read fan-out settings. */
+  public static final ReadFanOut DEFAULT = new ReadFanOut(0, USUAL_HEDGE_DELAY);
+
+  /** Returns the fan-out configured in the collection's parameters. */
+  public static ReadFanOut of(CollectionParams params) {
+    var more = params.readFanOutFactor();
+    var delayMs = params.readFanOutDelayMs();
+    return new ReadFanOut(
+        more == null ? 0 : Math.clamp(more, 0, MAX_MORE),
+        delayMs == null || delayMs <= 0
+            ? USUAL_HEDGE_DELAY
+            : Duration.ofMillis(Math.min(delayMs, Duration.ofHours(1).toMillis())));
+  }
+}

@@ -1,0 +1,222 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.port.Scheduler;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Marks replicas that missed a write as Dead through Raft, retrying with backoff until the change
+ * is committed. Until then this peer disables them locally. Thread-safe.
+ */
+public final class ReplicaDeactivator {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaDeactivator.class);
+  private static final String NO_MAJORITY = "no majority of the peers is there";
+  private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration PERIOD = Duration.ofSeconds(1);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
+
+  /** Interval for checking that a quorum is still reachable. */
+  private static final Duration QUORUM_CHECK_INTERVAL = Duration.ofMillis(100);
+
+  private final ReplicaSets sets;
+  private final CommittedReplicas committed;
+  private final DeadProposer declaring;
+  private final PeerView peers;
+  private final LongSupplier nanoTime;
+  private final Scheduler scheduler;
+  private final Map<Target, Attempts> attempts = new ConcurrentHashMap<>();
+
+  /** Commits a replica's change to Dead through Raft. */
+  @FunctionalInterface
+  public interface DeadProposer {
+    /**
+     * Completes when the change is committed, or fails after {@code limit}.
+     *
+     * @param from the state in which the replica failed; the change is skipped in any other state
+     * @param claimant the peer that observed the failure
+     */
+    CompletionStage<?> execute(
+        ReplicaId replica, PeerId peer, ReplicaState from, PeerId claimant, Duration limit);
+  }
+
+  private record Target(ReplicaId replica, PeerId peer) {}
+
+  /** The number of proposals so far, and the earliest time of the next one. */
+  private record Attempts(int count, long nextNanos, boolean running) {}
+
+  public ReplicaDeactivator(
+      ReplicaSets sets,
+      CommittedReplicas committed,
+      DeadProposer declaring,
+      PeerView peers,
+      LongSupplier nanoTime,
+      Scheduler scheduler) {
+    this.sets = sets;
+    this.committed = committed;
+    this.declaring = declaring;
+    this.peers = peers;
+    this.nanoTime = nanoTime;
+    this.scheduler = scheduler;
+  }
+
+  /** Starts periodically retrying deactivations that are not committed yet. */
+  public void start() {
+    scheduler.repeat(
+        PERIOD,
+        scheduler,
+        () ->
+            sets.disabled()
+                .forEach(
+                    (replica, failed) ->
+                        failed.forEach((peer, state) -> propose(replica, peer, state))));
+  }
+
+  /**
+   * Disables the replicas locally and proposes to mark them Dead.
+   *
+   * @return completes when this peer has applied the change; fails with a {@code TimeoutException}
+   *     without a quorum, and with an {@code IllegalStateException} if no other replica would be
+   *     left
+   */
+  public CompletionStage<Void> deactivate(ReplicaId replica, List<PeerId> failed) {
+    var all = failed.stream().map(peer -> deactivate(replica, peer)).toList();
+    return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
+  }
+
+  private CompletableFuture<Void> deactivate(ReplicaId replica, PeerId peer) {
+    var before = sets.of(replica);
+    var state = before.states().get(peer);
+    if (state == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    if (!sets.disable(replica, peer)) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException("it is the last replica that is used"));
+    }
+    if (before.isEnabled(peer)) {
+      LOG.info("replica of shard {} on peer {} lacks a write and is to be Dead", replica, peer);
+      attempts.computeIfPresent( // reset the backoff of an earlier deactivation
+          new Target(replica, peer), (_, earlier) -> earlier.running() ? earlier : null);
+    }
+    propose(replica, peer, state);
+    return committed(replica, peer);
+  }
+
+  /** Completes when the committed state shows that the replica no longer serves. */
+  private CompletableFuture<Void> committed(ReplicaId replica, PeerId peer) {
+    if (!peers.hasQuorum()) {
+      return CompletableFuture.failedFuture(new TimeoutException(NO_MAJORITY));
+    }
+    var done =
+        committed.await(() -> !isOpen(replica, peer), PROPOSAL_TIMEOUT).toCompletableFuture();
+    failWithoutQuorum(done);
+    return done;
+  }
+
+  /** Returns true if this peer has disabled the replica but other peers may still use it. */
+  private boolean isOpen(ReplicaId replica, PeerId peer) {
+    var set = sets.of(replica);
+    var state = set.states().get(peer);
+    return state != null && state.getsWrites() && !set.isEnabled(peer);
+  }
+
+  /**
+   * Completes when the deactivation of every locally disabled replica is committed. Fails with a
+   * {@code TimeoutException} without a quorum.
+   */
+  public CompletionStage<Void> pending(ReplicaId replica) {
+    return CompletableFuture.allOf(
+        sets.of(replica).disabled().stream()
+            .filter(peer -> isOpen(replica, peer))
+            .map(peer -> committed(replica, peer))
+            .toArray(CompletableFuture[]::new));
+  }
+
+  private void failWithoutQuorum(CompletableFuture<Void> done) {
+    scheduler.later(
+        QUORUM_CHECK_INTERVAL,
+        () -> {
+          if (done.isDone()) {
+            return;
+          }
+          if (!peers.hasQuorum()) {
+            done.completeExceptionally(new TimeoutException(NO_MAJORITY));
+          } else {
+            failWithoutQuorum(done);
+          }
+        });
+  }
+
+  private void propose(ReplicaId replica, PeerId peer, ReplicaState from) {
+    var target = new Target(replica, peer);
+    long now = nanoTime.getAsLong();
+    var begun = new boolean[1];
+    attempts.compute(
+        target,
+        (_, before) -> {
+          if (before != null && (before.running() || before.nextNanos() - now > 0)) {
+            return before;
+          }
+          begun[0] = true;
+          return new Attempts(before == null ? 1 : before.count() + 1, now, true);
+        });
+    if (!begun[0]) {
+      return;
+    }
+    declaring
+        .execute(replica, peer, from, sets.self(), PROPOSAL_TIMEOUT)
+        .whenComplete(
+            (_, failure) -> {
+              if (failure != null) {
+                LOG.warn(
+                    "that the replica of {} on peer {} is Dead is not agreed on yet: {}",
+                    replica,
+                    peer,
+                    failure.getMessage());
+              }
+              attempts.computeIfPresent(target, (_, before) -> pause(before));
+              if (!isDisabled(target)) {
+                attempts.remove(target);
+              }
+            });
+  }
+
+  /**
+   * Skips the backoff of a pending deactivation. Called when that peer is back, because it cannot
+   * serve until the deactivation is committed or dropped.
+   */
+  public void hurry(ReplicaId replica, PeerId peer) {
+    var state = sets.disabled().getOrDefault(replica, Map.of()).get(peer);
+    if (state == null) {
+      return;
+    }
+    attempts.computeIfPresent(
+        new Target(replica, peer),
+        (_, before) ->
+            before.running() || before.count() <= 1
+                ? before
+                : new Attempts(0, nanoTime.getAsLong(), false));
+    propose(replica, peer, state);
+  }
+
+  private boolean isDisabled(Target target) {
+    return sets.disabled().getOrDefault(target.replica(), Map.of()).containsKey(target.peer());
+  }
+
+  private Attempts pause(Attempts before) {
+    long pauseMillis = Math.min(MAX_BACKOFF.toMillis(), 1000L << Math.min(before.count() - 1, 10));
+    return new Attempts(
+        before.count(), nanoTime.getAsLong() + Duration.ofMillis(pauseMillis).toNanos(), false);
+  }
+}

@@ -1,0 +1,22 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.core.ReplicaSetRules;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.Replicator;
+import java.time.Duration;
+import java.util.List;
+
+/** Sends new operations to all replicas of the shard that currently receive writes. */
+public record ReplicaSetReplicator(ReplicaSets sets, ReplicaClient client) implements Replicator {
+  /** Timeout of a replication request. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  @Override
+  public List<List<RemoteWrite>> send(
+      ReplicaId replica, List<OperationLogged> operations, boolean await) {
+    return client.send(
+        ReplicaSetRules.targets(sets.of(replica)), replica, operations, await, TIMEOUT);
+  }
+}

@@ -1,0 +1,34 @@
+package io.sampo.shard.replication;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.port.TombstonePolicy;
+import java.time.Duration;
+
+/**
+ * Decides when tombstones may be purged. They are kept while any replica is not Active, while
+ * points migrate between shards, and otherwise long enough for in-flight writes. That applies to a
+ * shard with one replica too, because a replica that was just removed may still deliver older
+ * writes.
+ */
+public record TombstoneRetention(ReplicaSets sets, PeerView peers) implements TombstonePolicy {
+  /** Many times longer than a write takes to reach its last replica. */
+  private static final Duration UNDER_WAY = Duration.ofMinutes(10);
+
+  /** The low bits of a hybrid logical timestamp, which hold the counter. */
+  private static final int COUNTER_BITS = 16;
+
+  @Override
+  public long purgeBefore(ReplicaId replica, long nowMillis) {
+    if (sets.movesPoints(replica)) {
+      return Long.MIN_VALUE;
+    }
+    var states = sets.of(replica).states();
+    if (states.size() == 1 && peers.known().size() == 1) {
+      return Long.MAX_VALUE;
+    }
+    return states.values().stream().allMatch(ReplicaState.ACTIVE::equals)
+        ? (nowMillis - UNDER_WAY.toMillis()) << COUNTER_BITS
+        : Long.MIN_VALUE;
+  }
+}

@@ -1,0 +1,219 @@
+package io.sampo.shard.actor;
+
+import static io.sampo.shard.actor.ReplicaFixture.copied;
+import static io.sampo.shard.actor.ReplicaFixture.operation;
+import static io.sampo.shard.actor.ReplicaFixture.update;
+import static io.sampo.shard.actor.ReplicaFixture.upsert;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.UpdateInput;
+import io.sampo.shard.port.RemoteWrite;
+import io.sampo.shard.port.WriteProgress;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Stamp;
+import io.sampo.storage.model.UpdateOperation;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class UpdateBatcherTest {
+  private static final UpdateOperation.DeletePoints MANY =
+      new UpdateOperation.DeletePoints(
+          LongStream.range(0, 1_500_000).<PointId>mapToObj(PointId::num).toList());
+
+  private final ReplicaFixture fixture = new ReplicaFixture();
+  private final UpdateQueue queue = fixture.replica.queue();
+  private final AtomicInteger wakes = new AtomicInteger();
+  private final ArrayDeque<UpdateBatcher.Resolution> resolutions = new ArrayDeque<>();
+  private long availableBytes = Long.MAX_VALUE;
+  private final UpdateBatcher drain =
+      new UpdateBatcher(
+          fixture.replica, () -> availableBytes, wakes::incrementAndGet, resolutions::add);
+
+  @Test
+  void nothingIsGivenWhileAConditionalUpdateIsResolved() {
+    var conditional = offer(new UpdateInput.Conditional((_, _) -> operation(7)));
+    var later = offer(upsert(1));
+    assertThat(drain.next()).isEmpty();
+    assertThat(drain.next()).isEmpty();
+    assertThat(resolutions).as("the worker has not come to it").isEmpty();
+    fixture.work();
+
+    var resolved = drain.resolved(resolutions.removeFirst());
+    assertThat(resolved).extracting(PendingUpdate::draft).containsExactly(upsert(7));
+    assertThat(resolved.getFirst().logged()).isSameAs(conditional.logged());
+    assertThat(drain.next()).containsExactly(later);
+  }
+
+  @Test
+  void aFilterThatMatchesVeryManyPointsIsLoggedInChunksWithNothingBetween() {
+    var whole = offer(new UpdateInput.Conditional((_, _) -> MANY));
+    var later = offer(upsert(1));
+    assertThat(drain.next()).isEmpty();
+    fixture.work();
+
+    var ids = new ArrayList<PointId>();
+    var chunks = new ArrayList<PendingUpdate>();
+    for (var group = drain.resolved(resolutions.removeFirst());
+        !group.equals(List.of(later));
+        group = drain.next()) {
+      var chunk = group.getFirst();
+      assertThat(group).hasSize(1);
+      assertThat(chunk.bytes()).isLessThanOrEqualTo(UpdateQueue.MAX_GROUP_BYTES);
+      assertThat(whole.logged()).isNotDone();
+      ids.addAll(
+          ((UpdateOperation.DeletePoints) ((UpdateInput.Resolved) chunk.draft()).update()).ids());
+      chunks.add(chunk);
+      chunk.copies().complete(List.of(copyAt(2, chunks.size()), copyAt(2 + chunks.size(), 1)));
+      chunk.logged().complete(10L + chunks.size());
+      chunk.applied().complete(10L + chunks.size());
+      drain.wakeIfPending();
+    }
+    assertThat(ids).isEqualTo(MANY.ids());
+    assertThat(whole.logged()).isCompletedWithValue(10L + chunks.size());
+    assertThat(whole.applied()).isCompletedWithValue(10L + chunks.size());
+    assertThat(whole.copies().join())
+        .as("one replica got all of them")
+        .singleElement()
+        .satisfies(
+            copy -> {
+              assertThat(copy.peer()).isEqualTo(new PeerId(2));
+              assertThat(copy.progress().logged().toCompletableFuture())
+                  .isCompletedWithValue((long) chunks.size());
+            });
+  }
+
+  @Test
+  void afterAChunkThatFailedNoneBegins() {
+    var whole = offer(new UpdateInput.Resolved(MANY));
+    var first = drain.next().getFirst();
+    first.fail(new IllegalStateException("torn"));
+    var second = drain.next().getFirst();
+    assertThat(second.mayBegin().getAsBoolean()).isFalse();
+
+    drain.abort(new Rejection.Internal("the end"));
+    second.fail(new IllegalStateException("too late"));
+    assertThat(drain.next()).isEmpty();
+    assertThat(whole.copies()).isCompletedWithValue(List.of());
+    assertThat(whole.logged()).isCompletedExceptionally();
+    assertThat(whole.logged().exceptionNow()).hasMessage("torn");
+  }
+
+  @Test
+  void anUpdateThatNoLogCouldHoldIsRejectedByItsSize() {
+    var update = ReplicaFixture.large(UpdateQueue.MAX_BYTES + 1);
+    assertThat(queue.offer(update)).isFalse();
+    assertThat(update.logged().exceptionNow()).hasMessageContaining("more than 256: send it in");
+  }
+
+  @Test
+  void whatTheQueueTakesFitsOneWriteOfTheLog() {
+    var log = ConfigFactory.load().getConfig("sampo.journal");
+    assertThat(log.getMemorySize("max-write-bytes").toBytes())
+        .isGreaterThanOrEqualTo(UpdateQueue.MAX_BYTES);
+  }
+
+  private static RemoteWrite copyAt(int peer, long operation) {
+    var done = CompletableFuture.completedFuture(operation);
+    return new RemoteWrite(new PeerId(peer), new WriteProgress(done, done));
+  }
+
+  @Test
+  void anUpdateThatCannotBeResolvedFailsAndTheNextIsGiven() {
+    var why = new IllegalArgumentException("no");
+    var bad =
+        offer(
+            new UpdateInput.Conditional(
+                (_, _) -> {
+                  throw why;
+                }));
+    var later = offer(upsert(1));
+    assertThat(drain.next()).isEmpty();
+    fixture.work();
+    assertThat(drain.resolved(resolutions.removeFirst())).containsExactly(later);
+    assertThat(bad.logged().exceptionNow()).isSameAs(why);
+  }
+
+  @Test
+  void aNewIncarnationDoesNotWaitForAnEarlierResolution() {
+    offer(new UpdateInput.Conditional((_, _) -> operation(7)));
+    var later = offer(upsert(1));
+    assertThat(drain.next()).isEmpty();
+    drain.begin();
+    assertThat(drain.next()).containsExactly(later);
+  }
+
+  @Test
+  void noChunkIsGivenWhileTheWorkerIsBehindAndTheActorIsWokenWhenItIsNot() {
+    var stamp = new Stamp(new PeerId(1), 1, 1, 1);
+    fixture
+        .replica
+        .worker()
+        .apply(
+            new OperationLogged(1, stamp, operation(1)),
+            ReplicaFixture.large(ApplyWorker.MAX_BACKLOG_BYTES));
+    offer(new UpdateInput.Resolved(MANY));
+    assertThat(drain.next()).hasSize(1);
+    assertThat(drain.next()).isEmpty();
+    assertThat(wakes).hasValue(0);
+    fixture.work();
+    assertThat(wakes).hasValue(1);
+    assertThat(drain.next()).hasSize(1);
+  }
+
+  @Test
+  void whatTheDiskHasNoRoomForIsRejectedAndTheRestIsLookedAtAgain() {
+    var first = offer(new UpdateInput.Conditional((_, _) -> operation(1)));
+    var second = offer(upsert(2));
+    assertThat(drain.next()).isEmpty();
+    fixture.work();
+    availableBytes = 0;
+    assertThat(drain.resolved(resolutions.removeFirst())).isEmpty();
+    assertThat(first.logged()).isCompletedExceptionally();
+    assertThat(wakes).as("the second waits").hasValue(1);
+    assertThat(drain.next()).isEmpty();
+    assertThat(second.logged()).isCompletedExceptionally();
+    assertThat(wakes).as("none waits").hasValue(1);
+    assertThat(fixture.lacking).as("nobody else has them").isEmpty();
+  }
+
+  @Test
+  void aPayloadThatWouldFillTheDiskForAllItsPointsIsNotLogged() {
+    var payload = new Payload(new byte[1 << 20]);
+    var update =
+        offer(
+            new UpdateInput.Resolved(
+                new UpdateOperation.OverwritePayload(MANY.ids().subList(0, 1000), payload)));
+    availableBytes = 100 << 20;
+    assertThat(drain.next()).isEmpty();
+    assertThat(update.logged().exceptionNow()).hasMessageContaining("no disk space");
+  }
+
+  @Test
+  void aReplicaThatRejectsAReplicatedWriteIsMarkedAsMissingIt() {
+    var copy = offer(copied(1));
+    availableBytes = copy.bytes() - 1;
+    var lackingWhenTold = copy.logged().handle((_, _) -> fixture.lacking.size());
+    assertThat(drain.next()).isEmpty();
+    assertThat(lackingWhenTold).isCompletedWithValue(1);
+
+    availableBytes = copy.bytes();
+    var next = offer(copied(1));
+    assertThat(drain.next()).isEqualTo(List.of(next));
+  }
+
+  private PendingUpdate offer(UpdateInput draft) {
+    var update = update(draft);
+    queue.offer(update);
+    return update;
+  }
+}

@@ -1,0 +1,79 @@
+package io.sampo.shard.replication;
+
+import static io.sampo.shard.replication.ThreeReplicas.OTHER;
+import static io.sampo.shard.replication.ThreeReplicas.SELF;
+import static io.sampo.shard.replication.ThreeReplicas.SHARD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.shard.actor.SystemScheduler;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+
+class ReplicaDeactivatorTest {
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+
+  private final ThreeReplicas committed =
+      new ThreeReplicas(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
+  private final ReplicaSets sets = new ReplicaSets(committed, SELF);
+  private final List<PeerId> claims = new ArrayList<>();
+  private long nanos;
+
+  /** The subject under test; every commit that it requests times out. */
+  private final ReplicaDeactivator deactivation =
+      new ReplicaDeactivator(
+          sets,
+          committed,
+          (_, peer, _, _, _) -> {
+            claims.add(peer);
+            return CompletableFuture.failedFuture(new TimeoutException("not now"));
+          },
+          PeerView.alone(SELF),
+          () -> nanos,
+          SystemScheduler.INSTANCE);
+
+  private void claim() {
+    assertThat(deactivation.deactivate(SHARD, List.of(OTHER))).isNotNull();
+  }
+
+  @Test
+  void aClaimThatWasNotAgreedOnIsMadeAgainAfterAPause() {
+    claim();
+    claim();
+    assertThat(claims).containsExactly(OTHER);
+
+    nanos += FIRST_PAUSE.toNanos();
+    claim();
+    assertThat(claims).containsExactly(OTHER, OTHER);
+
+    nanos += FIRST_PAUSE.toNanos();
+    claim();
+    assertThat(claims).hasSize(2);
+  }
+
+  @Test
+  void aReplicaThatWantsToServeCutsALongPauseShort() {
+    claim();
+    deactivation.hurry(SHARD, OTHER);
+    assertThat(claims).as("the first pause is short").hasSize(1);
+    nanos += FIRST_PAUSE.toNanos();
+    claim();
+
+    deactivation.hurry(SHARD, OTHER);
+
+    assertThat(claims).hasSize(3);
+    deactivation.hurry(SHARD, OTHER);
+    assertThat(claims).as("and not again and again").hasSize(3);
+  }
+
+  @Test
+  void nothingIsClaimedOfAReplicaThatIsUsed() {
+    deactivation.hurry(SHARD, OTHER);
+    assertThat(claims).isEmpty();
+  }
+}

@@ -1,0 +1,110 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.optimizer.MergePolicy;
+import io.sampo.storage.optimizer.MergeThresholds;
+import io.sampo.storage.optimizer.SegmentMergeStats;
+import io.sampo.storage.search.ShardSearcher;
+import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.shard.OptimizerReport;
+import io.sampo.storage.shard.OptimizerReport.Optimization;
+import io.sampo.storage.shard.OptimizerReport.Queued;
+import io.sampo.storage.shard.OptimizerReport.SegmentSize;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Records recent merges and builds the optimizer report for operators. Thread-safe. */
+final class MergeHistory {
+  /** Number of finished merges to retain, a few kilobytes in total. */
+  private static final int MAX_ENTRIES = 64;
+
+  private final Deque<Optimization> ended = new ArrayDeque<>();
+
+  synchronized void add(Optimization one) {
+    ended.addFirst(one);
+    if (ended.size() > MAX_ENTRIES) {
+      ended.removeLast();
+    }
+  }
+
+  private synchronized List<Optimization> ended() {
+    return List.copyOf(ended);
+  }
+
+  /**
+   * Reports running, queued and finished merges, and idle segments.
+   *
+   * @param sources the inputs of the running merge
+   */
+  OptimizerReport report(
+      ShardSearcher view,
+      MergeThresholds thresholds,
+      @Nullable Optimization running,
+      List<Segment> sources) {
+    var queued = new ArrayList<Queued>();
+    var idle = new ArrayList<>(waiting(view.segments(), sources));
+    for (var group : List.of(view.segments(), view.tombstones())) {
+      for (var rewrite : MergePolicy.all(facts(waiting(group, sources)), thresholds)) {
+        queued.add(new Queued(rewrite.why(), sizes(group, rewrite.segments())));
+        idle.removeIf(one -> rewrite.segments().contains(one.segment().number()));
+      }
+    }
+    return new OptimizerReport(
+        running == null ? List.of() : List.of(running),
+        queued,
+        ended(),
+        idle.stream().map(MergeHistory::size).toList());
+  }
+
+  private static List<SegmentView> waiting(List<SegmentView> views, List<Segment> sources) {
+    return views.stream().filter(one -> !sources.contains(one.segment())).toList();
+  }
+
+  static List<SegmentSize> sizes(List<SegmentView> views, Collection<Integer> numbers) {
+    return views.stream()
+        .filter(one -> numbers.contains(one.segment().number()))
+        .map(MergeHistory::size)
+        .toList();
+  }
+
+  private static SegmentSize size(SegmentView view) {
+    return new SegmentSize(
+        view.segment().number(), view.segment().layout().tombstones() ? 0 : view.live());
+  }
+
+  /** Returns the per-segment statistics that the merge planner needs. */
+  static List<SegmentMergeStats> facts(List<SegmentView> views) {
+    return views.stream().map(MergeHistory::facts).toList();
+  }
+
+  private static SegmentMergeStats facts(SegmentView view) {
+    var segment = view.segment();
+    long unindexed = 0;
+    long dropped = 0;
+    boolean outdated = false;
+    var indexing = view.indexing().of(segment);
+    for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
+      var vectors = segment.vectors(slot);
+      dropped += view.schema().find(vectors.field().number()) == null ? vectors.bytes() : 0;
+      outdated |= vectors.isOutdated(indexing);
+      unindexed = Math.max(unindexed, vectors.unindexedBytes(indexing));
+    }
+    long bytes = segment.bytes();
+    // A merge retains superseded rows that clients still see; counting them would repeat it
+    // forever.
+    long dead = segment.seen().formerCount() > 0 ? 0 : segment.deadBytes() + dropped;
+    return new SegmentMergeStats(
+        segment.number(),
+        !segment.isSealed(),
+        view.bound(),
+        Math.max(0, view.bound() - view.live() - segment.seen().formerCount()),
+        bytes,
+        Math.min(dead, bytes),
+        unindexed,
+        outdated);
+  }
+}

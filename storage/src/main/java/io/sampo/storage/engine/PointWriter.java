@@ -1,0 +1,177 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointStamps;
+import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.Stamp;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.segment.PointStates;
+import io.sampo.storage.segment.RowFieldStamps;
+import io.sampo.storage.segment.SegmentGroup.Location;
+import io.sampo.storage.segment.VectorField;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges writes into the stored state of a point; the later write of each register wins. Not
+ * thread-safe. An id may be written only once between two calls of {@link ShardWriter#write}.
+ */
+final class PointWriter {
+  private static final byte[] NO_CELLS = {};
+
+  private final ShardWriter shard;
+
+  PointWriter(ShardWriter shard) {
+    this.shard = shard;
+  }
+
+  /** Converts vectors to their stored representation, such as normalized for cosine. */
+  Map<String, VectorValue> prepared(Map<String, VectorValue> vectors) {
+    var prepared = new LinkedHashMap<String, VectorValue>();
+    vectors.forEach(
+        (name, value) -> prepared.put(name, shard.schema().require(name).toStored(value)));
+    return prepared;
+  }
+
+  /**
+   * Upserts a whole point. In the common case, where the point is new or the write is its latest,
+   * appends the row without a merge.
+   *
+   * @param hasTombstones true if the shard has any tombstones
+   */
+  void put(Point point, Stamp stamp, long operation, boolean hasTombstones) {
+    var old = shard.points().find(point.id());
+    var isNext =
+        old == null
+            ? !hasTombstones || shard.tombstones().find(point.id()) == null
+            : !latest(old).isAfter(stamp);
+    if (isNext) {
+      var appender = shard.points().appender();
+      for (var entry : point.vectors().entrySet()) {
+        var field = shard.schema().require(entry.getKey());
+        appender.vector(appender.segment().layout().slot(field), field.toStored(entry.getValue()));
+      }
+      shard.points().add(point.id(), operation, stamp, point.payload(), NO_CELLS, old);
+    } else {
+      var state =
+          new PointState(
+              point.id(), PointStamps.put(stamp), point.payload(), prepared(point.vectors()));
+      join(old, state, operation);
+    }
+  }
+
+  private Stamp latest(Location row) {
+    return row.segment().rows().hasCells(row.row())
+        ? PointStates.stamps(row.segment(), row.row(), shard.schema(), shard.tally()).latest()
+        : row.segment().rows().stamp(row.row());
+  }
+
+  /**
+   * Merges a state whose vectors are already in stored representation.
+   *
+   * @return true if the point existed
+   */
+  boolean join(PointState incoming, long operation) {
+    var old = shard.points().find(incoming.id());
+    join(old, incoming, operation);
+    return old != null;
+  }
+
+  private void join(@Nullable Location old, PointState incoming, long operation) {
+    if (old == null) {
+      writeAbsent(incoming, operation);
+    } else {
+      change(old, incoming, operation);
+    }
+  }
+
+  /** Applies a write to a point that is unknown or deleted. */
+  private void writeAbsent(PointState incoming, long operation) {
+    var tombstone = shard.tombstones().find(incoming.id());
+    var known =
+        tombstone == null
+            ? PointState.of(incoming.id(), PointStamps.UNKNOWN)
+            : PointStates.read(tombstone.segment(), tombstone.row(), shard.schema(), shard.tally());
+    var stamps = known.stamps().joined(incoming.stamps());
+    if (stamps.equals(known.stamps())) {
+      return;
+    }
+    boolean replacesAll = stamps.alive() && stamps.isPlain();
+    var state = replacesAll ? incoming : PointStates.joined(known, incoming, stamps);
+    if (!stamps.alive()) {
+      shard.addTombstone(state, operation, tombstone);
+      return;
+    }
+    if (tombstone != null) {
+      shard.tombstones().end(tombstone, operation);
+    }
+    putVectors(state.vectors());
+    add(state.stamps(), state, state.payload(), operation, null);
+  }
+
+  /** Applies a write to an existing point. */
+  private void change(Location old, PointState incoming, long operation) {
+    var segment = old.segment();
+    var known = PointStates.stamps(segment, old.row(), shard.schema(), shard.tally());
+    var stamps = known.joined(incoming.stamps());
+    if (stamps.equals(known)) {
+      return;
+    }
+    if (!stamps.alive()) {
+
+      // Drop the content of a moved point: its old values would reappear if it moved back.
+      boolean moved = stamps.existence().marksMove();
+      shard.addTombstone(
+          moved
+              ? incoming
+              : PointStates.joined(
+                  PointStates.read(segment, old.row(), shard.schema(), shard.tally()),
+                  incoming,
+                  stamps),
+          operation,
+          null);
+      shard.points().end(old, operation);
+      return;
+    }
+    var payload = PointStates.payload(segment.payload(old.row(), shard.tally()), known, incoming);
+    var taken = new LinkedHashMap<String, VectorValue>();
+    var notCopied = new HashSet<VectorField>();
+    for (var field : shard.schema().fields()) {
+      if (PointStates.takesVector(known, incoming.stamps(), field.name())) {
+        notCopied.add(field);
+        var value = incoming.vectors().get(field.name());
+        if (value != null) {
+          taken.put(field.name(), value);
+        }
+      }
+    }
+    copyVectors(old, notCopied);
+    putVectors(taken);
+    add(stamps, incoming, payload, operation, old);
+  }
+
+  private void copyVectors(Location from, Set<VectorField> but) {
+    shard.points().appender().copyVectors(from.segment(), from.row(), but);
+  }
+
+  private void putVectors(Map<String, VectorValue> kept) {
+    var appender = shard.points().appender();
+    kept.forEach(
+        (name, value) -> {
+          var slot = appender.segment().layout().slot(shard.schema().require(name));
+          appender.vector(slot, value);
+        });
+  }
+
+  private void add(
+      PointStamps stamps, PointState of, Payload payload, long operation, @Nullable Location old) {
+    // Prune settled stamps, or a point would retain one for every key that it ever had.
+    var kept = stamps.since(shard.settled());
+    var cells = RowFieldStamps.encode(kept, Map.of(), shard.schema());
+    shard.points().add(of.id(), operation, stamps.existence(), payload, cells, old);
+  }
+}

@@ -1,0 +1,394 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Stamp;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.operation.LoggedOperation;
+import io.sampo.storage.optimizer.MergeThresholds;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.search.ShardSearcher;
+import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.ManifestCodec;
+import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentFiles;
+import io.sampo.storage.segment.SegmentGroup;
+import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.VectorIndexPolicy;
+import io.sampo.storage.segment.VectorSchema;
+import io.sampo.storage.shard.ShardEngine;
+import io.sampo.storage.shard.ShardInfo;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import io.sampo.storage.shard.ShardStats;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The shard engine: one appendable segment plus sealed ones. Reads never block; they use an
+ * immutable {@link ShardSearcher} that the writer replaces after each operation.
+ */
+public final class SegmentedShard implements ShardEngine {
+  /**
+   * Guards segment changes. Held by operations, and briefly by flushes and merges. Fair, or
+   * back-to-back operations would starve the others.
+   */
+  private final ReentrantLock writing = new ReentrantLock(true);
+
+  private final ShardWriter writer;
+  private final OperationApplier applier;
+  private final ShardFlush flush;
+  private final ShardOptimizer optimizer;
+  private final EngineSettings settings;
+  private final AtomicBoolean retrying = new AtomicBoolean();
+  private volatile ShardSearcher current;
+  private volatile @Nullable StorageException failed;
+
+  private SegmentedShard(
+      ShardWriter writer,
+      ShardFlush flush,
+      long operation,
+      CollectionConfig config,
+      EngineSettings settings) {
+    this.writer = writer;
+    this.flush = flush;
+    this.settings = settings;
+    applier = new OperationApplier(writer);
+    current = writer.snapshot(operation);
+    optimizer =
+        new ShardOptimizer(writing, writer, settings, thresholds(config), new OptimizerOwner());
+  }
+
+  private static MergeThresholds thresholds(CollectionConfig config) {
+    return MergeThresholds.of(config.optimizers(), Runtime.getRuntime().availableProcessors());
+  }
+
+  /** Creates the indexing policy, with the maximum heap as the size limit for one graph build. */
+  private static VectorIndexPolicy indexing(CollectionConfig config) {
+    return new VectorIndexPolicy(config, Runtime.getRuntime().maxMemory());
+  }
+
+  /** Callbacks from the background optimizer, which run under the shard's lock. */
+  private final class OptimizerOwner implements ShardOptimizer.Owner {
+    @Override
+    public boolean hasFailed() {
+      return failed != null;
+    }
+
+    @Override
+    public ShardSearcher view() {
+      return current;
+    }
+
+    @Override
+    public void segmentsChanged() {
+      current = writer.snapshot(current.operation());
+      retryIndexes();
+      var durable = flush.durable();
+      if (!writer.retired().isEmpty() && current.operation() == durable.operation()) {
+        // No pending operation will trigger a flush, so flush now to delete the old files.
+        startFlush(durable.replicaState());
+      }
+    }
+  }
+
+  private final class FlushOwner implements ShardFlush.Owner {
+    @Override
+    public void lost(StorageException failure) {
+      failed = failure;
+    }
+
+    @Override
+    public void flushed(List<Segment> gone) {
+      writing.lock();
+      try {
+        writer.released(gone);
+        optimizer.resume();
+      } finally {
+        writing.unlock();
+      }
+    }
+  }
+
+  /**
+   * Opens the shard in {@code folder}, or durably creates an empty one.
+   *
+   * @param config the collection's configuration; an existing shard retains its own vector schema
+   * @throws StorageException {@code Corrupt} if a file differs from what was flushed
+   */
+  public static SegmentedShard open(Path folder, CollectionConfig config, EngineSettings settings) {
+    var disk = settings.disk();
+    disk.createFolder(folder);
+    var file = folder.resolve(Manifest.NAME);
+    if (disk.exists(file)) {
+      var manifest = ManifestCodec.decode(file, disk.read(file));
+      ShardFlush.deleteOrphans(disk, folder, manifest);
+      var writer = ShardWriter.open(folder, settings, manifest, indexing(config));
+      var shard =
+          new SegmentedShard(
+              writer,
+              new ShardFlush(folder, settings, manifest),
+              manifest.operation(),
+              config,
+              settings);
+      shard.placeFiles(true);
+      shard.configure(config);
+      return shard;
+    }
+    if (hasRows(disk, folder)) {
+      throw new StorageException(new StorageFailure.Lost(file, "the file is missing"));
+    }
+    ShardFlush.deleteOrphans(disk, folder, null);
+    var writer =
+        ShardWriter.create(
+            folder, settings, VectorSchema.of(VectorField.of(config.params())), indexing(config));
+    var manifest = writer.manifest(0, new byte[0]);
+    var flush = new ShardFlush(folder, settings, manifest);
+    flush.writeNow(manifest, writer.segments());
+    return new SegmentedShard(writer, flush, 0, config, settings);
+  }
+
+  /** A new shard gets its manifest before its first row, so rows without one mean it was lost. */
+  private static boolean hasRows(Disk disk, Path folder) {
+    for (var name : disk.list(folder)) {
+      var rows = folder.resolve(name).resolve(SegmentFiles.ROWS);
+      if (SegmentFiles.isSegment(name) && disk.exists(rows)) {
+        try (var file = disk.open(rows)) {
+          if (file.size() > 0) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public long flushedOperation() {
+    return flush.durable().logged();
+  }
+
+  @Override
+  public byte[] replicaState() {
+    return flush.durable().replicaState();
+  }
+
+  @Override
+  public Optional<Rejection> apply(long logged, Stamp stamp, UpdateOperation update) {
+    writing.lock();
+    try {
+      long operation = logged + flush.durable().shift();
+      var before = failed;
+      if (before != null) {
+        throw new StorageException(before.failure(), before);
+      }
+      if (operation <= current.operation()) {
+        return Optional.empty(); // the WAL is also replayed after an actor restart
+      }
+      var rejection = applier.apply(new LoggedOperation(operation, stamp, update));
+      current = writer.snapshot(operation);
+      optimizer.wake();
+      return rejection;
+    } catch (StorageException e) {
+      failed = e;
+      throw e;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  @Override
+  public void purgeTombstones(long hltBelow) {
+    writing.lock();
+    try {
+      if (failed != null) {
+        return; // they are purged after the next start
+      }
+      if (writer.purgeTombstones(hltBelow, current.operation())) {
+        writer.writeDeletions();
+        current = writer.snapshot(current.operation());
+        optimizer.wake();
+      }
+    } catch (StorageException e) {
+      failed = e;
+      throw e;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  @Override
+  public ShardSearcher view() {
+    return current;
+  }
+
+  @Override
+  public ShardInfo info() {
+    var view = current;
+    var error = failed;
+    var indexed = new LinkedHashMap<JsonPath, Long>();
+    for (var segment : view.segments()) {
+      for (var field : segment.indexes().schemas().keySet()) {
+        indexed.merge(field, SegmentStatsReader.points(segment, field), Long::sum);
+      }
+    }
+    var fault = error == null ? optimizer.error() : error.failure().describe();
+    if (fault == null) {
+      fault = failedIndexes().values().stream().findFirst().orElse(null);
+    }
+    return new ShardInfo(
+        fault == null ? optimizer.status() : CollectionInfo.Status.RED,
+        fault,
+        view.pointCount(),
+        SegmentStatsReader.indexedVectors(view.segments()),
+        view.segments().size(),
+        indexed,
+        view.deferred(),
+        view.segments().stream().mapToLong(SegmentStatsReader::vectorBytes).sum(),
+        view.segments().stream().mapToLong(SegmentStatsReader::payloadBytes).sum());
+  }
+
+  @Override
+  public Map<JsonPath, String> failedIndexes() {
+    return writer.indexes().failures();
+  }
+
+  @Override
+  public void retryIndexes() {
+    if (!writer.indexes().isRetryDue() || !retrying.compareAndSet(false, true)) {
+      return;
+    }
+    try {
+      settings.background().execute(this::buildMissingIndexes);
+    } catch (RejectedExecutionException _) {
+      // The node is shutting down.
+    }
+  }
+
+  private void buildMissingIndexes() {
+    writing.lock();
+    try {
+      if (failed == null && !optimizer.isClosed()) {
+        writer.indexes().retry(writer.points().segments());
+      }
+    } catch (StorageException e) {
+      failed = e;
+    } finally {
+      retrying.set(false);
+      writing.unlock();
+    }
+  }
+
+  @Override
+  public ShardStats stats() {
+    return new ShardStats(
+        optimizer.running(),
+        optimizer.ended(),
+        current.segments().stream().map(SegmentStatsReader::read).toList(),
+        writer.usage().usage(),
+        optimizer.report());
+  }
+
+  @Override
+  public void configure(CollectionConfig config) {
+    writing.lock();
+    try {
+      var fields = writer.schema().fields();
+      var memory = SegmentResidency.of(writer.indexing(), fields);
+      writer.indexing(indexing(config));
+      current = writer.snapshot(current.operation());
+      optimizer.configure(thresholds(config));
+      if (!memory.equals(SegmentResidency.of(writer.indexing(), fields))) {
+        placeFiles(false);
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** Applies the memory residency settings to sealed segments, in the background. */
+  private void placeFiles(boolean isNew) {
+    var sealed = current.segments().stream().filter(view -> view.segment().isSealed()).toList();
+    if (sealed.isEmpty()) {
+      return;
+    }
+    try {
+      settings
+          .background()
+          .execute(
+              () ->
+                  sealed.forEach(
+                      view ->
+                          SegmentResidency.place(
+                              view.segment(), view.indexing(), isNew, optimizer::isClosed)));
+    } catch (RejectedExecutionException _) {
+      // The node is shutting down.
+    }
+  }
+
+  @Override
+  public CompletionStage<Long> flush(byte[] replicaState) {
+    writing.lock();
+    try {
+      var before = failed;
+      if (before != null) {
+        return CompletableFuture.failedFuture(new StorageException(before.failure(), before));
+      }
+      writer.groups().forEach(SegmentGroup::releaseBuffers);
+      return startFlush(replicaState);
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  @Override
+  public CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState) {
+    writing.lock();
+    try {
+      var before = failed;
+      return before != null
+          ? CompletableFuture.failedFuture(new StorageException(before.failure(), before))
+          : flush.freeze(writer.manifest(current.operation(), replicaState).frozen(), folder);
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  private CompletableFuture<Long> startFlush(byte[] replicaState) {
+    return flush.start(
+        writer.manifest(current.operation(), replicaState),
+        writer.segments(),
+        writer.retired(),
+        new FlushOwner());
+  }
+
+  @Override
+  public void close() {
+    writing.lock();
+    try {
+      optimizer.close();
+    } finally {
+      writing.unlock();
+    }
+    flush.await();
+    writing.lock();
+    try {
+      writer.close();
+    } finally {
+      writing.unlock();
+    }
+  }
+}

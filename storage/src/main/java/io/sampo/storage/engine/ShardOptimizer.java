@@ -1,0 +1,420 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.index.graph.BuildWorkers;
+import io.sampo.storage.index.graph.GraphSettings;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.optimizer.MergePolicy;
+import io.sampo.storage.optimizer.MergeTask;
+import io.sampo.storage.optimizer.MergeThresholds;
+import io.sampo.storage.search.ShardSearcher;
+import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.segment.PayloadIndexBuilder;
+import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentGroup;
+import io.sampo.storage.shard.OptimizerReport;
+import io.sampo.storage.shard.OptimizerReport.Outcome;
+import io.sampo.storage.shard.OptimizerReport.Work;
+import io.sampo.storage.shard.ShardStats.Optimizations;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges and indexes segments in the background, one merge at a time. Writes continue meanwhile:
+ * the shard's lock is held only to pick the sources and to swap in the output.
+ */
+final class ShardOptimizer {
+  /** Maximum backlog of deletions to replay under the lock, well below 1 ms of work. */
+  private static final int MAX_LOCKED_CATCH_UP = 1000;
+
+  /** Heap per row of a graph build. Links and codes are off heap. */
+  private static final int GRAPH_HEAP_BYTES_PER_ROW = 32;
+
+  private static final Duration PAUSE_POLL = Duration.ofMillis(50);
+
+  private final ReentrantLock writing;
+  private final Condition idle;
+  private final ShardWriter writer;
+  private final EngineSettings settings;
+  private final Owner owner;
+  private final MergeHistory history = new MergeHistory();
+
+  // Guarded by the lock; volatile if other threads read them.
+  private volatile MergeThresholds thresholds;
+  private volatile boolean due;
+  private volatile boolean triggered;
+  private volatile boolean closed;
+  private volatile @Nullable String error;
+  private volatile @Nullable RunningMerge running;
+  private boolean scheduled;
+  private boolean paused;
+
+  /** Totals of completed merges. Written only by the running merge task. */
+  private volatile Optimizations ended = Optimizations.NONE;
+
+  /** Callbacks to the shard, invoked under its lock. */
+  interface Owner {
+    /** Returns true if a storage failure has made the shard read-only. */
+    boolean hasFailed();
+
+    /** Returns the current view. Without the lock it may be slightly stale. */
+    ShardSearcher view();
+
+    /** Reports that the set of segments has changed. */
+    void segmentsChanged();
+  }
+
+  /** The state of the running merge. */
+  private static final class RunningMerge {
+    private final SegmentMerge merge;
+    private final MergeProgress tracker;
+    private final List<@Nullable GraphSettings> graphs;
+
+    /** The reason for cancellation, or {@code null}. */
+    private volatile @Nullable String cancelled;
+
+    RunningMerge(SegmentMerge merge, MergeProgress tracker, List<@Nullable GraphSettings> graphs) {
+      this.merge = merge;
+      this.tracker = tracker;
+      this.graphs = graphs;
+    }
+  }
+
+  ShardOptimizer(
+      ReentrantLock writing,
+      ShardWriter writer,
+      EngineSettings settings,
+      MergeThresholds thresholds,
+      Owner owner) {
+    this.writing = writing;
+    this.writer = writer;
+    this.settings = settings;
+    this.thresholds = thresholds;
+    this.owner = owner;
+    idle = writing.newCondition();
+  }
+
+  /** Returns the error of the last merge, or {@code null} if it succeeded. */
+  @Nullable String error() {
+    return error;
+  }
+
+  /** Returns the shard's optimizer status. Thread-safe. */
+  CollectionInfo.Status status() {
+    if (error != null) {
+      return CollectionInfo.Status.RED;
+    }
+    if (running != null) {
+      return CollectionInfo.Status.YELLOW;
+    }
+    if (due) {
+      return triggered ? CollectionInfo.Status.YELLOW : CollectionInfo.Status.GREY;
+    }
+    return CollectionInfo.Status.GREEN;
+  }
+
+  /** Returns the number of running merges, 0 or 1. Thread-safe. */
+  int running() {
+    return running == null ? 0 : 1;
+  }
+
+  /** Returns the totals of successful merges. Thread-safe. */
+  Optimizations ended() {
+    return ended;
+  }
+
+  /** Reports running, finished and queued merges. Thread-safe. */
+  OptimizerReport report() {
+    var now = running;
+    return history.report(
+        owner.view(),
+        thresholds,
+        now == null ? null : now.tracker.now(),
+        now == null ? List.of() : now.merge.sources());
+  }
+
+  /**
+   * Applies new thresholds and cancels a merge that new settings make obsolete. Requires the lock.
+   */
+  void configure(MergeThresholds changed) {
+    thresholds = changed;
+    var now = running;
+    if (now != null && !changed.enabled()) {
+      now.cancelled = "optimizations were turned off";
+    } else if (now != null && !now.graphs.equals(graphs(now.merge))) {
+      now.cancelled = "the settings of the index have changed";
+    }
+    wake();
+  }
+
+  /** Returns the graph settings for each slot of the merge output, ignoring its size. */
+  private List<@Nullable GraphSettings> graphs(SegmentMerge merge) {
+    var graphs = new ArrayList<@Nullable GraphSettings>();
+    for (var field : merge.merged().layout().slots()) {
+      graphs.add(writer.indexing().graph(field, 1));
+    }
+    return graphs;
+  }
+
+  /** Allows merges again after a failure. Requires the lock. */
+  void resume() {
+    paused = false;
+    wake();
+  }
+
+  /** Schedules a merge if one is due. Requires the lock. */
+  void wake() {
+    if (scheduled || closed) {
+      return;
+    }
+    due = next().isPresent();
+    if (!due || paused || !thresholds.enabled() || owner.hasFailed()) {
+      return;
+    }
+    scheduled = true;
+    triggered = true;
+    try {
+      settings.background().execute(this::run);
+    } catch (RejectedExecutionException _) {
+      // The node is shutting down.
+      scheduled = false;
+    }
+  }
+
+  /** A due merge and the segment group that it applies to. */
+  private record DueMerge(SegmentGroup group, MergeTask merge) {}
+
+  private Optional<DueMerge> next() {
+    var view = owner.view();
+    return MergePolicy.next(MergeHistory.facts(view.segments()), thresholds)
+        .map(merge -> new DueMerge(writer.points(), merge))
+        .or(
+            () ->
+                MergePolicy.next(MergeHistory.facts(view.tombstones()), thresholds)
+                    .map(rewrite -> new DueMerge(writer.tombstones(), rewrite)));
+  }
+
+  private void run() {
+    awaitUnpaused();
+    var now = begin();
+    if (now == null) {
+      return;
+    }
+    Outcome outcome = new Outcome.Cancelled("the shard was closed");
+    try (var scratch = settings.memory().open(MemoryBudget.Use.BUILD)) {
+      reserve(scratch, points(now.merge) * heapBytesPerRow(now));
+      if (merge(now)) {
+        outcome = new Outcome.Done();
+      }
+      error = null;
+    } catch (CancellationException _) {
+      // `cancelled` holds the reason.
+    } catch (StorageException e) {
+      outcome = fail(e.failure().describe());
+    } catch (RejectedException e) {
+      outcome = fail(e.rejection().text());
+    } catch (RuntimeException | Error e) {
+      // Pause merging: a retry with the same segments would fail again.
+      outcome = fail(e.toString());
+      throw e;
+    } finally {
+      if (!(outcome instanceof Outcome.Done)) {
+        now.merge.discard();
+      }
+      var why = now.cancelled;
+      end(
+          now,
+          outcome instanceof Outcome.Cancelled && why != null
+              ? new Outcome.Cancelled(why)
+              : outcome);
+    }
+  }
+
+  private long heapBytesPerRow(RunningMerge now) {
+    boolean buildsGraph =
+        writer.indexing().indexingBytes() > 0 && now.graphs.stream().anyMatch(Objects::nonNull);
+    return buildsGraph ? GRAPH_HEAP_BYTES_PER_ROW : Integer.BYTES;
+  }
+
+  /**
+   * Reserves scratch memory. Fails only if it can never fit, so a busy node cannot starve merges.
+   */
+  private static void reserve(Reservation scratch, long bytes) {
+    try {
+      scratch.grow(bytes);
+    } catch (RejectedException e) {
+      if (!(e.rejection() instanceof Rejection.Overloaded)) {
+        throw e;
+      }
+      scratch.force(bytes);
+    }
+  }
+
+  /** Runs a merge. Returns true if its output replaced the sources. */
+  private boolean merge(RunningMerge now) {
+    var merge = now.merge;
+    now.tracker.begin(Work.COPY, points(merge));
+    var copied =
+        merge.copy(
+            () -> {
+              now.tracker.progress(merge.merged().rowCount());
+              awaitUnpaused();
+              return isOver(now);
+            });
+    if (!copied) {
+      return false;
+    }
+    now.tracker.progress(merge.merged().rowCount());
+    now.tracker.begin(Work.INDEX, 0);
+    merge.finish(
+        writer.indexing(),
+        new BuildWorkers(
+            settings.helpers(),
+            settings.buildThreads(),
+            () -> {
+              awaitUnpaused();
+              return isOver(now);
+            }));
+    if (!replace(now)) {
+      return false;
+    }
+    SegmentResidency.release(merge.sources(), writer.indexing());
+    SegmentResidency.place(merge.merged(), writer.indexing(), true, () -> closed);
+    return true;
+  }
+
+  /** Blocks while the node has paused merges. Must not hold the lock. */
+  private void awaitUnpaused() {
+    while (!closed && settings.mergesPaused().getAsBoolean()) {
+      LockSupport.parkNanos(PAUSE_POLL.toNanos());
+    }
+  }
+
+  private static long points(SegmentMerge merge) {
+    return merge.sources().stream().mapToLong(Segment::liveCount).sum();
+  }
+
+  private boolean isOver(RunningMerge now) {
+    return closed || now.cancelled != null;
+  }
+
+  private @Nullable RunningMerge begin() {
+    writing.lock();
+    try {
+      var next = next();
+      if (closed || owner.hasFailed() || !thresholds.enabled() || next.isEmpty()) {
+        scheduled = false;
+        due = next.isPresent();
+        return null;
+      }
+      var rewrite = next.get().merge();
+      var isOfPoints = next.get().group() == writer.points();
+      var sizes =
+          MergeHistory.sizes(
+              isOfPoints ? owner.view().segments() : owner.view().tombstones(), rewrite.segments());
+      var merge =
+          writer.beginMerge(next.get().group(), rewrite.segments(), owner.view().operation());
+      owner.segmentsChanged();
+      var now =
+          new RunningMerge(
+              merge,
+              new MergeProgress(merge.merged().number(), rewrite.why(), sizes, settings.clock()),
+              graphs(merge));
+      running = now;
+      return now;
+    } catch (StorageException e) {
+      error = e.failure().describe();
+      paused = true;
+      scheduled = false;
+      return null;
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** Swaps in the output. Returns false if the shard was closed, failed or reset meanwhile. */
+  private boolean replace(RunningMerge now) {
+    var merge = now.merge;
+    while (!isOver(now)) {
+      while (merge.catchUp() > MAX_LOCKED_CATCH_UP) {
+        if (isOver(now)) {
+          return false;
+        }
+      }
+      var schemas = PayloadIndexBuilder.schemas(List.of());
+      writing.lock();
+      try {
+        if (isOver(now) || owner.hasFailed()) {
+          return false;
+        }
+        schemas = writer.schemas(merge);
+        if (merge.merged().indexes().schemas().equals(schemas)) {
+          var replaced = writer.replace(merge);
+          if (replaced) {
+            owner.segmentsChanged();
+          }
+          return replaced;
+        }
+      } finally {
+        writing.unlock();
+      }
+      // The set of payload indexes changed meanwhile; adjust it outside the lock, as that is slow.
+      merge.adjust(schemas);
+    }
+    return false;
+  }
+
+  private Outcome fail(String why) {
+    writing.lock();
+    try {
+      error = why;
+      paused = true;
+    } finally {
+      writing.unlock();
+    }
+    return new Outcome.Failed(why);
+  }
+
+  private void end(RunningMerge now, Outcome outcome) {
+    var done = now.tracker.end(outcome);
+    history.add(done);
+    if (outcome instanceof Outcome.Done && done.ended() != null) {
+      var took = Duration.between(done.started(), done.ended());
+      ended = ended.and(now.merge.merged().rowCount(), took, done.ended());
+    }
+    writing.lock();
+    try {
+      running = null;
+      scheduled = false;
+      idle.signalAll();
+      wake();
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Stops background work and waits for the running merge to end. Requires the lock. */
+  void close() {
+    closed = true;
+    while (running != null) {
+      idle.awaitUninterruptibly();
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.ManifestCodec;
+import io.sampo.storage.segment.SegmentFiles;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BinaryOperator;
+import java.util.function.IntUnaryOperator;
+
+/** Replaces a shard's data with the files of another shard's snapshot, including its indexes. */
+public final class ShardSnapshotInstaller {
+  private static final Disk DISK = LocalDisk.INSTANCE;
+
+  private ShardSnapshotInstaller() {}
+
+  /**
+   * Installs the snapshot for the next {@linkplain SegmentedShard#open open}. Atomic: after a crash
+   * the shard has either the old or the new data.
+   *
+   * @param folder directory of the shard, which must be closed
+   * @param frozen the snapshot directory, validated by {@link ShardCheck}; may be deleted
+   *     afterwards
+   * @param replicaState combines the shard's own replica state with the snapshot's
+   * @throws StorageException on an I/O error, which leaves the shard unchanged
+   */
+  public static void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState) {
+    var file = folder.resolve(Manifest.NAME);
+    var own = ManifestCodec.decode(file, DISK.read(file));
+    var from = frozen.resolve(Manifest.NAME);
+    var other = ManifestCodec.decodeCopy(from, DISK.read(from));
+    // Renumber consecutively: adding an offset would double the numbers with every restore.
+    var numbers = new HashMap<Integer, Integer>();
+    other.allSegments().stream()
+        .map(Manifest.SegmentEntry::number)
+        .sorted()
+        .forEach(number -> numbers.put(number, own.nextSegment() + numbers.size()));
+    IntUnaryOperator renumber = number -> Objects.requireNonNull(numbers.get(number));
+    long operation = Math.max(own.operation(), other.operation());
+    var adopted =
+        new Manifest(
+            operation,
+            operation - own.logged(),
+            replicaState.apply(own.replicaState(), other.replicaState()),
+            own.nextSegment() + numbers.size(),
+            other.schema(),
+            other.indexes(),
+            renumbered(other.segments(), renumber),
+            renumbered(other.tombstones(), renumber));
+    for (var segment : other.allSegments()) {
+      link(
+          SegmentFiles.folder(frozen, segment.number()),
+          SegmentFiles.folder(folder, renumber.applyAsInt(segment.number())),
+          segment.files());
+    }
+    DISK.replace(file, ManifestCodec.encode(adopted));
+  }
+
+  /**
+   * Returns true if the snapshot records which operations it contains, as adoption requires.
+   * Snapshots of the first release do not.
+   */
+  public static boolean isComplete(Path frozen) {
+    var file = frozen.resolve(Manifest.NAME);
+    return ManifestCodec.decode(file, DISK.read(file)).replicaState().length > 0;
+  }
+
+  private static List<Manifest.SegmentEntry> renumbered(
+      List<Manifest.SegmentEntry> segments, IntUnaryOperator renumber) {
+    var renumbered = new ArrayList<Manifest.SegmentEntry>();
+    for (var segment : segments) {
+      renumbered.add(
+          new Manifest.SegmentEntry(
+              renumber.applyAsInt(segment.number()),
+              segment.sealed(),
+              segment.sorted(),
+              segment.vectors(),
+              segment.files()));
+    }
+    return renumbered;
+  }
+
+  private static void link(Path from, Path to, SegmentFiles files) {
+    DISK.delete(to); // left over if an earlier adoption crashed
+    DISK.createFolder(to);
+    for (var name : files.extents().keySet()) {
+      WholeFiles.link(from.resolve(name), to.resolve(name));
+      try (var linked = DISK.open(to.resolve(name))) {
+        linked.force();
+      }
+    }
+    DISK.forceFolder(to);
+  }
+}

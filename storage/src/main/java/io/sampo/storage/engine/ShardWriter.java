@@ -1,0 +1,413 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.search.ShardSearcher;
+import io.sampo.storage.segment.DeferredPoints;
+import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.PointStates;
+import io.sampo.storage.segment.RowFieldStamps;
+import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentFiles;
+import io.sampo.storage.segment.SegmentFiles.Layout;
+import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.segment.SegmentGroup;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.ShardFootprint;
+import io.sampo.storage.segment.UsageMeter;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.VectorIndexPolicy;
+import io.sampo.storage.segment.VectorSchema;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The mutable state of a shard: points, tombstones, vector schema and payload indexes. Not
+ * thread-safe.
+ */
+final class ShardWriter {
+  private final Path folder;
+  private final EngineSettings settings;
+  private final UsageMeter usage = new UsageMeter();
+  private final UsageCounter tally = usage.tally();
+  private final SegmentGroup points;
+  private final SegmentGroup tombstones;
+  private final List<Segment> retired = new ArrayList<>();
+  private final Reservation memory;
+  private final ShardIndexes indexes;
+  private VectorSchema schema;
+  private volatile VectorIndexPolicy indexing;
+  private int nextSegment;
+
+  /** Offset of operation numbers from WAL positions; see {@link Manifest#shift}. */
+  private long shift;
+
+  /** Lower bound on the latest write time of every tombstone, which avoids needless purge scans. */
+  private long tombstonesFrom = Long.MIN_VALUE;
+
+  /** The highest operation timestamp applied since startup. */
+  private long newest = Long.MIN_VALUE;
+
+  /** Low watermark: no operation with an earlier timestamp will arrive. */
+  private long settled = Long.MIN_VALUE;
+
+  private ShardWriter(
+      Path folder,
+      EngineSettings settings,
+      VectorSchema schema,
+      VectorIndexPolicy indexing,
+      int nextSegment) {
+    this.folder = folder;
+    this.settings = settings;
+    this.schema = schema;
+    this.indexing = indexing;
+    this.nextSegment = nextSegment;
+    memory = settings.memory().open(MemoryBudget.Use.INDEX);
+    memory.force(ShardFootprint.SHARD_BYTES);
+    indexes = new ShardIndexes(folder, memory, tally);
+    points = new SegmentGroup(this::newAppendable, settings.sealBytes(), tally);
+    tombstones = new SegmentGroup(() -> newSegment(true), settings.sealBytes(), tally);
+  }
+
+  /** Creates an empty shard. */
+  static ShardWriter create(
+      Path folder, EngineSettings settings, VectorSchema schema, VectorIndexPolicy indexing) {
+    var writer = new ShardWriter(folder, settings, schema, indexing, 0);
+    try {
+      writer.points.appender();
+    } catch (RuntimeException e) {
+      writer.close();
+      throw e;
+    }
+    return writer;
+  }
+
+  /** Opens the shard that a manifest describes. */
+  static ShardWriter open(
+      Path folder, EngineSettings settings, Manifest manifest, VectorIndexPolicy indexing) {
+    var writer =
+        new ShardWriter(folder, settings, manifest.schema(), indexing, manifest.nextSegment());
+    writer.shift = manifest.shift();
+    manifest.indexes().forEach(writer.indexes::declare);
+    try {
+      writer.restore(manifest);
+    } catch (RuntimeException | Error e) {
+      writer.close();
+      throw e;
+    }
+    return writer;
+  }
+
+  private void restore(Manifest manifest) {
+    var opened = new ArrayList<Segment>();
+    for (var entry : manifest.segments()) {
+      opened.add(reopen(points, entry, Layout.points(entry.vectors())));
+      indexes.restore(opened);
+    }
+    manifest.tombstones().forEach(entry -> reopen(tombstones, entry, Layout.TOMBSTONES));
+    // A segment written by an older release may lack slots for some vector types.
+    if (!points.appender().segment().layout().holds(schema.fields())) {
+      points.roll();
+    }
+  }
+
+  private Segment reopen(SegmentGroup group, Manifest.SegmentEntry entry, Layout layout) {
+    var segment = Segment.open(place(entry.number()), entry, layout).reserving(memory);
+    group.restore(List.of(segment));
+    return segment;
+  }
+
+  private Segment newSegment(boolean ofTombstones) {
+    var number = nextSegment++;
+    var segment =
+        ofTombstones
+            ? Segment.create(number, place(number), Layout.TOMBSTONES, FieldIndexes.empty())
+            : Segment.create(
+                number, place(number), Layout.points(schema.fields()), indexes.empty());
+    return segment.reserving(memory);
+  }
+
+  /** Creates an appendable point segment with the current deferral limits. */
+  private Segment newAppendable() {
+    var segment = newSegment(false);
+    segment.seen().limit(DeferredPoints.limits(indexing, segment.layout()));
+    return segment;
+  }
+
+  private SegmentIo place(int number) {
+    return new SegmentIo(
+        settings.disk(), SegmentFiles.folder(folder, number), settings.vectorChunkBytes(), usage);
+  }
+
+  VectorSchema schema() {
+    return schema;
+  }
+
+  /** Returns the vector indexing policy. Thread-safe. */
+  VectorIndexPolicy indexing() {
+    return indexing;
+  }
+
+  void indexing(VectorIndexPolicy changed) {
+    var layout = Layout.points(schema.fields());
+    if (!Arrays.equals(
+        DeferredPoints.limits(indexing, layout), DeferredPoints.limits(changed, layout))) {
+      // Under the new settings the deferred rows might never be indexed, so reveal them now.
+      points.deferral().release(points.segments());
+    }
+    indexing = changed;
+    schema = schema.withModifiersOf(changed.config().params());
+  }
+
+  /** Returns the shard's I/O usage meter. Thread-safe. */
+  UsageMeter usage() {
+    return usage;
+  }
+
+  /** Returns the I/O counter of write operations. Publish it after each operation. */
+  UsageCounter tally() {
+    return tally;
+  }
+
+  /** Returns the segments of existing points. */
+  SegmentGroup points() {
+    return points;
+  }
+
+  /** Returns the segments of tombstones: deletions, and updates to absent points. */
+  SegmentGroup tombstones() {
+    return tombstones;
+  }
+
+  /** Returns the point group and the tombstone group. */
+  List<SegmentGroup> groups() {
+    return List.of(points, tombstones);
+  }
+
+  /** Returns all point and tombstone segments. */
+  List<Segment> segments() {
+    var all = new ArrayList<>(points.segments());
+    all.addAll(tombstones.segments());
+    return all;
+  }
+
+  /** Writes the buffered rows and deletes the rows that they supersede. */
+  void write(long operation) {
+    points.write(operation);
+    tombstones.write(operation);
+    indexes.noticeFailures(points);
+  }
+
+  /** Writes the deletion logs. This is the last step of an operation. */
+  void writeDeletions() {
+    points.writeDeletions();
+    tombstones.writeDeletions();
+  }
+
+  /** Rolls each appendable segment that has reached the seal threshold. */
+  void sealWhenLarge() {
+    points.sealWhenLarge();
+    tombstones.sealWhenLarge();
+  }
+
+  void createVector(String name, NewVector definition) {
+    schema = schema.with(name, definition).withModifiersOf(indexing.config().params());
+    // The appendable segment has no slot for the new vector.
+    points.roll();
+  }
+
+  void dropVector(String name) {
+    schema = schema.without(name);
+  }
+
+  ShardIndexes indexes() {
+    return indexes;
+  }
+
+  /** Records the timestamp of an applied operation. */
+  void saw(long hlt) {
+    newest = Math.max(newest, hlt);
+  }
+
+  /** Returns the low watermark. Per-field stamps older than it can be dropped. */
+  long settled() {
+    return settled;
+  }
+
+  /**
+   * Purges tombstones whose stamps are all older than {@code hlt}. Others stay unchanged, as
+   * running reads may use them.
+   *
+   * @return true if any were purged
+   */
+  boolean purgeTombstones(long hlt, long operation) {
+    // Cap the watermark: a future time is no promise about operations that follow this call.
+    settled = Math.max(settled, Math.min(hlt, newest));
+    if (hlt <= tombstonesFrom || tombstones.isEmpty()) {
+      return false;
+    }
+    var forgotten = false;
+    for (var segment : tombstones.segments()) {
+      for (int row = 0; row < segment.rowCount(); row++) {
+        if (segment.deleted().deletedBy(row) == 0
+            && segment.rows().hlt(row) < hlt
+            && PointStates.stamps(segment, row, schema, tally).latest().hlt() < hlt) {
+          segment.deleted().end(row, operation);
+          forgotten = true;
+        }
+      }
+    }
+    tombstonesFrom = hlt;
+    tally.publish();
+    return forgotten;
+  }
+
+  /** Adds a point's tombstone, superseding {@code old} if present. */
+  void addTombstone(PointState state, long operation, SegmentGroup.@Nullable Location old) {
+    var stamps = state.stamps();
+    tombstonesFrom = Math.min(tombstonesFrom, stamps.latest().hlt());
+    tombstones.add(
+        state.id(),
+        operation,
+        stamps.existence(),
+        state.payload(),
+        RowFieldStamps.encode(stamps, state.vectors(), schema),
+        old);
+  }
+
+  /** Drops all points and tombstones. */
+  void reset() {
+    retired.addAll(points.clear());
+    retired.addAll(tombstones.clear());
+    points.appender();
+  }
+
+  /**
+   * Prepares a merge of segments of one group, sealing the appendable one if it is included.
+   *
+   * @param operation the last applied operation
+   */
+  SegmentMerge beginMerge(SegmentGroup group, List<Integer> numbers, long operation) {
+    var sources = group.sealed(numbers);
+    return new SegmentMerge(group, newSegment(group == tombstones), sources, operation);
+  }
+
+  /** Returns the payload indexes that the merge output must have. */
+  Map<JsonPath, FieldSchema> schemas(SegmentMerge merge) {
+    return merge.group() == tombstones ? Map.of() : indexes.schemas();
+  }
+
+  /**
+   * Replaces a merge's sources with its output.
+   *
+   * @return false if the sources no longer exist
+   */
+  boolean replace(SegmentMerge merge) {
+    if (!merge.group().contains(merge.sources())) {
+      return false;
+    }
+    merge.catchUp();
+    retired.addAll(merge.sources());
+    if (merge.group() == points) {
+      indexes.merged(merge.merged(), merge.sources());
+    }
+    if (!merge.group().replace(merge.sources(), merge.merged())) {
+      retired.add(merge.merged());
+    }
+    return true;
+  }
+
+  /** Returns the replaced segments, whose files the next flush deletes. */
+  List<Segment> retired() {
+    return List.copyOf(retired);
+  }
+
+  /** Releases retired segments whose files have been deleted. */
+  void released(List<Segment> gone) {
+    retired.removeAll(gone);
+    gone.forEach(Segment::releaseMemory);
+  }
+
+  /** Returns a read view of everything written up to {@code operation}. */
+  ShardSearcher snapshot(long operation) {
+    var all = views(points, operation);
+    long deferred = points.deferral().count();
+    return new ShardSearcher(
+        operation,
+        schema,
+        all,
+        deferred == 0 ? all : all.stream().map(this::seen).toList(),
+        deferred,
+        views(tombstones, operation),
+        settings,
+        usage);
+  }
+
+  /** Returns the client-visible version of a view, without deferred rows. */
+  private SegmentView seen(SegmentView view) {
+    var seen = view.segment().seen();
+    return new SegmentView(
+        view.segment(),
+        schema,
+        indexing,
+        Math.min(view.bound(), seen.bound()),
+        view.live() - seen.deferred() + seen.formerCount(),
+        view.operation(),
+        seen.former());
+  }
+
+  private List<SegmentView> views(SegmentGroup group, long operation) {
+    var views = new ArrayList<SegmentView>();
+    for (var segment : group.segments()) {
+      views.add(
+          new SegmentView(
+              segment, schema, indexing, segment.rowCount(), segment.liveCount(), operation, null));
+    }
+    return views;
+  }
+
+  /** Returns the manifest for a flush of everything written so far. */
+  Manifest manifest(long operation, byte[] replicaState) {
+    return new Manifest(
+        operation,
+        shift,
+        replicaState,
+        nextSegment,
+        schema,
+        indexes.creations(),
+        entries(points),
+        entries(tombstones));
+  }
+
+  private static List<Manifest.SegmentEntry> entries(SegmentGroup group) {
+    var entries = new ArrayList<Manifest.SegmentEntry>();
+    for (var segment : group.segments()) {
+      entries.add(
+          new Manifest.SegmentEntry(
+              segment.number(),
+              segment.isSealed(),
+              segment.order().isSorted(),
+              segment.layout().slots(),
+              SegmentFiles.of(segment.files())));
+    }
+    return entries;
+  }
+
+  void close() {
+    // Readers hold the last view while the shard reopens, and two sets of indexes may not fit.
+    segments().forEach(segment -> segment.indexes().unloadAll());
+    segments().forEach(Segment::close);
+    retired.forEach(Segment::close);
+    memory.close();
+  }
+}

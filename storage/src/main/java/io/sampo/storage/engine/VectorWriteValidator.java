@@ -1,0 +1,35 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.VectorSchema;
+import java.util.Collection;
+import java.util.Map;
+
+/**
+ * Validates written vectors against a collection's schema before they reach the WAL, by the same
+ * rules that the shards apply.
+ */
+public final class VectorWriteValidator {
+  private final VectorSchema schema;
+
+  public VectorWriteValidator(CollectionParams params) {
+    schema = VectorSchema.of(VectorField.of(params));
+  }
+
+  /**
+   * Validates the vectors of one point.
+   *
+   * @throws RejectedException for an unknown name, or a wrong vector type or dimension
+   */
+  public void check(Map<String, VectorValue> vectors) {
+    vectors.forEach((name, value) -> schema.require(name).checkWritten(value));
+  }
+
+  /** Rejects vector names that are not in the schema. */
+  public void check(Collection<String> names) {
+    names.forEach(schema::require);
+  }
+}

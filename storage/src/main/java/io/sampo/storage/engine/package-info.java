@@ -1,0 +1,8 @@
+/**
+ * The storage engine of a shard: applies operations, flushes, merges segments, and exports and
+ * imports files. Must not know replicas, peers or actors.
+ */
+@NullMarked
+package io.sampo.storage.engine;
+
+import org.jspecify.annotations.NullMarked;

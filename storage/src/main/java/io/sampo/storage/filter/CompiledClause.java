@@ -1,0 +1,267 @@
+package io.sampo.storage.filter;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.FastAggregation;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * One clause of a filter, compiled for a segment. Immutable, including its shared bitmap.
+ *
+ * @param test evaluates the clause on a row
+ * @param cost relative cost of the test
+ * @param candidates a superset of the matching rows, or {@code null} if unknown
+ * @param exact true if the candidates are exactly the matching rows
+ */
+record CompiledClause(
+    Test test,
+    int cost,
+    @Nullable RoaringBitmap candidates,
+    boolean exact,
+    Cardinality cardinality) {
+
+  /** A predicate on the current row. */
+  @FunctionalInterface
+  interface Test {
+    boolean test(CurrentRow row);
+  }
+
+  private static final int BITMAP_COST = 1;
+
+  /** Returns a clause that matches exactly these rows. */
+  static CompiledClause exactly(RoaringBitmap rows) {
+    return new CompiledClause(
+        row -> rows.contains(row.number()),
+        BITMAP_COST,
+        rows,
+        true,
+        Cardinality.exactly(rows.getCardinality()));
+  }
+
+  static CompiledClause all(int rows) {
+    return exactly(RoaringBitmap.bitmapOfRange(0, rows));
+  }
+
+  /** Returns a clause without candidates, which must be tested on every row. */
+  static CompiledClause tested(Test test, int cost, Cardinality cardinality) {
+    return new CompiledClause(test, cost, null, false, cardinality);
+  }
+
+  /** Returns this clause restricted to the given candidate rows. */
+  CompiledClause among(RoaringBitmap rows) {
+    long most = rows.getCardinality();
+    return new CompiledClause(
+        row -> rows.contains(row.number()) && test.test(row),
+        cost,
+        rows,
+        false,
+        new Cardinality(0, (most + 1) / 2, most));
+  }
+
+  /** Returns the conjunction of the clauses. */
+  static CompiledClause and(List<CompiledClause> parts, int rows) {
+    if (parts.isEmpty()) {
+      return all(rows);
+    }
+    if (parts.size() == 1) {
+      return parts.getFirst();
+    }
+    var cheapestFirst = new ArrayList<CompiledClause>();
+    var exact = bitmaps(parts, true);
+    if (!exact.isEmpty()) {
+      cheapestFirst.add(exactly(intersection(exact)));
+    }
+    addInexact(parts, cheapestFirst);
+    if (cheapestFirst.size() == 1) {
+      return cheapestFirst.getFirst();
+    }
+    var candidates = bitmaps(cheapestFirst, false);
+    var tests = tests(cheapestFirst);
+    return new CompiledClause(
+        row -> {
+          for (var test : tests) {
+            if (!test.test(row)) {
+              return false;
+            }
+          }
+          return true;
+        },
+        cost(cheapestFirst),
+        candidates.isEmpty() ? null : intersection(candidates),
+        false,
+        cardinalityOfAnd(cheapestFirst, rows));
+  }
+
+  /** Returns the disjunction of the clauses, which matches nothing if there are none. */
+  static CompiledClause or(List<CompiledClause> parts, int rows) {
+    if (parts.size() == 1) {
+      return parts.getFirst();
+    }
+    var cheapestFirst = new ArrayList<CompiledClause>();
+    var exact = bitmaps(parts, true);
+    if (!exact.isEmpty() || parts.isEmpty()) {
+      cheapestFirst.add(exactly(FastAggregation.or(exact.iterator())));
+    }
+    addInexact(parts, cheapestFirst);
+    if (cheapestFirst.size() == 1) {
+      return cheapestFirst.getFirst();
+    }
+    var candidates = bitmaps(cheapestFirst, false);
+    var tests = tests(cheapestFirst);
+    return new CompiledClause(
+        row -> {
+          for (var test : tests) {
+            if (test.test(row)) {
+              return true;
+            }
+          }
+          return false;
+        },
+        cost(cheapestFirst),
+        candidates.size() < cheapestFirst.size() ? null : FastAggregation.or(candidates.iterator()),
+        false,
+        cardinalityOfOr(cheapestFirst, rows));
+  }
+
+  /** Returns clauses whose conjunction excludes all given ones. Exact ones share one bitmap. */
+  static List<CompiledClause> none(List<CompiledClause> parts, int rows) {
+    var clauses = new ArrayList<CompiledClause>();
+    var exact = parts.stream().filter(CompiledClause::exact).toList();
+    if (!exact.isEmpty()) {
+      clauses.add(or(exact, rows).not(rows));
+    }
+    parts.stream().filter(part -> !part.exact).forEach(part -> clauses.add(part.not(rows)));
+    return clauses;
+  }
+
+  /** Returns the negation of this clause. */
+  private CompiledClause not(int rows) {
+    if (exact && candidates != null) {
+      return exactly(RoaringBitmap.flip(candidates, 0L, rows));
+    }
+    return tested(
+        row -> !test.test(row),
+        cost,
+        new Cardinality(
+            rows - cardinality.max(), rows - cardinality.expected(), rows - cardinality.min()));
+  }
+
+  /** Returns a clause that holds if at least {@code wanted} of the given ones do. */
+  static CompiledClause atLeast(List<CompiledClause> parts, long wanted, int rows) {
+    if (wanted <= 1) {
+      return or(parts, rows);
+    }
+    if (wanted > parts.size()) {
+      return exactly(new RoaringBitmap());
+    }
+    if (wanted == parts.size()) {
+      return and(parts, rows);
+    }
+    var candidates = bitmaps(parts, false);
+    var counted =
+        candidates.size() < parts.size() ? null : countedAtLeast(candidates, (int) wanted, rows);
+    if (counted != null && parts.stream().allMatch(CompiledClause::exact)) {
+      return exactly(counted);
+    }
+    var cheapestFirst = new ArrayList<>(parts);
+    cheapestFirst.sort(Comparator.comparingInt(CompiledClause::cost));
+    var tests = tests(cheapestFirst);
+    var any = cardinalityOfOr(parts, rows);
+    return new CompiledClause(
+        row -> {
+          long missing = wanted;
+          for (int i = 0; i < tests.length && missing > 0 && missing <= tests.length - i; i++) {
+            if (tests[i].test(row)) {
+              missing--;
+            }
+          }
+          return missing == 0;
+        },
+        cost(parts),
+        counted,
+        false,
+        new Cardinality(0, any.expected() / wanted, any.max()));
+  }
+
+  /** Returns the rows that occur in at least {@code wanted} of the bitmaps. */
+  private static RoaringBitmap countedAtLeast(List<RoaringBitmap> bitmaps, int wanted, int rows) {
+    int[] counts = new int[rows];
+    for (var bitmap : bitmaps) {
+      bitmap.forEach((int row) -> counts[row]++);
+    }
+    var result = new RoaringBitmap();
+    for (int row = 0; row < rows; row++) {
+      if (counts[row] >= wanted) {
+        result.add(row);
+      }
+    }
+    return result;
+  }
+
+  private static List<RoaringBitmap> bitmaps(List<CompiledClause> parts, boolean exactOnly) {
+    var bitmaps = new ArrayList<RoaringBitmap>();
+    for (var part : parts) {
+      if (part.candidates != null && (part.exact || !exactOnly)) {
+        bitmaps.add(part.candidates);
+      }
+    }
+    return bitmaps;
+  }
+
+  private static void addInexact(List<CompiledClause> from, List<CompiledClause> to) {
+    from.stream()
+        .filter(part -> !part.exact)
+        .sorted(Comparator.comparingInt(CompiledClause::cost))
+        .forEach(to::add);
+  }
+
+  private static RoaringBitmap intersection(List<RoaringBitmap> bitmaps) {
+    return switch (bitmaps.size()) {
+      case 1 -> bitmaps.getFirst();
+      case 2 -> RoaringBitmap.and(bitmaps.getFirst(), bitmaps.getLast());
+      default ->
+          FastAggregation.workShyAnd(new long[1 << 10], bitmaps.toArray(RoaringBitmap[]::new));
+    };
+  }
+
+  private static Test[] tests(List<CompiledClause> parts) {
+    return parts.stream().map(CompiledClause::test).toArray(Test[]::new);
+  }
+
+  private static int cost(List<CompiledClause> parts) {
+    return parts.stream().mapToInt(CompiledClause::cost).sum();
+  }
+
+  /** Estimates the cardinality of a conjunction, assuming independent clauses. */
+  private static Cardinality cardinalityOfAnd(List<CompiledClause> parts, int rows) {
+    long min = rows;
+    long max = rows;
+    double share = 1;
+    for (var part : parts) {
+      var one = part.cardinality;
+      min = Math.max(0, min + one.min() - rows);
+      max = Math.min(max, one.max());
+      share *= share(one.expected(), rows);
+    }
+    return new Cardinality(min, Math.clamp(Math.round(share * rows), min, max), max);
+  }
+
+  private static Cardinality cardinalityOfOr(List<CompiledClause> parts, int rows) {
+    long min = 0;
+    long max = 0;
+    double rest = 1;
+    for (var part : parts) {
+      var one = part.cardinality;
+      min = Math.max(min, one.min());
+      max = Math.min(rows, max + one.max());
+      rest *= 1 - share(one.expected(), rows);
+    }
+    return new Cardinality(min, Math.clamp(Math.round((1 - rest) * rows), min, max), max);
+  }
+
+  private static double share(long count, int rows) {
+    return rows == 0 ? 0 : (double) count / rows;
+  }
+}

@@ -1,0 +1,105 @@
+package io.sampo.storage.filter;
+
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Condition.ValuesCount;
+import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.payload.PathReader;
+import io.sampo.storage.payload.PathReader.Outcome;
+import io.sampo.storage.payload.PathReader.Visitor;
+
+/** Compiles field conditions into predicates that read the payload instead of an index. */
+final class FieldPredicates {
+  private FieldPredicates() {}
+
+  static ObjectPredicate isEmpty(Condition.IsEmpty condition) {
+    return none(new PathReader(condition.key()), (bytes, at) -> !isNullOrEmptyArray(bytes, at));
+  }
+
+  static ObjectPredicate isNull(Condition.IsNull condition) {
+    return any(new PathReader(condition.key()), FieldPredicates::isOrHasNull, false);
+  }
+
+  /**
+   * Compiles a field condition. The first set clause of {@code values_count}, {@code is_empty} and
+   * {@code is_null} decides alone; otherwise any other clause may match.
+   */
+  static ObjectPredicate field(Condition.Field field) {
+    var path = new PathReader(field.key());
+    if (field.valuesCount() != null) {
+      var count = field.valuesCount();
+      return any(path, (bytes, at) -> within(count(bytes, at), count), within(0, count));
+    }
+    if (field.isEmpty() != null) {
+      boolean wanted = field.isEmpty();
+      return any(path, (bytes, at) -> isNullOrEmptyArray(bytes, at) == wanted, wanted);
+    }
+    if (field.isNull() != null) {
+      boolean wanted = field.isNull();
+      return any(path, (bytes, at) -> isOrHasNull(bytes, at) == wanted, !wanted);
+    }
+    var tests = ValuePredicates.of(field);
+    var test = tests.size() == 1 ? tests.getFirst() : anyOf(tests.toArray(ValuePredicate[]::new));
+    return any(path, (bytes, at) -> isOrHas(bytes, at, test), false);
+  }
+
+  private static ObjectPredicate any(PathReader path, Visitor visitor, boolean whenMissing) {
+    return (bytes, at) ->
+        switch (path.visit(bytes, at, visitor)) {
+          case NOTHING -> whenMissing;
+          case SEEN -> false;
+          case STOPPED -> true;
+        };
+  }
+
+  private static ObjectPredicate none(PathReader path, Visitor visitor) {
+    return (bytes, at) -> path.visit(bytes, at, visitor) != Outcome.STOPPED;
+  }
+
+  private static ValuePredicate anyOf(ValuePredicate[] tests) {
+    return (bytes, at) -> {
+      for (var test : tests) {
+        if (test.test(bytes, at)) {
+          return true;
+        }
+      }
+      return false;
+    };
+  }
+
+  /** Tests a value, or each element if it is an array. Nested arrays are not flattened. */
+  private static boolean isOrHas(byte[] bytes, int at, ValuePredicate test) {
+    if (!Cbor.isArray(bytes, at)) {
+      return test.test(bytes, at);
+    }
+    int element = Cbor.content(bytes, at);
+    for (int i = Cbor.count(bytes, at); i > 0; i--) {
+      if (test.test(bytes, element)) {
+        return true;
+      }
+      element = Cbor.skip(bytes, element);
+    }
+    return false;
+  }
+
+  private static boolean isOrHasNull(byte[] bytes, int at) {
+    return isOrHas(bytes, at, Cbor::isNull);
+  }
+
+  private static boolean isNullOrEmptyArray(byte[] bytes, int at) {
+    return Cbor.isNull(bytes, at) || (Cbor.isArray(bytes, at) && Cbor.count(bytes, at) == 0);
+  }
+
+  private static long count(byte[] bytes, int at) {
+    if (Cbor.isNull(bytes, at)) {
+      return 0;
+    }
+    return Cbor.isArray(bytes, at) ? Cbor.count(bytes, at) : 1;
+  }
+
+  private static boolean within(long count, ValuesCount bounds) {
+    return (bounds.lt() == null || count < bounds.lt())
+        && (bounds.lte() == null || count <= bounds.lte())
+        && (bounds.gt() == null || count > bounds.gt())
+        && (bounds.gte() == null || count >= bounds.gte());
+  }
+}

@@ -1,0 +1,223 @@
+package io.sampo.storage.filter;
+
+import io.sampo.storage.index.field.NestedIndexView;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Condition.Match;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.JsonPath.Step;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Evaluates a nested filter with indexes. Nested indexes on the array distinguish elements, and
+ * decide the filter without reading payloads if they cover all conditions. Ordinary indexes only
+ * narrow down the candidate rows.
+ */
+final class NestedFilterPlan {
+  private final SegmentRows rows;
+  private final int bound;
+  private final JsonPath array;
+  private final FilterLimits limits;
+
+  private NestedFilterPlan(SegmentRows rows, int bound, JsonPath array, FilterLimits limits) {
+    this.limits = limits;
+    this.rows = rows;
+    this.bound = bound;
+    this.array = array;
+  }
+
+  /**
+   * The candidate rows that indexes yield.
+   *
+   * @param exact true if all of them match
+   */
+  record IndexedRows(RoaringBitmap rows, boolean exact) {}
+
+  /** Returns the candidate rows, or {@code null} if no index applies. */
+  static @Nullable IndexedRows of(
+      Condition.Nested nested, SegmentRows rows, int bound, FilterLimits limits) {
+    var plan = new NestedFilterPlan(rows, bound, nested.key().each(), limits);
+    var elements = rows.indexes().elements(plan.array, bound);
+    if (elements != null) {
+      var known = new ByElement(plan, elements, elements.count()).filter(nested.filter());
+      if (known != null) {
+        return new IndexedRows(elements.rowsOf(known.rows), known.exact);
+      }
+    }
+    return plan.byRow(nested.filter());
+  }
+
+  /** Returns the rows in which each indexed {@code must} condition holds for some element. */
+  private @Nullable IndexedRows byRow(Filter filter) {
+    RoaringBitmap all = null;
+    for (var condition : filter.must() == null ? List.<Condition>of() : filter.must()) {
+      if (condition instanceof Condition.Field field && isSeenByAnyIndex(field)) {
+        limits.deadline().check();
+        var found = rows.indexes().rows(fromRoot(field), bound);
+        if (found != null) {
+          all = all == null ? found : RoaringBitmap.and(all, found);
+        }
+      }
+    }
+    return all == null ? null : new IndexedRows(all, false);
+  }
+
+  /** Returns true if an index's result for this condition includes every row that a scan finds. */
+  private static boolean isSeenByAnyIndex(Condition.Field field) {
+    return hasOneClause(field)
+        && switch (field.match()) {
+          case Match.Keyword _,
+              Match.Int _,
+              Match.Bool _,
+              Match.Prefix _,
+              Match.Substring _,
+              Match.AnyKeyword _,
+              Match.AnyInt _ ->
+              true;
+          case Match.Text _,
+              Match.TextAny _,
+              Match.Phrase _,
+              Match.ExceptKeyword _,
+              Match.ExceptInt _ ->
+              false;
+          // An integer index omits fractional values.
+          case null -> field.range() == null;
+        };
+  }
+
+  /** Returns true if the condition has exactly one clause, and that clause tests values. */
+  static boolean hasOneClause(Condition.Field field) {
+    int clauses = 0;
+    clauses += field.match() == null ? 0 : 1;
+    clauses += field.range() == null ? 0 : 1;
+    clauses += field.datetimeRange() == null ? 0 : 1;
+    clauses += field.geoRadius() == null ? 0 : 1;
+    clauses += field.geoBoundingBox() == null ? 0 : 1;
+    clauses += field.geoPolygon() == null ? 0 : 1;
+    return clauses == 1
+        && field.valuesCount() == null
+        && field.isEmpty() == null
+        && field.isNull() == null;
+  }
+
+  private Condition.Field fromRoot(Condition.Field field) {
+    return new Condition.Field(
+        field.key().under(array),
+        field.match(),
+        field.range(),
+        field.datetimeRange(),
+        field.geoBoundingBox(),
+        field.geoRadius(),
+        field.geoPolygon(),
+        field.valuesCount(),
+        field.isEmpty(),
+        field.isNull());
+  }
+
+  /** Evaluates a filter like {@link ElementPredicates}, but on bitmaps of elements. */
+  private record ByElement(NestedFilterPlan plan, NestedIndexView elements, int count) {
+
+    @Nullable IndexedRows filter(Filter filter) {
+      var clauses = new ArrayList<@Nullable IndexedRows>();
+      if (filter.must() != null) {
+        filter.must().forEach(condition -> clauses.add(kept(condition(condition))));
+      }
+      if (filter.should() != null) {
+        clauses.add(any(filter.should()));
+      }
+      if (filter.mustNot() != null) {
+        filter.mustNot().forEach(condition -> clauses.add(kept(not(condition(condition)))));
+      }
+      if (filter.minShould() != null) {
+        clauses.add(null);
+      }
+      return all(clauses);
+    }
+
+    private @Nullable IndexedRows kept(@Nullable IndexedRows clause) {
+      if (clause != null) {
+        plan.limits.addBitmap(clause.rows);
+      }
+      return clause;
+    }
+
+    private @Nullable IndexedRows condition(Condition condition) {
+      plan.limits.deadline().check();
+      return switch (condition) {
+        case Condition.Field field when isExact(field) ->
+            exactly(elements.matching(plan.fromRoot(field)));
+        case Condition.IsEmpty(var key) when isSingle(key) ->
+            exactly(elements.matching(plan.fromRoot(isEmpty(key))));
+        case Condition.IsNull(var key) -> exactly(elements.matching(plan.fromRoot(isNull(key))));
+        case Condition.Sub(var filter) -> filter(filter);
+        case Condition.HasId _, Condition.HasVector _, Condition.Slice _, Condition.HashIn _ ->
+            exactly(new RoaringBitmap());
+        case Condition.Field _, Condition.IsEmpty _, Condition.Nested _ -> null;
+      };
+    }
+
+    private static Condition.Field isEmpty(JsonPath key) {
+      return new Condition.Field(key, null, null, null, null, null, null, null, true, null);
+    }
+
+    private static Condition.Field isNull(JsonPath key) {
+      return new Condition.Field(key, null, null, null, null, null, null, null, null, true);
+    }
+
+    private static @Nullable IndexedRows exactly(@Nullable RoaringBitmap elements) {
+      return elements == null ? null : new IndexedRows(elements, true);
+    }
+
+    private @Nullable IndexedRows not(@Nullable IndexedRows part) {
+      return part == null || !part.exact ? null : exactly(RoaringBitmap.flip(part.rows, 0L, count));
+    }
+
+    /** Intersects the parts. An unknown part is skipped and makes the result inexact. */
+    private @Nullable IndexedRows all(List<@Nullable IndexedRows> parts) {
+      if (parts.isEmpty()) {
+        return exactly(RoaringBitmap.bitmapOfRange(0, count));
+      }
+      RoaringBitmap all = null;
+      boolean exact = true;
+      for (var part : parts) {
+        exact &= part != null && part.exact;
+        if (part != null) {
+          all = all == null ? part.rows : RoaringBitmap.and(all, part.rows);
+        }
+      }
+      return all == null ? null : new IndexedRows(all, exact);
+    }
+
+    private @Nullable IndexedRows any(List<Condition> conditions) {
+      var any = new RoaringBitmap();
+      boolean exact = true;
+      for (var condition : conditions) {
+        var part = condition(condition);
+        if (part == null) {
+          return null;
+        }
+        any.or(part.rows);
+        exact &= part.exact;
+      }
+      return new IndexedRows(any, exact);
+    }
+  }
+
+  /** Returns true if a nested index gives the same result for this condition as a scan. */
+  private static boolean isExact(Condition.Field field) {
+    if (field.isEmpty() != null || field.isNull() != null) {
+      return field.valuesCount() == null && isSingle(field.key());
+    }
+    return hasOneClause(field)
+        && !(field.match() instanceof Match.ExceptKeyword)
+        && !(field.match() instanceof Match.ExceptInt);
+  }
+
+  /** Returns true if the path selects at most one value. */
+  private static boolean isSingle(JsonPath path) {
+    return path.steps().stream().noneMatch(Step.Each.class::isInstance);
+  }
+}

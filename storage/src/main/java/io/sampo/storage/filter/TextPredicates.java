@@ -1,0 +1,39 @@
+package io.sampo.storage.filter;
+
+import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.schema.FieldSchema.TextParams;
+import io.sampo.storage.text.TextAnalysis;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Text match predicates for fields without a text index. They compare lowercase words, per value. A
+ * query without words matches nothing.
+ */
+final class TextPredicates {
+  private static final TextAnalysis ANALYSIS = new TextAnalysis(TextParams.UNSET);
+
+  private TextPredicates() {}
+
+  static ValuePredicate all(String text) {
+    var wanted = new HashSet<>(ANALYSIS.query(text));
+    return test(wanted.isEmpty(), words -> new HashSet<>(words).containsAll(wanted));
+  }
+
+  static ValuePredicate any(String text) {
+    var wanted = new HashSet<>(ANALYSIS.query(text));
+    return test(wanted.isEmpty(), words -> words.stream().anyMatch(wanted::contains));
+  }
+
+  static ValuePredicate phrase(String text) {
+    var wanted = ANALYSIS.query(text);
+    return test(wanted.isEmpty(), words -> Collections.indexOfSubList(words, wanted) >= 0);
+  }
+
+  private static ValuePredicate test(boolean isVain, Predicate<List<String>> words) {
+    return (bytes, at) ->
+        !isVain && Cbor.isString(bytes, at) && words.test(ANALYSIS.query(Cbor.string(bytes, at)));
+  }
+}

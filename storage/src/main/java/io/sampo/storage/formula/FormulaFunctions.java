@@ -1,0 +1,75 @@
+package io.sampo.storage.formula;
+
+import static io.sampo.storage.formula.FormulaErrors.finite;
+import static io.sampo.storage.formula.FormulaErrors.shown;
+
+import io.sampo.storage.model.Expression;
+import org.jspecify.annotations.Nullable;
+
+/** Compiles the math functions of a formula, with checks for non-finite results. */
+final class FormulaFunctions {
+  private FormulaFunctions() {}
+
+  static CompiledExpression of(Expression.Function function, CompiledExpression argument) {
+    return switch (function) {
+      case NEG -> point -> -argument.of(point);
+      case ABS -> point -> Math.abs(argument.of(point));
+      case SQRT ->
+          point -> {
+            double x = argument.of(point);
+            double result = Math.sqrt(x);
+            return Double.isFinite(result) ? result : finite(result, "√" + shown(x));
+          };
+      case EXP -> checked("exp", argument, Math::exp);
+      case LOG10 -> checked("log10", argument, Math::log10);
+      case LN -> checked("ln", argument, Math::log);
+      case ACOSH -> checked("acosh", argument, FormulaFunctions::acosh);
+    };
+  }
+
+  private interface Function {
+    double of(double x);
+  }
+
+  private static CompiledExpression checked(
+      String name, CompiledExpression argument, Function function) {
+    return point -> {
+      double x = argument.of(point);
+      double result = function.of(x);
+      return Double.isFinite(result) ? result : finite(result, name + "(" + shown(x) + ")");
+    };
+  }
+
+  /** Computes acosh via {@code log1p}, as the textbook formula loses half its digits near 1. */
+  private static double acosh(double x) {
+    double above = x - 1;
+    return Math.log1p(above + Math.sqrt(above * (x + 1)));
+  }
+
+  static CompiledExpression quotient(
+      CompiledExpression left, CompiledExpression right, @Nullable Float byZero) {
+    return point -> {
+      double dividend = left.of(point);
+      if (dividend == 0) {
+        return 0;
+      }
+      double divisor = right.of(point);
+      if (divisor == 0 && byZero != null) {
+        return byZero;
+      }
+      double result = dividend / divisor;
+      return Double.isFinite(result)
+          ? result
+          : finite(result, shown(dividend) + "/" + shown(divisor));
+    };
+  }
+
+  static CompiledExpression power(CompiledExpression base, CompiledExpression exponent) {
+    return point -> {
+      double x = base.of(point);
+      double y = exponent.of(point);
+      double result = Math.pow(x, y);
+      return Double.isFinite(result) ? result : finite(result, shown(x) + "^" + shown(y));
+    };
+  }
+}

@@ -1,8 +1,0 @@
-package io.sampo.storage.formula;
-
-/** A compiled formula expression. Thread-safe. */
-@FunctionalInterface
-interface Term {
-  /** Evaluates the expression. Throws if a value is missing or the result is not finite. */
-  double of(FormulaPoint point);
-}

@@ -1,0 +1,46 @@
+package io.sampo.storage.index.field;
+
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.JsonPath;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Queries the nested indexes of one array, for the elements of rows below a bound. Thread-safe. */
+public final class NestedIndexView {
+  private final FieldIndexes indexes;
+  private final JsonPath array;
+  private final FieldIndex any;
+  private final int bound;
+
+  /**
+   * Creates the view for an array with at least one nested index.
+   *
+   * @param any any index within the array
+   */
+  NestedIndexView(FieldIndexes indexes, JsonPath array, FieldIndex any, int bound) {
+    this.indexes = indexes;
+    this.array = array;
+    this.any = any;
+    this.bound = bound;
+  }
+
+  /** Returns the number of elements, which are numbered from 0. */
+  public int count() {
+    return indexes.reading(() -> any.elementsBelow(bound));
+  }
+
+  /**
+   * Returns a new bitmap of exactly the elements that satisfy a condition.
+   *
+   * @param condition a field condition whose path starts at the payload root
+   * @return {@code null} if no index can evaluate the condition
+   */
+  public @Nullable RoaringBitmap matching(Condition.Field condition) {
+    return indexes.elements(array, condition, bound);
+  }
+
+  /** Returns the rows that contain any of these elements. */
+  public RoaringBitmap rowsOf(RoaringBitmap elements) {
+    return indexes.reading(() -> any.rowsOf(elements));
+  }
+}

@@ -1,0 +1,223 @@
+package io.sampo.storage.index.field;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * The posting lists of a payload index, by term id. A single row takes four bytes, a few rows use a
+ * count-prefixed array, and many rows use a bitmap.
+ */
+final class PostingLists {
+  /** Largest array posting list. Beyond it a bitmap is about as small or smaller. */
+  private static final int MAX_ARRAY_ROWS = 254;
+
+  /** Heap size of an empty bitmap with its first container. */
+  private static final int BITMAP_BYTES = 160;
+
+  /**
+   * Two bytes per row in a sparse container plus spare capacity. Dense containers take far less.
+   */
+  private static final int MAX_BYTES_PER_BITMAP_ROW = 3;
+
+  private final IndexMemory memory;
+
+  /** The last measured size of all bitmaps, and an upper bound on their growth since then. */
+  private long measuredBytes;
+
+  private long estimatedBytes;
+
+  private int[] firsts = new int[16];
+  private int[] @Nullable [] arrays = new int[16][];
+  private @Nullable RoaringBitmap[] bitmaps = new RoaringBitmap[16];
+  private int terms;
+
+  PostingLists(IndexMemory memory) {
+    this.memory = memory;
+  }
+
+  /** Adds a row to a term, creating the term if its id is the next unused. Rows must ascend. */
+  void add(int term, int row) {
+    if (term == terms) {
+      grow();
+      firsts[terms++] = row;
+      return;
+    }
+    var bitmap = bitmaps[term];
+    if (bitmap != null) {
+      if (bitmap.checkedAdd(row)) {
+        growBitmaps(MAX_BYTES_PER_BITMAP_ROW);
+      }
+      return;
+    }
+    int[] array = arrays[term];
+    if (array == null) {
+      if (firsts[term] != row) {
+        array = memory.ints(4);
+        array[0] = 2;
+        array[1] = firsts[term];
+        array[2] = row;
+        arrays[term] = array;
+      }
+      return;
+    }
+    int count = array[0];
+    if (array[count] == row) {
+      return;
+    }
+    if (count == MAX_ARRAY_ROWS) {
+      bitmap = RoaringBitmap.bitmapOfRange(0, 0);
+      bitmap.addN(array, 1, count);
+      bitmap.add(row);
+      bitmaps[term] = bitmap;
+      arrays[term] = null;
+      memory.free(array);
+      growBitmaps(size(bitmap));
+      return;
+    }
+    if (count + 1 == array.length) {
+      array = memory.resize(array, Math.min(array.length * 2, MAX_ARRAY_ROWS + 1));
+      arrays[term] = array;
+    }
+    array[count + 1] = row;
+    array[0] = count + 1;
+  }
+
+  /**
+   * Accounts for bitmap growth. Measuring visits every term, so it is amortized over many calls.
+   */
+  private void growBitmaps(long bytes) {
+    memory.grow(bytes);
+    estimatedBytes += bytes;
+    if (estimatedBytes < Math.max(measuredBytes / 8, 4L * terms + 4096)) {
+      return;
+    }
+    long actualBytes = 0;
+    for (int term = 0; term < terms; term++) {
+      var bitmap = bitmaps[term];
+      actualBytes += bitmap == null ? 0 : size(bitmap);
+    }
+    memory.shrink(measuredBytes + estimatedBytes);
+    measuredBytes = actualBytes;
+    estimatedBytes = 0;
+    memory.grow(actualBytes);
+  }
+
+  private static long size(RoaringBitmap bitmap) {
+    long containerBytes = 48L * bitmap.getContainerCount();
+    return BITMAP_BYTES + containerBytes + bitmap.getLongSizeInBytes() * 5 / 4;
+  }
+
+  int count(int term) {
+    var bitmap = bitmaps[term];
+    if (bitmap != null) {
+      return bitmap.getCardinality();
+    }
+    int[] array = arrays[term];
+    return array == null ? 1 : array[0];
+  }
+
+  /** Returns how many of the term's rows are in {@code among}. */
+  int count(int term, RoaringBitmap among) {
+    var bitmap = bitmaps[term];
+    if (bitmap != null) {
+      return RoaringBitmap.andCardinality(bitmap, among);
+    }
+    int[] array = arrays[term];
+    if (array == null) {
+      return among.contains(firsts[term]) ? 1 : 0;
+    }
+    int count = 0;
+    for (int i = 1; i <= array[0]; i++) {
+      count += among.contains(array[i]) ? 1 : 0;
+    }
+    return count;
+  }
+
+  void addTo(RowSet set, int term) {
+    var bitmap = bitmaps[term];
+    int[] array = arrays[term];
+    if (bitmap != null) {
+      set.add(bitmap);
+    } else if (array != null) {
+      set.add(array, 1, array[0] + 1);
+    } else {
+      set.add(firsts[term]);
+    }
+  }
+
+  /** Returns the term's rows in a new bitmap. */
+  RoaringBitmap rows(int term) {
+    var bitmap = bitmaps[term];
+    if (bitmap != null) {
+      return bitmap.clone();
+    }
+    int[] array = arrays[term];
+    var rows = new RoaringBitmap();
+    if (array == null) {
+      rows.add(firsts[term]);
+    } else {
+      rows.addN(array, 1, array[0]);
+    }
+    return rows;
+  }
+
+  private void grow() {
+    if (terms == firsts.length) {
+      int capacity = terms + (terms >> 1);
+      firsts = memory.resize(firsts, capacity);
+      arrays = memory.resize(arrays, capacity);
+      bitmaps = memory.resize(bitmaps, capacity);
+    }
+  }
+
+  void write(DataOutput out) throws IOException {
+    out.writeInt(terms);
+    for (int term = 0; term < terms; term++) {
+      var bitmap = bitmaps[term];
+      int[] array = arrays[term];
+      int count = bitmap != null ? 0 : array != null ? array[0] : 1;
+      out.writeByte(count);
+      if (bitmap != null) {
+        bitmap.runOptimize();
+        bitmap.serialize(out);
+      } else if (array != null) {
+        for (int i = 1; i <= count; i++) {
+          out.writeInt(array[i]);
+        }
+      } else {
+        out.writeInt(firsts[term]);
+      }
+    }
+  }
+
+  static PostingLists read(DataInput in, IndexMemory memory) throws IOException {
+    var lists = new PostingLists(memory);
+    lists.terms = in.readInt();
+    int capacity = Math.max(lists.terms, 16);
+    lists.firsts = memory.resize(lists.firsts, capacity);
+    lists.arrays = memory.resize(lists.arrays, capacity);
+    lists.bitmaps = memory.resize(lists.bitmaps, capacity);
+    for (int term = 0; term < lists.terms; term++) {
+      int count = in.readUnsignedByte();
+      if (count == 0) {
+        var bitmap = new RoaringBitmap();
+        bitmap.deserialize(in);
+        lists.bitmaps[term] = bitmap;
+        lists.growBitmaps(size(bitmap));
+      } else if (count == 1) {
+        lists.firsts[term] = in.readInt();
+      } else {
+        int[] array = memory.ints(count + 1);
+        array[0] = count;
+        for (int i = 1; i <= count; i++) {
+          array[i] = in.readInt();
+        }
+        lists.arrays[term] = array;
+      }
+    }
+    return lists;
+  }
+}

@@ -1,0 +1,69 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.QuantizedQuery;
+import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.quantization.SignCodeQuery;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Uses 1-bit codes to skip rows that are too distant to be worth scoring, which is most rows that a
+ * graph search visits. Such a code fits in one cache line, whereas an 8-bit code takes several. Not
+ * thread-safe.
+ */
+final class BitPrefilter {
+  /** Error margin in standard errors, which discards few close rows. */
+  private static final float ERRORS = 1.3f;
+
+  private final QuantizedRows signs;
+  private final QuantizedQuery query;
+  private float errors;
+
+  /** Sink that stops the JIT from removing prefetch reads. */
+  private int fetched;
+
+  private BitPrefilter(QuantizedRows signs) {
+    this.signs = signs;
+    query = new QuantizedQuery(signs);
+  }
+
+  /**
+   * Creates the filter for a graph without inline codes, or returns {@code null} if rows have no
+   * codes.
+   */
+  static @Nullable BitPrefilter of(Graph graph) {
+    var signs = InlineRowCodes.all(graph);
+    return signs == null ? null : new BitPrefilter(signs);
+  }
+
+  int fetched() {
+    return fetched;
+  }
+
+  /** Sets the query. */
+  void set(SignCodeQuery rotated) {
+    query.set(rotated);
+    errors = ERRORS * rotated.centroidDistance();
+  }
+
+  /**
+   * Compacts {@code rows[0..count)} to those that may score above {@code floor}.
+   *
+   * @return the number of remaining rows
+   */
+  int keep(int[] rows, int count, float floor) {
+    if (floor == Float.NEGATIVE_INFINITY) {
+      return count;
+    }
+    for (int i = 0; i < count; i++) {
+      fetched += CachePrefetch.touch(signs.memory(), signs.offset(rows[i]), signs.rowBytes());
+    }
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      if (query.bound(row, errors) > floor) {
+        rows[kept++] = row;
+      }
+    }
+    return kept;
+  }
+}

@@ -1,0 +1,53 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.memory.LargePages;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+
+/**
+ * Off-heap memory for a graph build. Large allocations are backed by a scratch file, so that the OS
+ * can page them out instead of killing the process. Small ones are not, which avoids needless
+ * periodic writeback.
+ */
+final class BuildArena implements AutoCloseable {
+  private final Arena arena = Arena.ofShared();
+  private final Disk disk;
+  private final Path scratch;
+  private final long maxInMemoryBytes;
+
+  /**
+   * Creates a workspace.
+   *
+   * @param scratch an unused path for scratch files
+   * @param maxInMemoryBytes largest allocation in bytes that is not file-backed
+   */
+  BuildArena(Disk disk, Path scratch, long maxInMemoryBytes) {
+    this.disk = disk;
+    this.scratch = scratch;
+    this.maxInMemoryBytes = maxInMemoryBytes;
+  }
+
+  /**
+   * Creates a workspace next to a graph file. Allocations above a quarter of the maximum heap are
+   * file-backed.
+   */
+  static BuildArena beside(Disk disk, Path path) {
+    return new BuildArena(
+        disk,
+        path.resolveSibling(path.getFileName() + ".scratch"),
+        Runtime.getRuntime().maxMemory() / 4);
+  }
+
+  MemorySegment allocate(long bytes) {
+    return bytes > maxInMemoryBytes
+        ? disk.scratch(scratch, bytes, arena)
+        : LargePages.allocate(bytes, arena);
+  }
+
+  @Override
+  public void close() {
+    arena.close();
+  }
+}

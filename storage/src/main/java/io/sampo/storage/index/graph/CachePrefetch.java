@@ -1,0 +1,23 @@
+package io.sampo.storage.index.graph;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+
+/**
+ * Software prefetch: reads one byte of each cache line so that the misses overlap, which they would
+ * not in a compute loop.
+ */
+final class CachePrefetch {
+  private static final int LINE = 64;
+
+  private CachePrefetch() {}
+
+  /** Touches a memory range. The caller must use the returned sum, or the JIT removes the reads. */
+  static int touch(MemorySegment memory, long offset, long bytes) {
+    int sum = 0;
+    for (long at = offset; at < offset + bytes; at += LINE) {
+      sum += memory.get(ValueLayout.JAVA_BYTE, at);
+    }
+    return sum;
+  }
+}

@@ -1,0 +1,172 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.vector.VectorRows;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Maps duplicate vectors to the one linked row, the original, that represents them in the graph.
+ * Duplicates have no links: thousands of equal vectors would fill every beam and link only to each
+ * other. A search walks the originals and then adds their duplicates. Immutable.
+ *
+ * @param memory sorted longs, each with an original in the high half and a duplicate in the low
+ *     half
+ */
+record DuplicateVectors(MemorySegment memory) {
+  private static final ValueLayout.OfLong LONG =
+      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  private static final ValueLayout.OfInt INT =
+      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  /** Maximum distinct vectors tracked per hash value. Duplicates of others are linked normally. */
+  private static final int MAX_COLLISIONS = 8;
+
+  /**
+   * Finds the duplicates within each group.
+   *
+   * @param isLinked tests for rows that already have links and so must stay originals
+   */
+  static DuplicateVectors find(VectorRows rows, List<int[]> groups, IntPredicate isLinked) {
+    var found = LongStream.builder();
+    for (var group : groups) {
+      var byHash = Arrays.stream(group).mapToLong(row -> key(rows, row, isLinked)).toArray();
+      Arrays.sort(byHash);
+      var originals = new int[MAX_COLLISIONS];
+      int count = 0;
+      for (int i = 0; i < byHash.length; i++) {
+        if (i > 0 && byHash[i] >> Integer.SIZE != byHash[i - 1] >> Integer.SIZE) {
+          count = 0;
+        }
+        int row = (int) byHash[i] & Integer.MAX_VALUE;
+        int equal = 0;
+        while (equal < count && rows.bytes(originals[equal]).mismatch(rows.bytes(row)) >= 0) {
+          equal++;
+        }
+        if (equal < count && !isLinked.test(row)) {
+          found.add((long) originals[equal] << Integer.SIZE | row);
+        } else if (count < MAX_COLLISIONS) {
+          originals[count++] = row;
+        }
+      }
+    }
+    return new DuplicateVectors(
+        Arena.ofAuto().allocateFrom(LONG, found.build().sorted().toArray()));
+  }
+
+  /** Returns a sort key: by vector hash, then linked rows first. */
+  private static long key(VectorRows rows, int row, IntPredicate isLinked) {
+    var hash = new CRC32C();
+    hash.update(rows.bytes(row).toArray(ValueLayout.JAVA_BYTE));
+    return hash.getValue() << Integer.SIZE | (isLinked.test(row) ? 0 : 1L << 31) | row;
+  }
+
+  int count() {
+    return (int) (memory.byteSize() / Long.BYTES);
+  }
+
+  /** Returns true if all row numbers are valid for a graph of {@code rows} rows. */
+  boolean areBelow(int rows) {
+    return IntStream.range(0, 2 * count())
+        .map(i -> memory.getAtIndex(INT, i))
+        .allMatch(row -> row >= 0 && row < rows);
+  }
+
+  /** Returns a function that replaces duplicates by their originals and drops repeated rows. */
+  UnaryOperator<int[]> toOriginals(int rowCount) {
+    if (count() == 0) {
+      return UnaryOperator.identity();
+    }
+    var originals = IntStream.range(0, rowCount).toArray();
+    for (int i = 0; i < count(); i++) {
+      long pair = memory.getAtIndex(LONG, i);
+      originals[(int) pair] = (int) (pair >> Integer.SIZE);
+    }
+    return rows -> {
+      var seen = new RoaringBitmap();
+      return Arrays.stream(rows).map(row -> originals[row]).filter(seen::checkedAdd).toArray();
+    };
+  }
+
+  /** Returns a scope that accepts an original if {@code scope} accepts it or any duplicate. */
+  GraphSearchScope ofOriginals(GraphSearchScope scope, Links links) {
+    var accepted = scope.accepted();
+    var first = scope.first();
+    return new GraphSearchScope(
+        accepted == null ? null : row -> any(row, accepted),
+        first == null ? null : Arrays.stream(first).filter(links::hasAny).toArray(),
+        scope.skips());
+  }
+
+  /**
+   * Offers the found rows and their duplicates to {@code best}, if the scope accepts them.
+   *
+   * @param similarity scores each duplicate, or {@code null} to reuse the original's score
+   * @param offered an empty set, used to avoid offering a row twice
+   */
+  void expand(
+      Beam found,
+      GraphSearchScope scope,
+      @Nullable Similarity similarity,
+      VisitedRows offered,
+      Beam best) {
+    for (int i = 0; i < found.size(); i++) {
+      int original = Beam.row(found.get(i));
+      float score = Beam.score(found.get(i));
+      var _ =
+          any(
+              original,
+              row -> {
+                if (scope.has(row) && offered.add(row)) {
+                  best.offer(
+                      Beam.entry(
+                          similarity == null || row == original ? score : similarity.score(row),
+                          row));
+                }
+                return similarity == null && score <= best.floor();
+              });
+    }
+  }
+
+  /** Returns true if the original or any of its duplicates passes the test. Short-circuits. */
+  private boolean any(int original, IntPredicate test) {
+    if (test.test(original)) {
+      return true;
+    }
+    for (int i = firstIndex(original); i < count(); i++) {
+      long pair = memory.getAtIndex(LONG, i);
+      if (pair >> Integer.SIZE != original) {
+        break;
+      }
+      if (test.test((int) pair)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private int firstIndex(int original) {
+    int low = 0;
+    int high = count();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (memory.getAtIndex(LONG, middle) >> Integer.SIZE < original) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+}

@@ -1,0 +1,63 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.SignCodeQuery;
+import io.sampo.storage.quantization.SignKernels;
+import io.sampo.storage.vector.VectorRows;
+
+/** Selects the entry points at which a graph search starts. */
+final class EntryPointSelector {
+  /** Entry points per search. The nearest one by estimate may not lead to the true nearest row. */
+  private static final int ROWS = 16;
+
+  private EntryPointSelector() {}
+
+  /**
+   * Resets the beam to the best entry points for the scope.
+   *
+   * @param query {@code vector} in the code space
+   */
+  static void choose(
+      Graph graph,
+      float[] vector,
+      SignCodeQuery query,
+      GraphSearchScope scope,
+      int most,
+      Beam beam) {
+    if (scope.first() == null) {
+      choose(graph, query, most, beam);
+    } else {
+      choose(graph.rows(), vector, scope.first(), most, beam);
+    }
+  }
+
+  /** Picks the best of the graph's own entry points by estimated score. */
+  static void choose(Graph graph, SignCodeQuery query, int most, Beam beam) {
+    var codes = SignKernels.forWalk();
+    var entries = graph.entries();
+    float middle = query.centroidSimilarity();
+    beam.reset(Math.min(most, ROWS));
+    for (int block = 0; block < graph.entryBlocks(); block++) {
+      long at = entries.offset(block);
+      int above = codes.estimate(query, entries.memory(), Links.codes(at), middle, beam.floor());
+      for (int left = above; left != 0; left &= left - 1) {
+        int place = Integer.numberOfTrailingZeros(left);
+        int row = entries.at(at, place);
+        if (row != Links.FREE) {
+          beam.offer(Beam.entry(query.estimates()[place], row));
+        }
+      }
+    }
+    beam.widen(most);
+  }
+
+  /** Picks the best of the given rows by exact score. */
+  private static void choose(VectorRows rows, float[] vector, int[] first, int most, Beam beam) {
+    var scores = new float[first.length];
+    rows.scores(vector, first, first.length, scores);
+    beam.reset(Math.min(most, ROWS));
+    for (int i = 0; i < first.length; i++) {
+      beam.offer(Beam.entry(scores[i], first[i]));
+    }
+    beam.widen(most);
+  }
+}

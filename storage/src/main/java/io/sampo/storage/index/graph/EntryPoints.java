@@ -1,0 +1,64 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.SignCodes;
+import io.sampo.storage.quantization.VectorSample;
+import io.sampo.storage.vector.VectorRows;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+/** Reads and writes a graph's entry points, whose 1-bit codes are relative to the centroid. */
+final class EntryPoints {
+  private static final int MAX_ENTRY_POINTS = 512;
+
+  private EntryPoints() {}
+
+  /** Returns the number of entry point blocks for a graph of this size. */
+  static int blocks(int rows) {
+    return (Math.min(MAX_ENTRY_POINTS, rows) + SignCodes.BLOCK - 1) / SignCodes.BLOCK;
+  }
+
+  /**
+   * Makes a prefix of {@code first} the graph's entry points.
+   *
+   * @return the number of entry points
+   */
+  static int write(Graph graph, int[] first) {
+    int count = Math.min(MAX_ENTRY_POINTS, first.length);
+    var middle = graph.space().encodedCentroid();
+    var rotated = new float[middle.length];
+    var spare = new float[middle.length];
+    var vector = new float[graph.rows().dimension()];
+    var codes = new SignCodes(graph.space());
+    var entries = graph.entries();
+    for (int block = 0; block < graph.entryBlocks(); block++) {
+      entries.clear(block);
+    }
+    for (int i = 0; i < count; i++) {
+      int block = i / SignCodes.BLOCK;
+      int place = i % SignCodes.BLOCK;
+      entries.set(block, place, first[i]);
+      graph.rows().read(first[i], vector);
+      graph.space().apply(vector, rotated, spare);
+      codes.put(entries.memory(), Links.codes(entries.offset(block)), place, middle, rotated);
+    }
+    return count;
+  }
+
+  /** Returns the rows of all entry points. */
+  static int[] rows(Links entries) {
+    int blocks = (int) (entries.memory().byteSize() / entries.strideBytes());
+    return IntStream.range(0, blocks * SignCodes.BLOCK)
+        .map(i -> entries.get(i / SignCodes.BLOCK, i % SignCodes.BLOCK))
+        .filter(row -> row != Links.FREE)
+        .toArray();
+  }
+
+  /** Returns the vectors of a prefix of {@code first} as a sample. */
+  static VectorSample sample(VectorRows rows, int[] first) {
+    return new VectorSample(
+        Arrays.stream(first)
+            .limit(VectorSample.size(rows.dimension()))
+            .mapToObj(rows::get)
+            .toList());
+  }
+}

@@ -1,0 +1,119 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.index.graph.GraphIndex.Hits;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one kind of search on one graph, and pools the per-search buffers. Thread-safe. */
+final class GraphSearchPool {
+  private final Graph graph;
+  private final Supplier<GraphWalk> newWalk;
+  private final boolean isRescored;
+
+  /** Scores duplicates; {@code null} if they reuse their original's score. */
+  private final @Nullable Similarity similarity;
+
+  /** Idle search states, at most as many as the peak number of concurrent searches. */
+  private final ConcurrentLinkedQueue<Search> idle = new ConcurrentLinkedQueue<>();
+
+  private GraphSearchPool(
+      Graph graph,
+      Supplier<GraphWalk> newWalk,
+      boolean isRescored,
+      @Nullable Similarity similarity) {
+    this.graph = graph;
+    this.newWalk = newWalk;
+    this.isRescored = isRescored;
+    this.similarity = similarity;
+  }
+
+  /** Creates searches that report the traversal's scores unchanged. */
+  static GraphSearchPool asFound(Graph graph, Supplier<GraphWalk> newWalk) {
+    return new GraphSearchPool(graph, newWalk, false, null);
+  }
+
+  /** Creates searches that rescore the traversal's results with the original vectors. */
+  static GraphSearchPool rescored(Graph graph, Supplier<GraphWalk> newWalk) {
+    return new GraphSearchPool(graph, newWalk, true, null);
+  }
+
+  /** Searches by the caller's similarity, for one query. */
+  static GraphSearchPool by(Graph graph, Similarity similarity) {
+    return new GraphSearchPool(
+        graph,
+        () -> new PlainWalk(graph.space(), new CustomQueryScorer(similarity), null),
+        false,
+        similarity);
+  }
+
+  /**
+   * Reports the top {@code most} rows for a query; see {@link GraphWalk#search}.
+   *
+   * @return false, with nothing reported, if the codes are too coarse to rank the top rows
+   */
+  boolean search(float[] query, StopCriteria reach, GraphSearchScope scope, int most, Hits hits) {
+    var polled = idle.poll();
+    var search = polled == null ? new Search() : polled;
+    var found = search.find(query, reach, scope, most);
+    for (int i = 0; found != null && i < Math.min(most, found.size()); i++) {
+      long entry = found.get(i);
+      hits.take(Beam.row(entry), Beam.score(entry));
+    }
+    idle.add(search);
+    return found != null;
+  }
+
+  /** The reusable state of one search. */
+  private final class Search {
+    private final GraphWalk walk = newWalk.get();
+    private final Beam found = new Beam();
+    private final Beam withCopies = new Beam();
+    private final VisitedRows offered = new VisitedRows();
+    private int[] rows = new int[0];
+    private float[] scores = new float[0];
+
+    @Nullable Beam find(float[] query, StopCriteria reach, GraphSearchScope scope, int most) {
+      var copies = graph.copies();
+      boolean hasCopies = copies.count() > 0;
+      int count = Math.max(isRescored ? widened(most) : most, StopCriteria.MIN_RESULTS);
+      found.reset(count);
+      walk.search(
+          graph, query, reach, hasCopies ? copies.ofOriginals(scope, graph.links()) : scope, found);
+      if (!walk.canRank(found, count)) {
+        return null;
+      }
+      if (isRescored) {
+        rescore(query, most);
+      }
+      if (!hasCopies) {
+        return found;
+      }
+      withCopies.reset(most);
+      offered.reset(graph.rows().count());
+      copies.expand(found, scope, similarity, offered, withCopies);
+      return withCopies;
+    }
+
+    /** Returns the limit plus a small margin for rescoring, which covers the quantization error. */
+    private static int widened(int most) {
+      return most + Math.max(2, most / 8);
+    }
+
+    private void rescore(float[] query, int most) {
+      int count = found.size();
+      if (rows.length < count) {
+        rows = new int[count];
+        scores = new float[count];
+      }
+      for (int i = 0; i < count; i++) {
+        rows[i] = Beam.row(found.get(i));
+      }
+      graph.rows().scores(query, rows, count, scores);
+      found.reset(most);
+      for (int i = 0; i < count; i++) {
+        found.offer(Beam.entry(scores[i], rows[i]));
+      }
+    }
+  }
+}

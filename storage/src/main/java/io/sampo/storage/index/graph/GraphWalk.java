@@ -1,0 +1,17 @@
+package io.sampo.storage.index.graph;
+
+/**
+ * A graph traversal that finds a query's nearest rows. Reusable across queries; not thread-safe.
+ */
+interface GraphWalk {
+  /**
+   * Searches for the rows most similar to a vector.
+   *
+   * @param vector preprocessed like the stored vectors
+   * @param found an empty beam that receives the best rows and their scores
+   */
+  void search(Graph graph, float[] vector, StopCriteria reach, GraphSearchScope scope, Beam found);
+
+  /** Returns true if the last search was precise enough to rank its top {@code count} rows. */
+  boolean canRank(Beam found, int count);
+}

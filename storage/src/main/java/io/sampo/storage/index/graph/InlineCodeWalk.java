@@ -1,0 +1,131 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.CodeSpace;
+import io.sampo.storage.quantization.SignCodeQuery;
+import io.sampo.storage.quantization.SignKernels;
+
+/**
+ * Beam search on a graph with inline codes. The codes' estimates guide the search, and only
+ * expanded rows are scored precisely. A row may be enqueued several times with different estimates:
+ * marking it on first sight would lose it permanently after one bad estimate.
+ */
+final class InlineCodeWalk implements GraphWalk {
+  private final SignCodeQuery query;
+  private final GraphQueryScorer comparison;
+  private final VisitedRows expanded = new VisitedRows();
+  private final Beam beam = new Beam();
+
+  private SignKernels codes = SignKernels.forWalk();
+
+  /** Filtered-out neighbors whose own neighbors are still to be visited (ACORN). */
+  private int[] between = new int[0];
+
+  private int betweens;
+
+  /** Sink that stops the JIT from removing prefetch reads. */
+  private int fetched;
+
+  InlineCodeWalk(CodeSpace space, GraphQueryScorer comparison) {
+    this.comparison = comparison;
+    query = new SignCodeQuery(space);
+  }
+
+  int fetched() {
+    return fetched;
+  }
+
+  @Override
+  public void search(
+      Graph graph, float[] vector, StopCriteria reach, GraphSearchScope scope, Beam found) {
+    var links = graph.links();
+    codes = SignKernels.forWalk();
+    query.set(vector);
+    comparison.set(vector, query);
+    expanded.reset(graph.rows().count());
+    EntryPointSelector.choose(graph, vector, query, scope, reach.rows(), beam);
+    for (int row = beam.expand(); row >= 0; row = beam.expand()) {
+      if (!expanded.add(row)) {
+        continue;
+      }
+      float floor = reach.floor(graph.rows().distance(), found.floor());
+      if (beam.lastScore() < floor) {
+        break;
+      }
+      float score = compare(links, row);
+      if (scope.has(row)) {
+        found.offer(Beam.entry(score, row));
+      }
+      if (scope.skips()) {
+        skip(links, row, score, scope);
+      } else {
+        follow(links, row, score, floor);
+      }
+    }
+  }
+
+  @Override
+  public boolean canRank(Beam found, int count) {
+    return comparison.canRank(found, count);
+  }
+
+  private float compare(Links links, int row) {
+    fetched +=
+        CachePrefetch.touch(links.memory(), links.offset(row), links.linkBytes())
+            + comparison.touch(row);
+    return comparison.score(row);
+  }
+
+  private void follow(Links links, int row, float score, float floor) {
+    long end = links.offset(row) + links.linkBytes();
+    for (long block = links.offset(row); block != end; block += links.blockBytes()) {
+      float least = Math.max(floor, beam.floor());
+      int above = codes.estimate(query, links.memory(), Links.codes(block), score, least);
+      take(links, block, above);
+    }
+  }
+
+  /** Expands a row ACORN-style: enqueues its accepted neighbors, and those of its rejected ones. */
+  private void skip(Links links, int row, float score, GraphSearchScope scope) {
+    if (between.length < links.capacity()) {
+      between = new int[links.capacity()];
+    }
+    betweens = 0;
+    take(links, row, score, scope, true);
+    for (int i = 0; i < betweens; i++) {
+      if (expanded.add(between[i])) {
+        take(links, between[i], compare(links, between[i]), scope, false);
+      }
+    }
+  }
+
+  private void take(Links links, int row, float score, GraphSearchScope scope, boolean isFirst) {
+    var estimates = query.estimates();
+    long end = links.offset(row) + links.linkBytes();
+    for (long block = links.offset(row); block != end; block += links.blockBytes()) {
+      int above = codes.estimate(query, links.memory(), Links.codes(block), score, beam.floor());
+      for (int left = above; left != 0; left &= left - 1) {
+        int place = Integer.numberOfTrailingZeros(left);
+        int other = links.at(block, place);
+        if (other == Links.FREE || expanded.contains(other)) {
+          continue;
+        }
+        if (scope.has(other)) {
+          beam.offer(Beam.entry(estimates[place], other));
+        } else if (isFirst) {
+          between[betweens++] = other;
+        }
+      }
+    }
+  }
+
+  private void take(Links links, long block, int above) {
+    var estimates = query.estimates();
+    for (int left = above; left != 0; left &= left - 1) {
+      int place = Integer.numberOfTrailingZeros(left);
+      int other = links.at(block, place);
+      if (other != Links.FREE && !expanded.contains(other)) {
+        beam.offer(Beam.entry(estimates[place], other));
+      }
+    }
+  }
+}

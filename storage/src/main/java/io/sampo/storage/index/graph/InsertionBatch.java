@@ -1,0 +1,116 @@
+package io.sampo.storage.index.graph;
+
+import java.util.Arrays;
+
+/**
+ * A batch of rows inserted into a graph together. Each row picks its neighbors in the graph as it
+ * was before the batch; then each neighbor receives all its reverse links at once. Threads never
+ * block each other, and the graph is the same for any thread count (as in "ParlayANN", PPoPP 2024).
+ */
+final class InsertionBatch {
+  static final int MAX_ROWS = 4096;
+
+  private final int m;
+  private final int[] rows = new int[MAX_ROWS];
+  private final long[] links;
+  private final int[] counts = new int[MAX_ROWS];
+
+  /** The links as sorted (target row, link index) pairs. */
+  private long[] byOld = new long[0];
+
+  private int[] starts = new int[0];
+  private int olds;
+
+  InsertionBatch(int m) {
+    this.m = m;
+    links = new long[MAX_ROWS * m];
+  }
+
+  /** Starts a batch with the rows {@code order[from..to)}. */
+  void begin(int[] order, int from, int to) {
+    System.arraycopy(order, from, rows, 0, to - from);
+  }
+
+  /** Returns the new row at {@code index}. */
+  int row(int index) {
+    return rows[index];
+  }
+
+  /** Stores the chosen neighbors of a new row. Safe concurrently for different rows. */
+  void put(int index, NeighborSelector chosen) {
+    for (int i = 0; i < chosen.count(); i++) {
+      links[index * m + i] = chosen.get(i);
+    }
+    counts[index] = chosen.count();
+  }
+
+  /**
+   * Stores a row's existing neighbors, as candidates for reverse links. Safe concurrently for
+   * different rows.
+   */
+  void put(int index, int[] linked, int count) {
+    for (int i = 0; i < count; i++) {
+      links[index * m + i] = Beam.entry(0, linked[i]);
+    }
+    counts[index] = count;
+  }
+
+  /** Groups the links of the first {@code size} rows by their target row. */
+  void groupByTarget(int size) {
+    if (byOld.length < size * m) {
+      byOld = new long[size * m];
+      starts = new int[size * m + 1];
+    }
+    int count = 0;
+    for (int index = 0; index < size; index++) {
+      for (int link = index * m; link < index * m + counts[index]; link++) {
+        byOld[count++] = ((long) Beam.row(links[link]) << 32) | link;
+      }
+    }
+    Arrays.sort(byOld, 0, count);
+    olds = 0;
+    for (int i = 0; i < count; i++) {
+      if (i == 0 || byOld[i] >>> 32 != byOld[i - 1] >>> 32) {
+        starts[olds++] = i;
+      }
+    }
+    starts[olds] = count;
+  }
+
+  /** Returns the number of existing rows that receive reverse links. */
+  int olds() {
+    return olds;
+  }
+
+  int old(int index) {
+    return (int) (byOld[starts[index]] >>> 32);
+  }
+
+  /** Returns the number of reverse links that an existing row receives. */
+  int added(int old) {
+    return starts[old + 1] - starts[old];
+  }
+
+  /** Returns the position in {@code links} of a link to an existing row. */
+  private int link(int old, int index) {
+    return (int) byOld[starts[old] + index];
+  }
+
+  /** Returns the batch index of the new row behind one of an existing row's reverse links. */
+  int newIndex(int old, int index) {
+    return link(old, index) / m;
+  }
+
+  /**
+   * Returns the link's slot in the new row's record. Slots 16 apart share code bytes, which two
+   * threads must not write, so every other group of 16 slots is skipped.
+   */
+  int place(int old, int index) {
+    int number = link(old, index) % m;
+    return number / 16 * 32 + number % 16;
+  }
+
+  float score(int old, int index) {
+    return Beam.score(links[link(old, index)]);
+  }
+}

@@ -1,0 +1,88 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.SignCodeQuery;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+/**
+ * A cache-friendly insertion order in which close rows are adjacent: rows are sorted by nearest
+ * entry point, and entry points by a greedy nearest-neighbor tour. Consecutive searches then reuse
+ * cached data.
+ */
+final class InsertionOrder {
+  private final Graph graph;
+
+  /** Per row, the tour position of its nearest entry point. */
+  private final int[] stops;
+
+  private InsertionOrder(Graph graph) {
+    this.graph = graph;
+    stops = new int[graph.rows().count()];
+  }
+
+  /**
+   * Computes the tour.
+   *
+   * @param order the insertion order; only rows from {@code done} on are placed
+   */
+  static InsertionOrder of(Graph graph, int[] order, int done, BuildWorkers workers) {
+    var tour = new InsertionOrder(graph);
+    tour.enter();
+    var visitors = IntStream.range(0, workers.threads()).mapToObj(_ -> tour.new Visitor()).toList();
+    workers.run(
+        order.length - done,
+        visitors,
+        (visitor, from, to) -> {
+          for (int i = from; i < to; i++) {
+            visitor.visit(order[done + i]);
+          }
+        });
+    return tour;
+  }
+
+  private void enter() {
+    var left = EntryPoints.rows(graph.entries());
+    for (int stop = 1; stop < left.length; stop++) {
+      int nearest = stop;
+      float best = Float.NEGATIVE_INFINITY;
+      for (int i = stop; i < left.length; i++) {
+        float score = graph.rows().between(left[stop - 1], left[i]);
+        if (score > best) {
+          best = score;
+          nearest = i;
+        }
+      }
+      int row = left[nearest];
+      left[nearest] = left[stop];
+      left[stop] = row;
+      stops[row] = stop;
+    }
+  }
+
+  /** Sorts {@code rows[from..to)} by tour position. */
+  void sort(int[] rows, int from, int to) {
+    var keys = new long[to - from];
+    for (int i = 0; i < keys.length; i++) {
+      int row = rows[from + i];
+      keys[i] = ((long) stops[row] << Integer.SIZE) | row;
+    }
+    Arrays.sort(keys);
+    for (int i = 0; i < keys.length; i++) {
+      rows[from + i] = (int) keys[i];
+    }
+  }
+
+  /** Assigns rows to their nearest entry point. Not thread-safe. */
+  private final class Visitor {
+    private final float[] vector = new float[graph.rows().dimension()];
+    private final SignCodeQuery query = new SignCodeQuery(graph.space());
+    private final Beam beam = new Beam();
+
+    void visit(int row) {
+      graph.rows().read(row, vector);
+      query.set(vector);
+      EntryPointSelector.choose(graph, query, 1, beam);
+      stops[row] = stops[Beam.row(beam.get(0))];
+    }
+  }
+}

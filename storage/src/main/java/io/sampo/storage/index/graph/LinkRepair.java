@@ -1,0 +1,155 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.QuantizedRows;
+import java.lang.foreign.MemorySegment;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies links from an older graph and repairs those that point to deleted rows: the row reselects
+ * among its remaining neighbors and the deleted rows' neighbors (as in "FreshDiskANN", 2021). Not
+ * thread-safe.
+ */
+final class LinkRepair {
+  private final Graph graph;
+  private final ReusableGraph inheritance;
+
+  /**
+   * Source for re-encoding link codes, needed if either space is centred; otherwise {@code null}.
+   */
+  private final @Nullable QuantizedRows recodeFrom;
+
+  private final LinkWriter writer;
+  private final NeighborSelector choice;
+  private final VisitedRows met = new VisitedRows();
+  private final Beam candidates = new Beam();
+  private final float[] vector;
+  private final float[] own;
+  private final float[] other;
+  private final float[] spare;
+  private final int[] near;
+  private final float[] scores;
+
+  LinkRepair(Graph graph, ReusableGraph inheritance, float[] lengths) {
+    this.graph = graph;
+    this.inheritance = inheritance;
+    recodeFrom =
+        graph.space().isCentred() || inheritance.space().isCentred()
+            ? InlineRowCodes.of(graph)
+            : null;
+    writer = new LinkWriter(graph.links(), graph.space());
+    choice = NeighborSelector.exact(graph, lengths);
+    vector = new float[graph.rows().dimension()];
+    own = new float[graph.space().size()];
+    other = new float[own.length];
+    spare = new float[own.length];
+    int places = graph.links().capacity();
+    near = new int[places * (places + 1)];
+    scores = new float[near.length];
+  }
+
+  /** Copies and repairs the links of one row. */
+  void take(int row) {
+    var links = graph.links();
+    var old = inheritance.links();
+    int origin = inheritance.origin(row);
+    MemorySegment.copy(
+        old.memory(), old.offset(origin), links.memory(), links.offset(row), links.linkBytes());
+    boolean isWhole = true;
+    for (int place = 0; place < links.capacity(); place++) {
+      int linked = old.get(origin, place);
+      if (linked != Links.FREE) {
+        int now = inheritance.moved(linked);
+        isWhole &= now >= 0;
+        if (now >= 0) {
+          links.set(row, place, now);
+        } else {
+          links.free(row, place);
+        }
+      }
+    }
+    if (recodeFrom != null) {
+      recode(row, recodeFrom);
+    }
+    if (!isWhole) {
+      repair(row, origin);
+    }
+  }
+
+  private void recode(int row, QuantizedRows codes) {
+    codes.read(row, own);
+    for (int place = 0; place < graph.links().capacity(); place++) {
+      int linked = graph.links().get(row, place);
+      if (linked != Links.FREE) {
+        codes.read(linked, other);
+        writer.put(row, place, linked, own, other);
+      }
+    }
+  }
+
+  private void repair(int row, int origin) {
+    var links = graph.links();
+    var old = inheritance.links();
+    met.reset(graph.rows().count());
+    met.add(row);
+    int count = 0;
+    for (int place = 0; place < links.capacity(); place++) {
+      int linked = old.get(origin, place);
+      if (linked == Links.FREE) {
+        continue;
+      }
+      count = meet(inheritance.moved(linked), count);
+      if (inheritance.moved(linked) < 0) {
+        for (int next = 0; next < links.capacity(); next++) {
+          int further = old.get(linked, next);
+          count = further == Links.FREE ? count : meet(inheritance.moved(further), count);
+        }
+      }
+    }
+    graph.rows().read(row, vector);
+    graph.rows().scores(vector, near, count, scores);
+    candidates.reset(count);
+    for (int i = 0; i < count; i++) {
+      candidates.offer(Beam.entry(scores[i], near[i]));
+    }
+    choice.make(row, candidates, links.places());
+    for (int place = 0; place < links.capacity(); place++) {
+      int linked = links.get(row, place);
+      if (linked != Links.FREE && !choice.contains(linked)) {
+        links.free(row, place);
+      }
+    }
+    add(row);
+  }
+
+  /** Adds a row to the repair candidates unless it is deleted or known. Returns the new count. */
+  private int meet(int row, int count) {
+    if (row < 0 || !met.add(row)) {
+      return count;
+    }
+    near[count] = row;
+    return count + 1;
+  }
+
+  /** Links the row to each selected neighbor that it does not link to yet. */
+  private void add(int row) {
+    var links = graph.links();
+    if (links.areCoded()) {
+      graph.space().apply(vector, own, spare);
+    }
+    int place = 0;
+    for (int i = 0; i < choice.count(); i++) {
+      int linked = Beam.row(choice.get(i));
+      if (links.hasLink(row, linked)) {
+        continue;
+      }
+      while (links.get(row, place) != Links.FREE) {
+        place++;
+      }
+      if (links.areCoded()) {
+        graph.rows().read(linked, vector);
+        graph.space().apply(vector, other, spare);
+      }
+      writer.put(row, place, linked, own, other);
+    }
+  }
+}

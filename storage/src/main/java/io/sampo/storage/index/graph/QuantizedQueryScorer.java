@@ -1,0 +1,62 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.quantization.QuantizedQuery;
+import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.quantization.SignCodeQuery;
+
+/** Scores rows approximately, from their quantized vectors. */
+public final class QuantizedQueryScorer implements GraphQueryScorer {
+  private final QuantizedRows rows;
+  private final QuantizedQuery query;
+
+  /** Sink that stops the JIT from removing {@link #touch}. */
+  private int touched;
+
+  QuantizedQueryScorer(QuantizedRows rows) {
+    this(rows, new QuantizedQuery(rows));
+  }
+
+  /** Creates a scorer for an already quantized query. */
+  public QuantizedQueryScorer(QuantizedRows rows, QuantizedQuery query) {
+    this.rows = rows;
+    this.query = query;
+  }
+
+  int touched() {
+    return touched;
+  }
+
+  @Override
+  public void set(float[] query, SignCodeQuery rotated) {
+    this.query.set(rotated);
+  }
+
+  @Override
+  public float score(int row) {
+    return query.score(row);
+  }
+
+  @Override
+  public void scores(int[] chosen, int count, float[] scores) {
+    for (int i = 0; i < count; i++) {
+      touched += touch(chosen[i]);
+    }
+    for (int i = 0; i < count; i++) {
+      scores[i] = query.score(chosen[i]);
+    }
+  }
+
+  @Override
+  public boolean canRank(Beam found, int count) {
+    if (found.size() < count) {
+      return true;
+    }
+    long last = found.get(count - 1);
+    return query.canRank(Beam.score(found.get(count / 4 - 1)), Beam.score(last), Beam.row(last));
+  }
+
+  @Override
+  public int touch(int row) {
+    return CachePrefetch.touch(rows.memory(), rows.offset(row), rows.rowBytes());
+  }
+}

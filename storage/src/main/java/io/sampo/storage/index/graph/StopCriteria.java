@@ -1,0 +1,49 @@
+package io.sampo.storage.index.graph;
+
+import io.sampo.storage.schema.Distance;
+
+/**
+ * The stopping criteria of a graph search.
+ *
+ * @param rows the beam width
+ * @param beyond early termination margin: the search stops once the next candidate is farther than
+ *     the worst result by this fraction of its distance; infinity disables it
+ */
+record StopCriteria(int rows, float beyond) {
+  /** Minimum number of results to track, as fewer make early termination unreliable. */
+  static final int MIN_RESULTS = 10;
+
+  static StopCriteria of(int rows) {
+    return new StopCriteria(rows, Float.POSITIVE_INFINITY);
+  }
+
+  /**
+   * Returns the criteria for a search for {@code most} results. With inline codes the beam is wider
+   * but usually terminates early, which saves a quarter of the work at equal recall: only queries
+   * with widely spread neighbors need the full width. The margin grows with {@code ef}.
+   */
+  static StopCriteria of(GraphSettings settings, int ef, int most, Distance distance) {
+    int width = settings.width(ef);
+    if (distance == Distance.DOT) {
+      return of(width); // the dot product is not a distance, so no early termination
+    }
+    float growth = (float) Math.log(ef);
+    if (!settings.coded()) {
+      return new StopCriteria(width, Math.max(0.05f, 0.083f * growth - 0.216f));
+    }
+    int more = (int) (1.5 * Math.max(0, width - settings.width(most)));
+    return new StopCriteria(width + more, Math.max(0.04f, 0.061f * growth - 0.145f));
+  }
+
+  /**
+   * Returns the minimum similarity of a row worth expanding. It never decreases during a search.
+   *
+   * @param worst score of the worst result, or negative infinity while there are too few
+   */
+  float floor(Distance distance, float worst) {
+    if (worst == Float.NEGATIVE_INFINITY || beyond == Float.POSITIVE_INFINITY) {
+      return Float.NEGATIVE_INFINITY;
+    }
+    return DistanceScaling.of(distance, worst, 1 + beyond);
+  }
+}

@@ -1,0 +1,43 @@
+package io.sampo.storage.index.graph;
+
+import java.util.Arrays;
+
+/**
+ * The visited set of a graph search. Clearing takes time proportional to the marked rows. Not
+ * thread-safe.
+ */
+final class VisitedRows {
+  private long[] words = new long[0];
+  private int[] marked = new int[256];
+  private int count;
+
+  /** Clears the set and sizes it for {@code rows} rows. */
+  void reset(int rows) {
+    for (int i = 0; i < count; i++) {
+      words[marked[i] >>> 6] = 0;
+    }
+    count = 0;
+    if (words.length < (rows + 63) >>> 6) {
+      words = new long[(rows + 63) >>> 6];
+    }
+  }
+
+  boolean contains(int row) {
+    return ((words[row >>> 6] >>> row) & 1) != 0;
+  }
+
+  /** Marks a row. Returns false if it was already marked. */
+  boolean add(int row) {
+    var word = words[row >>> 6];
+    var bit = 1L << row;
+    if ((word & bit) != 0) {
+      return false;
+    }
+    words[row >>> 6] = word | bit;
+    if (count == marked.length) {
+      marked = Arrays.copyOf(marked, 2 * count);
+    }
+    marked[count++] = row;
+    return true;
+  }
+}

@@ -1,0 +1,101 @@
+package io.sampo.storage.index.sparse;
+
+import io.sampo.storage.model.Reservation;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+/**
+ * Counts the postings of each sparse dimension in an open-addressing hash table. Not thread-safe.
+ */
+final class PostingCounts {
+  private static final int INITIAL = 1 << 10;
+
+  /** Capacity that needs no reservation, so typical vocabularies merge even with a full budget. */
+  private static final int MAX_UNRESERVED_PLACES = 1 << 18;
+
+  /** Heap per slot: the table, the sorted indices and the writer's position in each list. */
+  private static final int BYTES_PER_PLACE = 20;
+
+  private int[] indices = new int[INITIAL];
+
+  /** The count per slot; 0 marks a free slot. */
+  private int[] counts = new int[INITIAL];
+
+  private final Reservation memory;
+  private long reservedBytes;
+  private int size;
+
+  PostingCounts(Reservation memory) {
+    this.memory = memory;
+  }
+
+  /** Returns the memory to the budget. */
+  void release() {
+    memory.shrink(reservedBytes);
+    reservedBytes = 0;
+  }
+
+  void add(int index) {
+    int place = place(index);
+    if (counts[place]++ == 0) {
+      indices[place] = index;
+      if (2 * ++size > counts.length) {
+        grow();
+      }
+    }
+  }
+
+  private void grow() {
+    if (counts.length >= MAX_UNRESERVED_PLACES) {
+      long bytes = 2L * counts.length * BYTES_PER_PLACE;
+      memory.grow(bytes - reservedBytes);
+      reservedBytes = bytes;
+    }
+    var oldIndices = indices;
+    var oldCounts = counts;
+    indices = new int[2 * oldIndices.length];
+    counts = new int[indices.length];
+    for (int i = 0; i < oldCounts.length; i++) {
+      if (oldCounts[i] > 0) {
+        int place = place(oldIndices[i]);
+        indices[place] = oldIndices[i];
+        counts[place] = oldCounts[i];
+      }
+    }
+  }
+
+  /** Returns the slot that holds, or would hold, a dimension. */
+  int place(int index) {
+    int place = Hashes.spread(index) & (counts.length - 1);
+    while (counts[place] != 0 && indices[place] != index) {
+      place = (place + 1) & (counts.length - 1);
+    }
+    return place;
+  }
+
+  /** Returns the number of slots. */
+  int capacity() {
+    return counts.length;
+  }
+
+  int index(int place) {
+    return indices[place];
+  }
+
+  int count(int place) {
+    return counts[place];
+  }
+
+  /** Returns the used slots, sorted by unsigned dimension index. */
+  int[] places() {
+    var sorted = new int[size];
+    int found = 0;
+    for (int place = 0; place < counts.length; place++) {
+      if (counts[place] > 0) {
+        sorted[found++] = indices[place] ^ Integer.MIN_VALUE;
+      }
+    }
+    Arrays.sort(sorted);
+    return IntStream.of(sorted).map(index -> place(index ^ Integer.MIN_VALUE)).toArray();
+  }
+}

@@ -1,0 +1,46 @@
+package io.sampo.storage.index.sparse;
+
+import static io.sampo.storage.index.sparse.PostingsFile.ENTRY;
+import static io.sampo.storage.index.sparse.PostingsFile.INT;
+import static io.sampo.storage.index.sparse.PostingsFile.LONG;
+
+import java.lang.foreign.MemorySegment;
+
+/** Validates a {@link PostingsFile} that was written elsewhere. */
+public final class PostingsValidator {
+  private static final int TRAILER_BYTES = 2 * Integer.BYTES;
+  private static final int POSTING_BYTES = Integer.BYTES + Float.BYTES;
+
+  private PostingsValidator() {}
+
+  /** Returns true if every posting list is within the file, sorted, and refers to existing rows. */
+  public static boolean isValid(MemorySegment file, int rows) {
+    long end = file.byteSize() - TRAILER_BYTES;
+    long directory = end < 0 ? -1 : end - Integer.toUnsignedLong(file.get(INT, end)) * ENTRY;
+    if (directory < 0) {
+      return false;
+    }
+    for (long entry = directory; entry < end; entry += ENTRY) {
+      long count = Integer.toUnsignedLong(file.get(INT, entry + Integer.BYTES));
+      long start = file.get(LONG, entry + Long.BYTES);
+      if (start < 0
+          || start > directory - count * POSTING_BYTES
+          || !ascends(file.asSlice(start, count * Integer.BYTES), rows)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean ascends(MemorySegment list, int rows) {
+    int previous = 0;
+    for (long at = 0; at < list.byteSize(); at += Integer.BYTES) {
+      int row = list.get(INT, at);
+      if (row < previous || row >= rows) {
+        return false;
+      }
+      previous = row;
+    }
+    return true;
+  }
+}

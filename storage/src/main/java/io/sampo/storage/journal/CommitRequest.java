@@ -1,0 +1,25 @@
+package io.sampo.storage.journal;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A request to the WAL's commit thread, which completes its future exactly once. */
+sealed interface CommitRequest {
+  CompletableFuture<?> response();
+
+  /** Appends atomic writes of one persistence id. Completes with each write's error, if any. */
+  record Append(
+      List<List<LoggableEvent>> atomicWrites, CompletableFuture<List<Optional<Exception>>> response)
+      implements CommitRequest {}
+
+  /** Deletes events up to a sequence number. */
+  record Delete(String persistenceId, long upTo, CompletableFuture<Void> response)
+      implements CommitRequest {}
+
+  /** Reads the highest sequence number, after all earlier requests are committed. */
+  record Highest(String persistenceId, CompletableFuture<Long> response) implements CommitRequest {}
+
+  /** Syncs the log and stops the thread. */
+  record Close(CompletableFuture<Void> response) implements CommitRequest {}
+}

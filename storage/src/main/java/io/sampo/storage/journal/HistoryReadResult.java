@@ -1,0 +1,25 @@
+package io.sampo.storage.journal;
+
+/** The outcome of reading WAL history. The events delivered until then are correct and gap-free. */
+public sealed interface HistoryReadResult {
+  /**
+   * All requested events that exist were delivered.
+   *
+   * @param last sequence number of the last event, or the one before the range if there was none
+   */
+  record Complete(long last) implements HistoryReadResult {}
+
+  /**
+   * The sink stopped the read.
+   *
+   * @param last sequence number of the last event delivered
+   */
+  record Stopped(long last) implements HistoryReadResult {}
+
+  /**
+   * The next event is not retained in the WAL.
+   *
+   * @param firstKept the first sequence number from which the log is gap-free
+   */
+  record NotRetained(long firstKept) implements HistoryReadResult {}
+}

@@ -1,4 +1,0 @@
-package io.sampo.storage.journal;
-
-/** The location of one WAL record, with offset and length in bytes. */
-record Location(int segment, int offset, int length) {}

@@ -1,0 +1,261 @@
+package io.sampo.storage.journal;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reclaims WAL space in bounded steps on the commit thread. A closed segment without live events or
+ * history is deleted, after its still-current deletion records are rewritten so that the index
+ * stays rebuildable. A mostly dead old segment is compacted by copying its live events forward, so
+ * one idle persistence id cannot pin it. History is never copied; it is evicted oldest first.
+ */
+final class LogCleaner {
+  private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
+
+  /** Live fraction of a segment above which compaction is not worthwhile. */
+  private static final double COPIED_SHARE = 0.5;
+
+  private final LogFiles files;
+  private final JournalSettings settings;
+  private final ValueLog log;
+
+  /** Segments that are skipped because they cannot be read or deleted. */
+  private final Set<Integer> kept = new HashSet<>();
+
+  /**
+   * Limit on the space that history pins, including dead events in its segments, as a multiple of
+   * the history size. One more segment may be pinned.
+   */
+  private static final int HELD_SPACE = 2;
+
+  private boolean awake = true;
+  private @Nullable Copying copying;
+  private int dropping;
+
+  LogCleaner(LogFiles files, JournalSettings settings, ValueLog log) {
+    this.files = files;
+    this.settings = settings;
+    this.log = log;
+  }
+
+  /** A segment under compaction. {@link #close} releases its mapping. */
+  private static final class Copying implements AutoCloseable {
+    private final Arena arena = Arena.ofConfined();
+    final int segment;
+    final ByteBuffer file;
+
+    /** Offset of the next record to examine. */
+    int offset = SegmentHeader.BYTES;
+
+    Copying(LogFiles files, int segment) throws IOException {
+      this.segment = segment;
+      this.file = files.map(segment, arena);
+    }
+
+    @Override
+    public void close() {
+      arena.close();
+    }
+  }
+
+  /** Signals that a write or deletion may have created work. */
+  void wake() {
+    awake = true;
+  }
+
+  /** Suspends reclamation until the next {@link #wake}. */
+  void pause() {
+    awake = false;
+    endDrop();
+    endCopying();
+  }
+
+  /** Cancels the pending segment deletion. */
+  void endDrop() {
+    dropping = 0;
+  }
+
+  private void endCopying() {
+    if (copying != null) {
+      copying.close();
+      copying = null;
+    }
+  }
+
+  boolean hasWork() {
+    return awake;
+  }
+
+  /** Returns true if this step deletes a segment, which requires log and index to be durable. */
+  boolean isDropping() {
+    return dropping != 0;
+  }
+
+  /** Appends the records of the next step; {@link #settled} completes it. */
+  void step(LogIndex index, List<IndexChange> changes) throws IOException {
+    if (copying == null) {
+      if (drop(index, changes)) {
+        return;
+      }
+      int old = mostlyDeadSegment(index);
+      if (old == 0) {
+        awake = false;
+        return;
+      }
+      copying = new Copying(files, old);
+    }
+    copy(index, copying, changes);
+  }
+
+  /** Starts a step that deletes a dead segment. Returns false if there is none. */
+  boolean drop(LogIndex index, List<IndexChange> changes) throws IOException {
+    dropping = deadSegment(index);
+    if (dropping == 0) {
+      return false;
+    }
+    carryDeletions(index, changes);
+    return true;
+  }
+
+  /**
+   * Returns the oldest segment with history if enough history remains without it, otherwise 0. This
+   * retains at least the configured size and at most one segment more.
+   */
+  int segmentToEvict(LogIndex index) {
+    var space = index.space();
+    int oldest = space.oldestHistory();
+    if (oldest == 0) {
+      return 0;
+    }
+    long rest = space.historyBytes() - space.history(oldest);
+    long held = -held(oldest, space);
+    for (int segment : space.historySegments()) {
+      held += held(segment, space);
+    }
+    boolean enough =
+        rest >= settings.historyBytes() || held >= HELD_SPACE * settings.historyBytes();
+    return enough ? oldest : 0;
+  }
+
+  /** Returns the bytes that evicting this segment's history would make reclaimable. */
+  private long held(int segment, LogSpace space) {
+    var size = log.closedSegments().get(segment);
+    return size == null ? 0 : size - space.live(segment);
+  }
+
+  /** Returns the oldest segment with history if it is closed and so can be evicted, otherwise 0. */
+  int oldestEvictableSegment(LogIndex index) {
+    int oldest = index.space().oldestHistory();
+    return log.closedSegments().containsKey(oldest) ? oldest : 0;
+  }
+
+  /** Completes a step. Call it once the step's records are in the index. */
+  void settled(LogIndex index) {
+    if (dropping == 0) {
+      return;
+    }
+    try {
+      if (isDead(dropping, index)) {
+        LOG.debug("deleting WAL segment {}, which holds no retained events", files.path(dropping));
+        log.drop(dropping);
+      }
+    } catch (IOException e) {
+      LOG.warn("failed to delete WAL segment {}", files.path(dropping), e);
+      kept.add(dropping);
+    }
+    dropping = 0;
+  }
+
+  private int deadSegment(LogIndex index) {
+    for (int segment : log.closedSegments().keySet()) {
+      if (isDead(segment, index) && !kept.contains(segment)) {
+        return segment;
+      }
+    }
+    return 0;
+  }
+
+  private static boolean isDead(int segment, LogIndex index) {
+    return index.space().live(segment) == 0 && index.space().history(segment) == 0;
+  }
+
+  private void carryDeletions(LogIndex index, List<IndexChange> changes) throws IOException {
+    for (Map.Entry<String, PersistenceIdState> entry : index.states().entrySet()) {
+      var state = entry.getValue();
+      if (state.deletionSegment == dropping) {
+        try {
+          changes.add(
+              log.appendDeletion(entry.getKey(), state.deletedTo, state.highest, state.keptFrom));
+        } catch (RejectedWriteException e) {
+          throw new IllegalStateException(e);
+        }
+      }
+    }
+  }
+
+  private int mostlyDeadSegment(LogIndex index) throws IOException {
+    if (files.usableBytes() < settings.reserveBytes()) {
+      return 0;
+    }
+    int youngest = log.activeSegment() - settings.reclaimLag();
+    for (Map.Entry<Integer, Long> closed :
+        log.closedSegments().headMap(youngest, true).entrySet()) {
+      int segment = closed.getKey();
+      long live = index.space().live(segment);
+      if (!kept.contains(segment) && live > 0 && live <= COPIED_SHARE * closed.getValue()) {
+        return segment;
+      }
+    }
+    return 0;
+  }
+
+  private void copy(LogIndex index, Copying from, List<IndexChange> changes) throws IOException {
+    int at = from.offset;
+    while (at < from.file.limit() && log.pendingBytes() < settings.groupBytes()) {
+      String problem = LogRecord.problem(from.file, from.segment, at);
+      if (problem != null) {
+        LOG.error(
+            "log segment {} is damaged at byte {} ({}); it is kept as it is",
+            files.path(from.segment),
+            at,
+            problem);
+        kept.add(from.segment);
+        endCopying();
+        return;
+      }
+      var record = LogRecord.at(from.file, at);
+      at += record.length();
+      if (record.isEvent()) {
+        copyWhenLive(index, from.segment, record, changes);
+      }
+    }
+    from.offset = at;
+    if (at >= from.file.limit()) {
+      endCopying();
+    }
+  }
+
+  private void copyWhenLive(
+      LogIndex index, int segment, LogRecord record, List<IndexChange> changes) throws IOException {
+    var here = new RecordLocation(segment, record.offset(), record.length());
+    String pid = record.persistenceId();
+    long sequenceNumber = record.sequenceNumber();
+    if (!index.find(pid, sequenceNumber).filter(here::equals).isPresent()) {
+      return;
+    }
+    try {
+      var there = log.appendCopy(record);
+      changes.add(new IndexChange.Move(pid, sequenceNumber, here, there));
+    } catch (RejectedWriteException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.sampo.storage.journal;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Recomputes space usage from a scan of the WAL index, and finds where each gap-free history
+ * starts.
+ */
+final class LogSpaceScanner {
+  /** Entries deleted per batch. */
+  private static final int CHUNK = 4096;
+
+  private final Set<Integer> segments;
+  private final IndexBatch pending;
+  private final LogSpace space;
+  private final Map<Integer, PersistenceIdState> byNumber;
+  private final Map<PersistenceIdState, Long> retainedFrom = new HashMap<>();
+
+  /** The next expected sequence number per persistence id, for detecting gaps. */
+  private final Map<PersistenceIdState, Long> expected = new HashMap<>();
+
+  private int deletes;
+
+  LogSpaceScanner(
+      Set<Integer> segments,
+      IndexBatch pending,
+      LogSpace space,
+      Map<Integer, PersistenceIdState> byNumber) {
+    this.space = space;
+    this.byNumber = byNumber;
+    this.segments = segments;
+    this.pending = pending;
+  }
+
+  /** Processes the next index entry, in key order. */
+  void read(byte[] key, byte[] value) {
+    var fields = ByteBuffer.wrap(key);
+    var state = byNumber.get(fields.getInt(1));
+    long number = fields.getLong(5);
+    if (state == null || number < state.keptFrom) {
+      pending.delete(key);
+      if (++deletes % CHUNK == 0) {
+        pending.flush();
+      }
+      return;
+    }
+    state.trimmedTo = state.keptFrom - 1;
+    var location = IndexCodec.location(value);
+    if (number > state.deletedTo) {
+      space.addLive(location);
+      return;
+    }
+    space.addHistory(state.number, number, location);
+    if (!segments.contains(location.segment())) {
+      retainedFrom.put(state, number + 1);
+    } else if (number != expected.getOrDefault(state, state.keptFrom)) {
+      retainedFrom.put(state, number);
+    }
+    expected.put(state, number + 1);
+  }
+
+  /** Returns the first sequence number of the persistence id's gap-free history. */
+  long retainedFrom(PersistenceIdState state) {
+    boolean reachesTheEnd = expected.getOrDefault(state, state.keptFrom) == state.deletedTo + 1;
+    return reachesTheEnd ? retainedFrom.getOrDefault(state, state.keptFrom) : state.deletedTo + 1;
+  }
+}

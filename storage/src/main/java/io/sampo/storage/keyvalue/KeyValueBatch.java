@@ -1,0 +1,35 @@
+package io.sampo.storage.keyvalue;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** An atomic batch of puts and deletes. The last change of a key wins. Not thread-safe. */
+public final class KeyValueBatch {
+  private final List<Change> list = new ArrayList<>();
+
+  /**
+   * A put or delete.
+   *
+   * @param value the new value, or {@code null} to delete the key
+   */
+  public record Change(byte[] key, byte @Nullable [] value) {}
+
+  public KeyValueBatch put(byte[] key, byte[] value) {
+    list.add(new Change(key, value));
+    return this;
+  }
+
+  public KeyValueBatch delete(byte[] key) {
+    list.add(new Change(key, null));
+    return this;
+  }
+
+  public List<Change> list() {
+    return List.copyOf(list);
+  }
+
+  public boolean isEmpty() {
+    return list.isEmpty();
+  }
+}

@@ -1,0 +1,295 @@
+package io.sampo.storage.keyvalue;
+
+import io.sampo.storage.io.FreeSpace;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.WholeFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.iq80.leveldb.DB;
+import org.iq80.leveldb.DBException;
+import org.iq80.leveldb.DBIterator;
+import org.iq80.leveldb.ReadOptions;
+import org.iq80.leveldb.WriteOptions;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A key-value store on LevelDB: native where possible, otherwise pure Java. Only the Java library
+ * reads the other's files, so a native store is converted on a machine without the native library,
+ * and a Java store stays one.
+ *
+ * <p>The native library crashes the process on a full disk, so a write that would use the free
+ * space reserve fails beforehand.
+ *
+ * <p>A synced LevelDB write covers only earlier writes in the same log file. Each write therefore
+ * repeats all changes since the last synced one.
+ */
+public final class LevelDbStore implements KeyValueStore {
+  /** Free disk space that writes must leave, as a margin against other writers. */
+  private static final long RESERVE_BYTES = 64L << 20;
+
+  /** Limits the reserve to one part in this many of a small disk. */
+  private static final int DISK_RESERVE_DIVISOR = 20;
+
+  /**
+   * Opening needs only the reserve divided by this, as it writes a few MiB at most. A store that
+   * rejected a write can thus still be opened.
+   */
+  private static final int OPENING_SHARE_OF_RESERVE = 4;
+
+  /** Size of unsynced changes that forces a sync, which limits how much each write repeats. */
+  private static final long MAX_UNSYNCED_BYTES = 64L << 10;
+
+  private static final String NATIVE = "native";
+  private static final String JAVA = "java";
+  private static final String CONVERTING = "java.new";
+
+  private static final Logger LOG = LoggerFactory.getLogger(LevelDbStore.class);
+
+  private final Path folder;
+  private final DB db;
+  private final LongSupplier usableBytes;
+  private final long reserveBytes;
+  private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
+
+  /** The latest change of each key since the last synced write. */
+  private final Map<ByteBuffer, KeyValueBatch.Change> unsynced = new LinkedHashMap<>();
+
+  private boolean closed;
+  private @Nullable StorageException failed;
+
+  LevelDbStore(Path folder, DB db, LongSupplier usableBytes, long reserveBytes) {
+    this.folder = folder;
+    this.db = db;
+    this.usableBytes = usableBytes;
+    this.reserveBytes = reserveBytes;
+  }
+
+  /**
+   * Opens or creates the store and makes its content durable.
+   *
+   * @throws StorageException if the store is corrupt or in use, or the disk is full
+   */
+  public static LevelDbStore open(Path folder) {
+    LocalDisk.INSTANCE.createFolder(folder);
+    var space = FreeSpace.of(folder);
+    var reserve = Math.min(RESERVE_BYTES, space.totalBytes() / DISK_RESERVE_DIVISOR);
+    return open(folder, LevelDb.nativeWorksIn(folder), space::usableBytes, reserve);
+  }
+
+  static LevelDbStore open(
+      Path folder, boolean nativeWorks, LongSupplier usableBytes, long reserveBytes) {
+    var disk = LocalDisk.INSTANCE;
+    var free = usableBytes.getAsLong();
+    if (free < reserveBytes / OPENING_SHARE_OF_RESERVE) {
+      throw new StorageException(new StorageFailure.DiskFull(folder, free));
+    }
+    if (!nativeWorks && disk.exists(folder.resolve(NATIVE)) && !disk.exists(folder.resolve(JAVA))) {
+      convert(folder);
+    }
+    var withNative = nativeWorks && !disk.exists(folder.resolve(JAVA));
+    disk.delete(folder.resolve(CONVERTING));
+    if (!withNative) {
+      disk.delete(folder.resolve(NATIVE));
+    }
+    var data = folder.resolve(withNative ? NATIVE : JAVA);
+    disk.createFolder(data);
+    var store = new LevelDbStore(data, openDb(data, withNative), usableBytes, reserveBytes);
+    try {
+      disk.forceFolder(data);
+      disk.forceFolder(folder);
+      disk.forceFolder(folder.resolve(".."));
+      return store;
+    } catch (StorageException e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  /** Converts a native store to pure Java, on a copy so that the original survives a crash. */
+  private static void convert(Path folder) {
+    var disk = LocalDisk.INSTANCE;
+    var copy = folder.resolve(CONVERTING);
+    disk.delete(copy);
+    disk.createFolder(copy);
+    for (var name : disk.list(folder.resolve(NATIVE))) {
+      disk.replace(copy.resolve(name), disk.read(folder.resolve(NATIVE).resolve(name)));
+    }
+    var _ = LevelDb.cutTornBatches(copy);
+    try (var store = new LevelDbStore(copy, openDb(copy, false), () -> 0, 0)) {
+      store.scan(new byte[0], (_, _) -> {}); // verifies every checksum
+    }
+    disk.forceFolder(copy);
+    WholeFiles.publish(copy, folder.resolve(JAVA));
+    LOG.info("Converted {} for the pure-Java LevelDB: this machine lacks the native one", folder);
+  }
+
+  private static DB openDb(Path data, boolean withNative) {
+    try {
+      return LevelDb.open(data, withNative);
+    } catch (IOException | DBException e) {
+      throw broken(data, e);
+    }
+  }
+
+  private static StorageException broken(Path folder, Exception e) {
+    Throwable first = e;
+    while (first.getCause() != null) {
+      first = first.getCause();
+    }
+    return StorageException.of(
+        folder, first instanceof IOException io ? io : new IOException(first.getMessage(), e));
+  }
+
+  @Override
+  public byte @Nullable [] get(byte[] key) {
+    return guarded(() -> reading(() -> db.get(key, readOptions())));
+  }
+
+  @Override
+  public void scan(byte[] prefix, BiConsumer<byte[], byte[]> visitor) {
+    var _ =
+        guarded(
+            () -> {
+              try (var entries = db.iterator(readOptions())) {
+                reading(
+                    () -> {
+                      entries.seek(prefix);
+                      return true;
+                    });
+                var entry = next(entries);
+                while (entry != null && startsWith(entry.getKey(), prefix)) {
+                  visitor.accept(entry.getKey(), entry.getValue());
+                  entry = next(entries);
+                }
+              }
+              return null;
+            });
+  }
+
+  private Map.@Nullable Entry<byte[], byte[]> next(DBIterator entries) {
+    return reading(() -> entries.hasNext() ? entries.next() : null);
+  }
+
+  /**
+   * Runs a read and wraps any runtime exception, as both libraries report corruption arbitrarily.
+   */
+  private <T extends @Nullable Object> T reading(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (RuntimeException e) {
+      throw broken(folder, e);
+    }
+  }
+
+  private static ReadOptions readOptions() {
+    return new ReadOptions().verifyChecksums(true);
+  }
+
+  private static boolean startsWith(byte[] key, byte[] prefix) {
+    return key.length >= prefix.length
+        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  }
+
+  @Override
+  public void write(KeyValueBatch changes, boolean sync) {
+    var _ =
+        guarded(
+            () -> {
+              var before = failed;
+              if (before != null) {
+                throw new StorageException(before.failure(), before);
+              }
+              try {
+                changes.list().forEach(it -> unsynced.put(ByteBuffer.wrap(it.key()), it));
+                long bytes = unsyncedBytes();
+                checkRoom(bytes);
+                writeUnsynced(sync || bytes > MAX_UNSYNCED_BYTES);
+                return null;
+              } catch (IOException | DBException e) {
+                throw latched(broken(folder, e));
+              } catch (StorageException e) {
+                throw latched(e);
+              }
+            });
+  }
+
+  private long unsyncedBytes() {
+    long bytes = 0;
+    for (var change : unsynced.values()) {
+      bytes += change.key().length + (change.value() == null ? 0 : change.value().length);
+    }
+    return bytes;
+  }
+
+  private void checkRoom(long bytes) {
+    var free = usableBytes.getAsLong();
+    if (free - bytes < reserveBytes) {
+      throw new StorageException(new StorageFailure.DiskFull(folder, free));
+    }
+  }
+
+  private void writeUnsynced(boolean sync) throws IOException {
+    try (var batch = db.createWriteBatch()) {
+      for (var change : unsynced.values()) {
+        var value = change.value();
+        if (value == null) {
+          batch.delete(change.key());
+        } else {
+          batch.put(change.key(), value);
+        }
+      }
+      db.write(batch, new WriteOptions().sync(sync));
+    }
+    if (sync) {
+      unsynced.clear();
+    }
+  }
+
+  private StorageException latched(StorageException failure) {
+    failed = failure;
+    return failure;
+  }
+
+  /** Waits for running calls and closes the store. Later calls fail. */
+  @Override
+  public void close() {
+    guard.writeLock().lock();
+    try {
+      if (!closed) {
+        closed = true;
+        db.close();
+      }
+    } catch (IOException | DBException e) {
+      throw broken(folder, e);
+    } finally {
+      guard.writeLock().unlock();
+    }
+  }
+
+  /** Runs a database call under a lock that prevents closing, and wraps its exceptions. */
+  private <T extends @Nullable Object> T guarded(Supplier<T> call) {
+    guard.readLock().lock();
+    try {
+      if (closed) {
+        throw new StorageException(new StorageFailure.Lost(folder, "the store is closed"));
+      }
+      return call.get();
+    } catch (DBException e) {
+      throw broken(folder, e);
+    } finally {
+      guard.readLock().unlock();
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.sampo.storage.optimizer;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The merge policy: a pure function that picks the next segments to vacuum, index or merge. It
+ * ignores whether optimization is enabled.
+ */
+public final class MergePolicy {
+  /** Minimum segments per merge. With fewer, each new small segment would rewrite a large one. */
+  private static final int MIN_MERGE_SEGMENTS = 3;
+
+  /**
+   * Dead bytes that justify a vacuum of the appendable segment, or of a segment with few rows. With
+   * less, updates of a few points would rewrite a small shard all the time.
+   */
+  private static final long MIN_RECLAIMED_BYTES = 4L << 20;
+
+  private static final int MUCH_LARGER = 2;
+
+  private MergePolicy() {}
+
+  /** Returns the most useful merge, if one is due. */
+  public static Optional<MergeTask> next(
+      List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+    return vacuum(segments, thresholds)
+        .or(() -> index(segments, thresholds))
+        .or(() -> rebuild(segments))
+        .or(() -> merge(segments, thresholds));
+  }
+
+  /**
+   * Returns all due merges in order. It is an estimate, as each merge changes the remaining work.
+   */
+  public static List<MergeTask> all(List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+    var left = new ArrayList<>(segments);
+    var all = new ArrayList<MergeTask>();
+    for (var next = next(left, thresholds); next.isPresent(); next = next(left, thresholds)) {
+      var rewrite = next.get();
+      all.add(rewrite);
+      left.removeIf(segment -> rewrite.segments().contains(segment.number()));
+    }
+    return all;
+  }
+
+  private static Optional<MergeTask> vacuum(
+      List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+    return segments.stream()
+        .filter(segment -> isVacuumDue(segment, thresholds))
+        .max(Comparator.comparingDouble(SegmentMergeStats::deadShare))
+        .map(segment -> new MergeTask(MergeTask.Reason.VACUUM, List.of(segment.number())));
+  }
+
+  private static boolean isVacuumDue(SegmentMergeStats segment, MergeThresholds thresholds) {
+    boolean savesSpace = segment.deadBytes() >= MIN_RECLAIMED_BYTES;
+    if (savesSpace && segment.deadByteShare() > thresholds.deadShare()) {
+      return true;
+    }
+    return segment.rows() >= thresholds.vacuumRows()
+        && segment.deadShare() > thresholds.deadShare()
+        && (savesSpace || !segment.appendable());
+  }
+
+  /**
+   * Merges all unindexed segments into one graph, along with indexed segments that are not much
+   * larger. Searches then have few graphs, and a row is rewritten only when its segment has grown
+   * by half.
+   */
+  private static Optional<MergeTask> index(
+      List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+    if (thresholds.indexingBytes() == 0
+        || segments.stream().noneMatch(s -> s.unindexedBytes() >= thresholds.indexingBytes())) {
+      return Optional.empty();
+    }
+    var chosen = new ArrayList<Integer>();
+    long bytes = 0;
+    for (var segment : bySize(segments, s -> s.unindexedBytes() > 0).reversed()) {
+      if (chosen.isEmpty() || bytes + segment.liveBytes() < thresholds.maxSegmentBytes()) {
+        chosen.add(segment.number());
+        bytes += segment.liveBytes();
+      }
+    }
+    for (var segment : bySize(segments, s -> !s.appendable() && s.unindexedBytes() == 0)) {
+      if (segment.liveBytes() > MUCH_LARGER * bytes
+          || bytes + segment.liveBytes() >= thresholds.maxSegmentBytes()) {
+        break;
+      }
+      chosen.add(segment.number());
+      bytes += segment.liveBytes();
+    }
+    return Optional.of(new MergeTask(MergeTask.Reason.INDEX, chosen));
+  }
+
+  /**
+   * Rebuilds the largest segment whose graph has outdated settings, even below the indexing
+   * threshold.
+   */
+  private static Optional<MergeTask> rebuild(List<SegmentMergeStats> segments) {
+    return segments.stream()
+        .filter(SegmentMergeStats::outdated)
+        .max(Comparator.comparingLong(SegmentMergeStats::liveBytes))
+        .map(segment -> new MergeTask(MergeTask.Reason.SETTINGS, List.of(segment.number())));
+  }
+
+  /** Returns the selected segments, smallest first. */
+  private static List<SegmentMergeStats> bySize(
+      List<SegmentMergeStats> segments, Predicate<SegmentMergeStats> which) {
+    return segments.stream()
+        .filter(which)
+        .sorted(Comparator.comparingLong(SegmentMergeStats::liveBytes))
+        .toList();
+  }
+
+  private static Optional<MergeTask> merge(
+      List<SegmentMergeStats> segments, MergeThresholds thresholds) {
+    var surplus = segments.size() - thresholds.targetSegments();
+    if (surplus <= 0) {
+      return Optional.empty();
+    }
+    var smallestFirst = bySize(segments, segment -> !segment.appendable());
+    var batch = new ArrayList<Integer>();
+    long bytes = 0;
+    for (var segment : smallestFirst) {
+      bytes += segment.liveBytes();
+      var isEnough = batch.size() >= MIN_MERGE_SEGMENTS && batch.size() > surplus;
+      if (isEnough || bytes >= thresholds.maxSegmentBytes()) {
+        break;
+      }
+      batch.add(segment.number());
+    }
+    return batch.size() < MIN_MERGE_SEGMENTS
+        ? Optional.empty()
+        : Optional.of(new MergeTask(MergeTask.Reason.MERGE, batch));
+  }
+}

@@ -1,0 +1,58 @@
+package io.sampo.storage.optimizer;
+
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The thresholds of the merge policy.
+ *
+ * @param enabled false if optimization is turned off
+ * @param deadShare fraction of deleted rows or bytes above which a segment is vacuumed
+ * @param vacuumRows minimum rows for a vacuum, unless the deleted rows take megabytes
+ * @param targetSegments segment count above which segments are merged
+ * @param maxSegmentBytes maximum size of a merged segment
+ * @param indexingBytes unindexed vector bytes at which a graph is built; 0 disables indexing
+ */
+public record MergeThresholds(
+    boolean enabled,
+    double deadShare,
+    long vacuumRows,
+    int targetSegments,
+    long maxSegmentBytes,
+    long indexingBytes) {
+  private static final int KILO = 1024;
+
+  /** Default maximum segment size per processor, in KB. */
+  private static final long SIZE_PER_THREAD = 256_000;
+
+  private static final int MAX_THREADS = 16;
+
+  /**
+   * Derives the thresholds from the optimizer settings.
+   *
+   * @param processors the CPU count, which scales the default segment count and size
+   */
+  public static MergeThresholds of(OptimizersConfig config, int processors) {
+    var filled = config.over(OptimizersConfig.DEFAULTS);
+    var target = orElse(filled.defaultSegmentNumber(), 0);
+    var maxSize =
+        orElse(filled.maxSegmentSize(), Math.clamp(processors, 1, MAX_THREADS) * SIZE_PER_THREAD);
+    return new MergeThresholds(
+        !(filled.maxOptimizationThreads() instanceof OptimizationThreads.Fixed(var threads))
+            || threads > 0,
+        filled.deletedThreshold() == null ? 1 : filled.deletedThreshold(),
+        orElse(filled.vacuumMinVectorNumber(), 0),
+        target == 0 ? Math.clamp(processors / 2, 2, 8) : (int) Math.min(target, Integer.MAX_VALUE),
+        bytes(maxSize),
+        bytes(orElse(filled.indexingThreshold(), 0)));
+  }
+
+  private static long bytes(long kilobytes) {
+    return kilobytes > Long.MAX_VALUE / KILO ? Long.MAX_VALUE : kilobytes * KILO;
+  }
+
+  private static long orElse(@Nullable Long value, long otherwise) {
+    return value == null ? otherwise : value;
+  }
+}

@@ -1,0 +1,103 @@
+package io.sampo.storage.quantization;
+
+import io.sampo.storage.vector.VectorModule;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+
+/// Integer dot products between the levels of {@link QuantizedCodes} and a quantized query.
+/// Stateless and thread-safe; all implementations return identical sums.
+///
+/// | bits | layout of the levels |
+/// |---|---|
+/// | 1 | in order, 64 per long |
+/// | 2, 4 | in groups of 16 bytes: the lowest bits hold 16 dimensions, the next bits the next 16 |
+/// | 8 | in order, minus 128 |
+interface QuantizedKernels {
+  /** Bias that turns 8-bit levels into signed bytes. */
+  int SIGNED = 128;
+
+  int GROUP = 16;
+
+  ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  /** Returns Σ level * number for 2-bit or 4-bit levels. Numbers range from -127 to 127. */
+  int fields(int bits, short[] numbers, MemorySegment levels, long offset);
+
+  /** Returns Σ (level - 128) * number for 8-bit levels. */
+  int bytes(short[] numbers, MemorySegment levels, long offset);
+
+  /** Decodes 8-bit levels into {@code vector} as {@code middle + times * (2 * level - 255)}. */
+  void decode(float[] middle, float times, MemorySegment levels, long offset, float[] vector);
+
+  /**
+   * Returns Σ level * number for 1-bit levels.
+   *
+   * @param planes {@link #PLANES} bit planes per 64 numbers, from the lowest bit to the sign bit
+   */
+  static int signs(long[] planes, MemorySegment levels, long offset) {
+    int ones = 0;
+    int twos = 0;
+    int fours = 0;
+    int negatives = 0;
+    long at = offset;
+    for (int i = 0; i != planes.length; i += PLANES, at += Long.BYTES) {
+      long signs = levels.get(LONG, at);
+      ones += Long.bitCount(signs & planes[i]);
+      twos += Long.bitCount(signs & planes[i + 1]);
+      fours += Long.bitCount(signs & planes[i + 2]);
+      negatives += Long.bitCount(signs & planes[i + 3]);
+    }
+    return ones + 2 * twos + 4 * fours - 8 * negatives;
+  }
+
+  int PLANES = 4;
+
+  /** Packs levels into the layout that the kernels read. */
+  static void pack(int bits, int[] levels, MemorySegment memory, long offset) {
+    switch (bits) {
+      case 8 -> {
+        for (int i = 0; i < levels.length; i++) {
+          memory.set(ValueLayout.JAVA_BYTE, offset + i, (byte) (levels[i] - SIGNED));
+        }
+      }
+      case 1 -> {
+        for (int from = 0; from < levels.length; from += Long.SIZE) {
+          long signs = 0;
+          for (int i = 0; i < Long.SIZE; i++) {
+            signs |= (long) levels[from + i] << i;
+          }
+          memory.set(LONG, offset + from / Byte.SIZE, signs);
+        }
+      }
+      default -> {
+        int inGroup = GROUP * Byte.SIZE / bits;
+        for (int from = 0; from < levels.length; from += inGroup) {
+          for (int i = 0; i < GROUP; i++) {
+            int all = 0;
+            for (int shift = 0, at = from + i; shift < Byte.SIZE; shift += bits, at += GROUP) {
+              all |= levels[at] << shift;
+            }
+            memory.set(
+                ValueLayout.JAVA_BYTE, offset + (long) from * bits / Byte.SIZE + i, (byte) all);
+          }
+        }
+      }
+    }
+  }
+
+  /** Returns the fastest implementation for this machine. */
+  static QuantizedKernels best() {
+    return Holder.BEST;
+  }
+
+  /** Lazy initialization holder. */
+  final class Holder {
+    private static final QuantizedKernels BEST =
+        VectorModule.isUsableForConversions()
+            ? new VectorApiQuantizedKernels()
+            : new ScalarQuantizedKernels();
+
+    private Holder() {}
+  }
+}

@@ -1,0 +1,167 @@
+package io.sampo.storage.quantization;
+
+import java.util.Arrays;
+
+/**
+ * A quantized query that estimates its similarity to {@link QuantizedRows}. Reusable; once set, any
+ * thread may score with it.
+ */
+public final class QuantizedQuery {
+  private static final int MAX_LEVEL = 127;
+
+  /**
+   * Largest query value for {@link QuantizedKernels#signs}. This coarse rounding adds only a
+   * thirtieth to the error of 1-bit codes.
+   */
+  private static final int MAX_PLANE_LEVEL = 7;
+
+  /**
+   * Standard error of a 1-bit estimate, relative to {@code times} and the query's distance from the
+   * centroid: √(1 - g²), where g = √(2/π) is the correlation of a normal variable with its sign.
+   */
+  private static final float ONE_BIT_ERROR = 0.603f;
+
+  /** Minimum number of top rows that {@link #canRank} needs. */
+  public static final int MIN_RANKED = 12;
+
+  /** Standard errors that the top rows' scores must span for a recall above 0.95. */
+  private static final float MIN_SPREAD = 8;
+
+  /** Minimum distance of the top rows from the query, in standard errors. */
+  private static final float MIN_DISTANCE = 20;
+
+  /**
+   * Limit for codes below 8 bits, whose coarse ranking users offset by oversampling. That fails
+   * only if the top rows are this many times closer to the query than the centroid is.
+   */
+  private static final float MAX_CROWDING = 5;
+
+  /** The standard error of rounding to whole steps: 1/√12. */
+  private static final float ROUNDING_ERROR = 0.289f;
+
+  private final QuantizedKernels kernels = QuantizedKernels.best();
+  private final QuantizedRows rows;
+  private final short[] numbers;
+  private final long[] planes;
+  private float middle;
+  private float weight;
+  private float middleDistance;
+
+  /** The quantization step of the query. */
+  private float step;
+
+  /** Correction subtracted from twice the kernel's sum, as levels are stored as indexes from 0. */
+  private long excess;
+
+  public QuantizedQuery(QuantizedRows rows) {
+    this.rows = rows;
+    numbers = new short[rows.space().size()];
+    planes = new long[rows.bits() == 1 ? numbers.length / Long.SIZE * QuantizedKernels.PLANES : 0];
+  }
+
+  /** Quantizes one query, which is preprocessed like the stored vectors. */
+  public QuantizedQuery(QuantizedRows rows, float[] query) {
+    this(rows);
+    var rotated = new SignCodeQuery(rows.space());
+    rotated.set(query);
+    set(rotated);
+  }
+
+  /** Sets the query. */
+  public void set(SignCodeQuery query) {
+    middle = query.centroidSimilarity();
+    weight = query.weight;
+    middleDistance = query.centroidDistance();
+    float largest = Float.MIN_NORMAL;
+    for (float number : query.rotated) {
+      largest = Math.max(largest, Math.abs(number));
+    }
+    int most = rows.bits() == 1 ? MAX_PLANE_LEVEL : MAX_LEVEL;
+    step = largest / most;
+    float scale = most / largest;
+    long sum = 0;
+    for (int i = 0; i < numbers.length; i++) {
+      numbers[i] = (short) Math.round(query.rotated[i] * scale);
+      sum += numbers[i];
+    }
+    // 8-bit levels are stored from -128 rather than 0.
+    excess = rows.bits() == Byte.SIZE ? -sum : ((1 << rows.bits()) - 1) * sum;
+    if (rows.bits() == 1) {
+      cut();
+    }
+  }
+
+  /** Returns the Euclidean quantization error of the current query. */
+  float error(SignCodeQuery query) {
+    double squares = 0;
+    for (int i = 0; i < numbers.length; i++) {
+      float gap = query.rotated[i] - step * numbers[i];
+      squares += gap * gap;
+    }
+    return (float) Math.sqrt(squares);
+  }
+
+  /**
+   * Returns a probabilistic upper bound on a row's similarity, for 1-bit codes.
+   *
+   * @param errors the margin in standard errors, times the query's distance from the centroid
+   */
+  public float bound(int row, float errors) {
+    float times = rows.memory().get(QuantizedCodes.FLOAT, rows.offset(row) + QuantizedCodes.TIMES);
+    return score(row) + ONE_BIT_ERROR * errors * times;
+  }
+
+  /**
+   * Returns true if the codes are precise enough to rank the top {@code n} rows for this query.
+   * They are not if those rows are close together relative to their distance from the centroid, as
+   * in a tight cluster or when a few dimensions dominate.
+   *
+   * @param high the estimate at rank {@code n / 4}
+   * @param low the estimate at rank {@code n}
+   * @param row the row at rank {@code n}
+   */
+  public boolean canRank(float high, float low, int row) {
+    var space = rows.space();
+    double perScore = space.isEuclid() ? 1 : 2.0 * weight;
+    double best = space.isEuclid() ? 0 : (double) weight * space.maxLength() * space.maxLength();
+    double distance = Math.sqrt(Math.max(0, perScore * (best - low)));
+    if (rows.bits() < Byte.SIZE) {
+      return !(distance * MAX_CROWDING < middleDistance);
+    }
+    double times = rows.memory().get(QuantizedCodes.FLOAT, rows.offset(row) + QuantizedCodes.TIMES);
+    // Rounding the query shifts the estimates of rows that are close together by the same amount.
+    double shift =
+        ROUNDING_ERROR * step * times * Math.sqrt(numbers.length) / QuantizedCodes.half(Byte.SIZE);
+    if (best - low < MIN_DISTANCE * shift) {
+      return false;
+    }
+    double ofQuery = Math.min(shift, ROUNDING_ERROR * step * distance * 2 / perScore);
+    double ofLevels = 2 * ROUNDING_ERROR * times * Math.min(middleDistance, distance);
+    return !(high - low < MIN_SPREAD * Math.sqrt(ofQuery * ofQuery + ofLevels * ofLevels));
+  }
+
+  private void cut() {
+    Arrays.fill(planes, 0);
+    for (int i = 0; i < numbers.length; i++) {
+      int first = i / Long.SIZE * QuantizedKernels.PLANES;
+      for (int plane = 0; plane < QuantizedKernels.PLANES; plane++) {
+        planes[first + plane] |= (long) ((numbers[i] >> plane) & 1) << i;
+      }
+    }
+  }
+
+  /** Returns the row's estimated similarity to the query. */
+  public float score(int row) {
+    var memory = rows.memory();
+    long at = rows.offset(row);
+    long levels = at + QuantizedCodes.LEVELS;
+    long sum =
+        switch (rows.bits()) {
+          case 1 -> QuantizedKernels.signs(planes, memory, levels);
+          case 8 -> kernels.bytes(numbers, memory, levels);
+          default -> kernels.fields(rows.bits(), numbers, memory, levels);
+        };
+    return memory.get(QuantizedCodes.FLOAT, at + QuantizedCodes.TIMES) * (step * (2 * sum - excess))
+        + (memory.get(QuantizedCodes.FLOAT, at + QuantizedCodes.ADD) * weight + middle);
+  }
+}

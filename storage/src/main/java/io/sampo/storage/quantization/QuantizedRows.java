@@ -1,0 +1,110 @@
+package io.sampo.storage.quantization;
+
+import io.sampo.storage.schema.Distance;
+import java.lang.foreign.MemorySegment;
+
+/**
+ * Quantized vectors that can be scored individually. Searches read them instead of the originals to
+ * save memory and bandwidth.
+ *
+ * @param first offset of the first row
+ * @param strideBytes distance between consecutive rows
+ * @param bits bits per dimension: 1, 2, 4 or 8
+ */
+public record QuantizedRows(
+    MemorySegment memory, long first, long strideBytes, CodeSpace space, int bits) {
+
+  /** Wraps densely packed rows. */
+  public QuantizedRows(MemorySegment memory, CodeSpace space, int bits) {
+    this(memory, 0, strideBytes(space.size(), bits), space, bits);
+  }
+
+  /** Returns true if the metric is invariant under rotation, as the encoding requires. */
+  public static boolean supports(Distance distance) {
+    return distance != Distance.MANHATTAN;
+  }
+
+  /** Returns the size of one encoded row. */
+  public static long strideBytes(int size, int bits) {
+    return QuantizedCodes.bytes(size, bits);
+  }
+
+  /** Returns the size of one encoded row, excluding padding. */
+  public long rowBytes() {
+    return strideBytes(space.size(), bits);
+  }
+
+  /** Wraps rows that are each followed by error bounds. */
+  public static QuantizedRows withErrorBounds(MemorySegment memory, CodeSpace space, int bits) {
+    return new QuantizedRows(memory, 0, limitedBytes(space.size(), bits), space, bits);
+  }
+
+  /** Returns the size of one row with its error bounds. */
+  public static long limitedBytes(int size, int bits) {
+    return strideBytes(size, bits) + QuantizedCodes.GAPS;
+  }
+
+  boolean areLimited() {
+    return strideBytes == limitedBytes(space.size(), bits);
+  }
+
+  /** Returns the offset of a row's error bounds. */
+  long gaps(int row) {
+    return offset(row) + rowBytes();
+  }
+
+  public long offset(int row) {
+    return first + row * strideBytes;
+  }
+
+  /** Decodes an 8-bit row into {@code rotated}, with an error of about 1% of its residual. */
+  public void read(int row, float[] rotated) {
+    if (bits != Byte.SIZE) {
+      throw new IllegalStateException("with fewer bits there is too little left of a vector");
+    }
+    long at = offset(row);
+    float times = memory.get(QuantizedCodes.FLOAT, at + QuantizedCodes.TIMES);
+    QuantizedKernels.best()
+        .decode(
+            space.encodedCentroid(),
+            space.isEuclid() ? times / 2 : times,
+            memory,
+            at + QuantizedCodes.LEVELS,
+            rotated);
+  }
+
+  /**
+   * Returns the term that centring removed from a row's dot products. The similarity of two rows is
+   * that of their {@link #read} results plus this term for each.
+   */
+  public float centringTerm(int row) {
+    return space.isCentred() && !space.isEuclid()
+        ? (float)
+            (memory.get(QuantizedCodes.FLOAT, offset(row) + QuantizedCodes.ADD)
+                + space.middleSquared() / 2)
+        : 0;
+  }
+
+  /** Encodes vectors into rows. Not thread-safe. */
+  public static final class Writer {
+    private final QuantizedRows rows;
+    private final QuantizedCodes codes;
+    private final float[] rotated;
+    private final float[] spare;
+
+    public Writer(QuantizedRows rows) {
+      this.rows = rows;
+      codes = new QuantizedCodes(rows.bits, rows.space);
+      rotated = new float[rows.space.size()];
+      spare = new float[rows.space.size()];
+    }
+
+    public void put(int row, float[] vector) {
+      rows.space.apply(vector, rotated, spare);
+      float times = codes.put(rows.memory, rows.offset(row), rotated);
+      if (rows.areLimited()) {
+        codes.putErrorBounds(rows.memory, rows.gaps(row), rotated, times);
+      }
+    }
+  }
+}

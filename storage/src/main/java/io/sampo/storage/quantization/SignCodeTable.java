@@ -1,0 +1,49 @@
+package io.sampo.storage.quantization;
+
+import java.lang.foreign.MemorySegment;
+
+/// The 1-bit codes of all rows, in blocks of 32, relative to the centroid. Scanning them reads
+/// about 4% of the vector bytes and yields the few rows that need exact scoring. Each block's
+/// {@link SignCodes} are followed by 32 floats: the standard error of each estimate.
+///
+/// @param memory a whole number of blocks
+public record SignCodeTable(MemorySegment memory, CodeSpace space) {
+  /** Returns the size of one block, including its errors. */
+  public static long blockBytes(int size) {
+    return SignCodes.bytes(size) + (long) SignCodes.BLOCK * Float.BYTES;
+  }
+
+  /** Returns the size of a table with this many rows. */
+  public static long bytes(int rows, int size) {
+    return (rows + SignCodes.BLOCK - 1) / SignCodes.BLOCK * blockBytes(size);
+  }
+
+  /** Returns the offset of the block that holds a row. */
+  public long offset(int row) {
+    return row / SignCodes.BLOCK * blockBytes(space.size());
+  }
+
+  /** Encodes vectors into the table. Not thread-safe. */
+  public static final class Writer {
+    private final SignCodes codes;
+    private final SignCodeTable table;
+    private final float[] rotated;
+    private final float[] spare;
+
+    public Writer(SignCodeTable table) {
+      this.table = table;
+      codes = new SignCodes(table.space);
+      rotated = new float[table.space.size()];
+      spare = new float[table.space.size()];
+    }
+
+    /** Encodes one row. The first row of a block must be written first. */
+    public void put(int row, float[] vector) {
+      table.space.apply(vector, rotated, spare);
+      int place = row % SignCodes.BLOCK;
+      codes.put(table.memory, table.offset(row), place, table.space.encodedCentroid(), rotated);
+      codes.putError(
+          table.memory, table.offset(row) + SignCodes.bytes(rotated.length), place, rotated.length);
+    }
+  }
+}

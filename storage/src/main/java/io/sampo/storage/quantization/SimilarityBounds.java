@@ -1,0 +1,66 @@
+package io.sampo.storage.quantization;
+
+/**
+ * Computes a guaranteed upper bound on a row's similarity to one query. By Cauchy-Schwarz, an
+ * estimate's error is at most each side's quantization error times the other's length. Not
+ * thread-safe.
+ */
+public final class SimilarityBounds {
+  /** Bound on the relative float rounding error per summed term, in any order. */
+  private static final float ROUNDING = 0x1p-22f;
+
+  private final QuantizedRows rows;
+  private final QuantizedQuery query;
+
+  /** The query's distance from the centroid, and its quantization error. */
+  private final float gap;
+
+  private final float error;
+
+  /** Bounds on the lengths of the factors in any summed product, excluding the row's residual. */
+  private final float queryLength;
+
+  private final float middleLength;
+
+  /**
+   * Prepares the bounds for one query.
+   *
+   * @param rows quantized rows {@linkplain QuantizedRows#withErrorBounds with error bounds}
+   */
+  public SimilarityBounds(QuantizedRows rows, SignCodeQuery query) {
+    if (!rows.areLimited()) {
+      throw new IllegalArgumentException("nothing limits the errors of these codes");
+    }
+    this.rows = rows;
+    this.query = new QuantizedQuery(rows);
+    this.query.set(query);
+    var space = rows.space();
+    float factor = space.isEuclid() ? 2 : 1;
+    gap = factor * query.centroidDistance();
+    error = factor * this.query.error(query);
+    if (space.isEuclid()) {
+      middleLength = length(query.rotated) + length(space.encodedCentroid());
+      queryLength = middleLength;
+    } else {
+      middleLength = length(space.centroid());
+      queryLength = 4 * (query.length + query.weight * middleLength);
+    }
+  }
+
+  private static float length(float[] vector) {
+    return (float) Math.sqrt(VectorSample.squaredLength(vector));
+  }
+
+  /** Returns an upper bound on the row's similarity. */
+  public float upperBound(int row) {
+    long at = rows.gaps(row);
+    float far = rows.memory().get(QuantizedCodes.FLOAT, at);
+    float cut = rows.memory().get(QuantizedCodes.FLOAT, at + Float.BYTES);
+    float rowLength = middleLength + far;
+    float products = rowLength * (rows.space().isEuclid() ? rowLength : queryLength);
+    return query.score(row)
+        + gap * cut
+        + error * (far + cut)
+        + ROUNDING * rows.space().size() * products;
+  }
+}

@@ -1,0 +1,139 @@
+package io.sampo.storage.quantization;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+import jdk.incubator.vector.ByteVector;
+import jdk.incubator.vector.FloatVector;
+import jdk.incubator.vector.IntVector;
+import jdk.incubator.vector.ShortVector;
+import jdk.incubator.vector.VectorOperators;
+import jdk.incubator.vector.VectorShape;
+import jdk.incubator.vector.VectorSpecies;
+
+/**
+ * SIMD quantization kernels. They accumulate products in 16-bit lanes for as long as these cannot
+ * overflow.
+ */
+final class VectorApiQuantizedKernels implements QuantizedKernels {
+  /** 256 bits, or 128 on NEON and SSE: the JVM emulates a species wider than the registers. */
+  private static final int BITS = Math.min(256, ShortVector.SPECIES_PREFERRED.vectorBitSize());
+
+  private static final VectorShape SHAPE = VectorShape.forBitSize(BITS);
+  private static final VectorSpecies<Byte> BYTES =
+      VectorSpecies.of(byte.class, VectorShape.forBitSize(BITS / 2));
+  private static final VectorSpecies<Short> SHORTS = VectorSpecies.of(short.class, SHAPE);
+  private static final VectorSpecies<Integer> INTS = VectorSpecies.of(int.class, SHAPE);
+  private static final VectorSpecies<Float> FLOATS = VectorSpecies.of(float.class, SHAPE);
+  private static final VectorSpecies<Byte> EIGHT = ByteVector.SPECIES_64;
+  private static final int SHORT_LANES = SHORTS.length();
+  private static final int FLOAT_LANES = FLOATS.length();
+
+  @Override
+  public int fields(int bits, short[] numbers, MemorySegment levels, long offset) {
+    int sum = 0;
+    // A 128-bit register holds half of a group, so there is one pass for each half.
+    for (int lane = 0; lane != GROUP; lane += SHORT_LANES) {
+      sum +=
+          bits == 4 ? nibbles(numbers, lane, levels, offset) : twos(numbers, lane, levels, offset);
+    }
+    return sum;
+  }
+
+  /** Sums 4-bit products. Sixteen products of at most 15 * 127 fit in a 16-bit lane. */
+  private static int nibbles(short[] numbers, int lane, MemorySegment levels, long offset) {
+    var sum = IntVector.zero(INTS);
+    int i = 0;
+    long at = offset;
+    while (i != numbers.length) {
+      int end = Math.min(numbers.length, i + 8 * 2 * GROUP);
+      var low = ShortVector.zero(SHORTS);
+      var high = ShortVector.zero(SHORTS);
+      while (i != end) {
+        var all = shorts(levels, at + lane);
+        low = low.add(all.and((short) 15).mul(ShortVector.fromArray(SHORTS, numbers, i + lane)));
+        high =
+            high.add(
+                all.lanewise(VectorOperators.LSHR, 4)
+                    .and((short) 15)
+                    .mul(ShortVector.fromArray(SHORTS, numbers, i + lane + GROUP)));
+        i += 2 * GROUP;
+        at += GROUP;
+      }
+      sum = sum.add(pairs(low.add(high)));
+    }
+    return sum.reduceLanes(VectorOperators.ADD);
+  }
+
+  private static int twos(short[] numbers, int lane, MemorySegment levels, long offset) {
+    var sum = IntVector.zero(INTS);
+    int i = 0;
+    long at = offset;
+    while (i != numbers.length) {
+      var all = shorts(levels, at + lane);
+      var products = ShortVector.zero(SHORTS);
+      for (int shift = 0; shift != Byte.SIZE; shift += 2, i += GROUP) {
+        products =
+            products.add(
+                all.lanewise(VectorOperators.LSHR, shift)
+                    .and((short) 3)
+                    .mul(ShortVector.fromArray(SHORTS, numbers, i + lane)));
+      }
+      sum = sum.add(pairs(products));
+      at += GROUP;
+    }
+    return sum.reduceLanes(VectorOperators.ADD);
+  }
+
+  @Override
+  public int bytes(short[] numbers, MemorySegment levels, long offset) {
+    var sum = IntVector.zero(INTS);
+    int i = 0;
+    long at = offset;
+    while (i != numbers.length) {
+      var first = shorts(levels, at).mul(ShortVector.fromArray(SHORTS, numbers, i));
+      var second =
+          shorts(levels, at + SHORT_LANES)
+              .mul(ShortVector.fromArray(SHORTS, numbers, i + SHORT_LANES));
+      sum = sum.add(pairs(first.add(second)));
+      i += 2 * SHORT_LANES;
+      at += 2L * SHORT_LANES;
+    }
+    return sum.reduceLanes(VectorOperators.ADD);
+  }
+
+  @Override
+  public void decode(
+      float[] middle, float times, MemorySegment levels, long offset, float[] vector) {
+    // Each load takes eight bytes. With four lanes it would overrun the row at the last step.
+    int end = middle.length - (EIGHT.length() - FLOAT_LANES);
+    long at = offset;
+    for (int i = 0; i != end; i += FLOAT_LANES, at += FLOAT_LANES) {
+      var numbers =
+          (FloatVector)
+              ByteVector.fromMemorySegment(EIGHT, levels, at, ByteOrder.LITTLE_ENDIAN)
+                  .convertShape(VectorOperators.B2F, FLOATS, 0);
+      numbers
+          .mul(2 * times)
+          .add(FloatVector.fromArray(FLOATS, middle, i).add(times))
+          .intoArray(vector, i);
+    }
+    for (int i = end; i != middle.length; i++) {
+      vector[i] = levels.get(ValueLayout.JAVA_BYTE, offset + i) * (2 * times) + (middle[i] + times);
+    }
+  }
+
+  private static ShortVector shorts(MemorySegment levels, long offset) {
+    return (ShortVector)
+        ByteVector.fromMemorySegment(BYTES, levels, offset, ByteOrder.LITTLE_ENDIAN)
+            .convertShape(VectorOperators.B2S, SHORTS, 0);
+  }
+
+  /** Adds adjacent 16-bit lanes into 32-bit lanes. */
+  private static IntVector pairs(ShortVector numbers) {
+    var both = numbers.reinterpretAsInts();
+    return both.lanewise(VectorOperators.LSHL, Short.SIZE)
+        .lanewise(VectorOperators.ASHR, Short.SIZE)
+        .add(both.lanewise(VectorOperators.ASHR, Short.SIZE));
+  }
+}

@@ -1,0 +1,187 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.quantization.SignCodeQuery;
+import io.sampo.storage.quantization.SignCodeTable;
+import io.sampo.storage.quantization.SignCodes;
+import io.sampo.storage.quantization.SignKernels;
+import io.sampo.storage.segment.SearchCost;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.vector.DenseVectors;
+import io.sampo.storage.vector.Kernels;
+import java.util.Arrays;
+
+/**
+ * Estimates each row's similarity from its 1-bit code, then exactly scores the rows that could be
+ * top hits. The estimation error is normally distributed, so the probability of missing a true hit
+ * is known.
+ */
+public final class BinaryQuantizedScan implements Searcher {
+  /** Rows per parallel task, a multiple of the 32-row code block. */
+  private static final int PART = 2048 * SignCodes.BLOCK;
+
+  /** Rows to score exactly first, which raises the pruning threshold for the rest. */
+  private static final int FIRST_PASS_ROWS = 32;
+
+  private static final int CHECK_EVERY = 1024 * SignCodes.BLOCK;
+
+  /**
+   * Per-thread buffer of score bounds, reused because it would be a search's largest allocation.
+   */
+  private static final ThreadLocal<float[]> BOUNDS = ThreadLocal.withInitial(() -> new float[0]);
+
+  private final NearestQuery query;
+  private final SegmentView view;
+  private final int segment;
+  private final int slot;
+  private final FilterPlan plan;
+  private final DenseVectors store;
+  private final SignCodeTable table;
+  private final long blocks;
+  private final float errors;
+  private final boolean isComplete;
+  private final Kernels kernels;
+  private final SignKernels codes = SignKernels.forScan();
+
+  /**
+   * Creates the scan for one segment.
+   *
+   * @param blocks number of 32-row blocks that may match
+   * @param errors error margin in standard errors: 5 misses one row in three million, 2.5 one in
+   *     160
+   */
+  BinaryQuantizedScan(
+      NearestQuery query,
+      SegmentView view,
+      int segment,
+      int slot,
+      DenseVectors store,
+      FilterPlan plan,
+      SignCodeTable table,
+      long blocks,
+      float errors) {
+    this.query = query;
+    this.view = view;
+    this.segment = segment;
+    this.slot = slot;
+    this.plan = plan;
+    this.table = table;
+    this.blocks = blocks;
+    this.errors = errors;
+    this.store = store;
+    kernels = store.encoding().kernels();
+    isComplete = view.segment().vectors(slot).allHave(view.bound());
+  }
+
+  @Override
+  public int size() {
+    return view.bound();
+  }
+
+  @Override
+  public int unitsPerTask() {
+    return PART;
+  }
+
+  @Override
+  public long costNanos() {
+    return SearchCost.codes(blocks, store.effortBytes());
+  }
+
+  @Override
+  public void search(int from, int to, TopHits hits, UsageCounter tally) {
+    var matching = new MatchingRows(view, plan, tally);
+    var signs = new SignCodeQuery(table.space());
+    signs.set(query.dense());
+    var promising = new TopEstimates(Math.max(FIRST_PASS_ROWS, query.search().limit()));
+    int first = from - from % SignCodes.BLOCK;
+    var highest = new float[Math.ceilDiv(to - first, SignCodes.BLOCK)];
+    var bounds = bounds(highest.length * SignCodes.BLOCK);
+    Arrays.fill(highest, Float.NEGATIVE_INFINITY);
+    estimate(from, to, matching, signs, bounds, highest, promising);
+    // Score the best estimates first, so that the threshold prunes most other rows.
+    for (int i = 0; i < promising.size(); i++) {
+      int place = promising.row(i) - first;
+      if (bounds[place] > hits.floor()) {
+        compare(promising.row(i), hits, tally);
+      }
+      bounds[place] = Float.NEGATIVE_INFINITY;
+    }
+    for (int block = 0; block < highest.length; block++) {
+      for (int i = block * SignCodes.BLOCK;
+          highest[block] > hits.floor() && i < (block + 1) * SignCodes.BLOCK;
+          i++) {
+        int row = first + i;
+        if (bounds[i] > hits.floor() && row >= from && row < to && isWanted(matching, row)) {
+          compare(row, hits, tally);
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns a buffer for the bounds of {@code rows} rows. It may hold values of earlier searches.
+   */
+  private static float[] bounds(int rows) {
+    if (rows > PART + SignCodes.BLOCK) {
+      return new float[rows];
+    }
+    if (BOUNDS.get().length < rows) {
+      BOUNDS.set(new float[rows]);
+    }
+    return BOUNDS.get();
+  }
+
+  private void estimate(
+      int from,
+      int to,
+      MatchingRows matching,
+      SignCodeQuery signs,
+      float[] bounds,
+      float[] highest,
+      TopEstimates promising) {
+    var middle = signs.centroidSimilarity();
+    var slack = errors * signs.centroidDistance();
+    long errorsAt = SignCodes.bytes(table.space().size());
+    int first = from - from % SignCodes.BLOCK;
+    int checked = from;
+    int row = matching.nextCandidate(from);
+    while (row < to) {
+      if (row >= checked) {
+        query.deadline().check();
+        checked = row + CHECK_EVERY;
+      }
+      int start = row - row % SignCodes.BLOCK;
+      long at = table.offset(start);
+      int above = codes.estimate(signs, table.memory(), at, middle, promising.floor());
+      highest[(start - first) / SignCodes.BLOCK] =
+          codes.bound(signs, table.memory(), at + errorsAt, slack, bounds, start - first);
+      for (; above != 0; above &= above - 1) {
+        int place = Integer.numberOfTrailingZeros(above);
+        int other = start + place;
+        if (other >= from
+            && other < to
+            && signs.estimates()[place] > promising.floor()
+            && isWanted(matching, other)) {
+          promising.offer(signs.estimates()[place], other);
+        }
+      }
+      row = matching.nextCandidate(start + SignCodes.BLOCK);
+    }
+  }
+
+  private boolean isWanted(MatchingRows matching, int row) {
+    return matching.matches(row) && (isComplete || view.segment().rows().hasVector(row, slot));
+  }
+
+  private void compare(int row, TopHits hits, UsageCounter tally) {
+    float score =
+        kernels.score(
+            query.distance(), query.dense(), store.chunkOf(row), store.offsetInChunk(row));
+    tally.vectorsCompared(store.strideBytes());
+    if (!(score < hits.floor())) {
+      hits.offer(score, segment, row);
+    }
+  }
+}

@@ -1,0 +1,184 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.index.field.TermPostings;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.segment.PayloadIndexBuilder;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.HeapSizes;
+import io.sampo.storage.shard.TextSearch;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Ranks points by BM25 on a text index, with statistics from all segments. If array elements are
+ * separate documents, a point gets the score of its best element. Not thread-safe.
+ */
+final class Bm25Search {
+  private static final int CHECK_EVERY = 1 << 10;
+
+  private final List<SegmentView> views;
+  private final TextSearch search;
+  private final Deadline deadline;
+  private final UsageCounter tally;
+  private final List<TermPostings> words = new ArrayList<>();
+
+  /** Corpus statistics: documents, total tokens, and the document frequency of each query term. */
+  private long texts;
+
+  private long tokens;
+  private long[] textsWith = {};
+  private int steps;
+
+  Bm25Search(List<SegmentView> views, TextSearch search, Deadline deadline, UsageCounter tally) {
+    this.views = views;
+    this.search = search;
+    this.deadline = deadline;
+    this.tally = tally;
+  }
+
+  List<ScoredPoint> run() {
+    for (var view : views) {
+      words.add(words(view));
+    }
+    for (int i = 0; i < views.size(); i++) {
+      deadline.check();
+      count(views.get(i), words.get(i));
+    }
+    var hits = new TopHits(views, search.limit(), /* largerIdFirst= */ true, 0, deadline.memory());
+    for (int i = 0; i < views.size(); i++) {
+      deadline.check();
+      score(i, hits);
+    }
+    hits.sort();
+    deadline.memory().grow(hits.size() * HeapSizes.RANKED_HIT_BYTES);
+    var points = new ArrayList<ScoredPoint>(hits.size());
+    for (int i = 0; i < hits.size(); i++) {
+      var view = hits.view(i);
+      int row = hits.row(i);
+      if (search.scoreThreshold() == null || hits.score(i) > search.scoreThreshold()) {
+        long operation = view.segment().rows().operation(row);
+        points.add(new ScoredPoint(view.id(row), operation, hits.score(i), null, null, null, null));
+      }
+    }
+    return points;
+  }
+
+  /** Returns the postings of the query terms. Rejects a field without a scoring text index. */
+  private TermPostings words(SegmentView view) {
+    var ranked =
+        PayloadIndexBuilder.forRead(view, search.field(), deadline, tally)
+            .ranked(search.field(), search.text());
+    if (ranked != null) {
+      return ranked;
+    }
+    var schema = view.indexes().schemas().get(search.field());
+    var field = search.field().text();
+    if (schema == null || schema.type() != FieldSchema.FieldType.TEXT) {
+      throw rejected("BM25 requires a text index on field " + field + ", which has none");
+    }
+    throw rejected(
+        "The text index on `" + field + "` does not score: set `scoring` on it to query it");
+  }
+
+  private static RejectedException rejected(String why) {
+    return new RejectedException(new Rejection.BadInput("Validation failed: " + why));
+  }
+
+  private void checkTimeout() {
+    if (++steps % CHECK_EVERY == 0) {
+      deadline.check();
+    }
+  }
+
+  private MatchingRows matching(SegmentView view, Filter filter) {
+    return new MatchingRows(view, FilterPlan.of(filter, view, deadline), tally);
+  }
+
+  private void count(SegmentView view, TermPostings rows) {
+    var corpus = matching(view, search.corpus());
+    int documents = rows.documents(view.bound());
+    for (int document = 0; document < documents; document++) {
+      checkTimeout();
+      int length = rows.length(document);
+      if (length > 0 && corpus.matches(rows.row(document))) {
+        texts++;
+        tokens += length;
+      }
+    }
+    textsWith = textsWith.length == 0 ? new long[rows.words()] : textsWith;
+    rows.forEach(
+        documents,
+        (document, times) -> {
+          checkTimeout();
+          if (corpus.matches(rows.row(document))) {
+            for (int word = 0; word < times.length; word++) {
+              textsWith[word] += times[word] > 0 ? 1 : 0;
+            }
+          }
+        });
+  }
+
+  private void score(int segment, TopHits hits) {
+    var view = views.get(segment);
+    var matching = matching(view, search.filter());
+    var rows = words.get(segment);
+    var rarity = new double[textsWith.length];
+    for (int word = 0; word < rarity.length; word++) {
+      rarity[word] = Math.log((texts - textsWith[word] + 0.5) / (textsWith[word] + 0.5) + 1);
+    }
+    var best = new BestOfRow(segment, matching, hits);
+    rows.forEach(
+        rows.documents(view.bound()),
+        (document, times) -> {
+          checkTimeout();
+          double relative = texts == 0 ? 1 : rows.length(document) * (double) texts / tokens;
+          double norm = search.k() * (1 - search.b() + search.b() * relative);
+          double score = 0;
+          for (int word = 0; word < times.length; word++) {
+            if (times[word] > 0) { // avoids 0/0 when k is 0
+              score += rarity[word] * times[word] * (search.k() + 1) / (times[word] + norm);
+            }
+          }
+          best.add(rows.row(document), (float) score);
+        });
+    best.end();
+  }
+
+  /** Offers each row once, with the best score of its documents, which arrive consecutively. */
+  private static final class BestOfRow {
+    private final int segment;
+    private final MatchingRows matching;
+    private final TopHits hits;
+    private int row = -1;
+    private float score;
+
+    BestOfRow(int segment, MatchingRows matching, TopHits hits) {
+      this.segment = segment;
+      this.matching = matching;
+      this.hits = hits;
+    }
+
+    void add(int next, float its) {
+      if (next == row) {
+        score = Math.max(score, its);
+        return;
+      }
+      end();
+      row = next;
+      score = its;
+    }
+
+    void end() {
+      if (row >= 0 && !(score < hits.floor()) && matching.matches(row)) {
+        hits.offer(score, segment, row);
+      }
+    }
+  }
+}

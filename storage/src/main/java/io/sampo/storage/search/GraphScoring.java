@@ -1,0 +1,125 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.index.graph.GraphSearchScope;
+import io.sampo.storage.index.graph.Similarity;
+import io.sampo.storage.segment.MultivectorSlot;
+import io.sampo.storage.segment.SearchCost;
+import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.vector.MeanVector;
+import io.sampo.storage.vector.VectorRows;
+import java.lang.foreign.MemorySegment;
+import java.util.Objects;
+
+/** How a graph search scores rows: by original vectors, quantized vectors or MaxSim. */
+public sealed interface GraphScoring {
+  /** Returns the estimated single-thread cost of a search with this ef. */
+  long costNanos(NearestQuery query, GraphIndex graph, int ef);
+
+  /**
+   * Searches the graph, passes the top rows to {@code hits} and returns the estimated bytes read.
+   */
+  long walk(
+      NearestQuery query,
+      GraphIndex graph,
+      int ef,
+      GraphSearchScope scope,
+      int wanted,
+      GraphIndex.Hits hits);
+
+  /** Scores rows by their original vectors. */
+  record Vectors() implements GraphScoring {
+    @Override
+    public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
+      return graph.costNanos(ef);
+    }
+
+    @Override
+    public long walk(
+        NearestQuery query,
+        GraphIndex graph,
+        int ef,
+        GraphSearchScope scope,
+        int wanted,
+        GraphIndex.Hits hits) {
+      graph.search(query.dense(), ef, scope, wanted, hits);
+      return Math.min(ef, graph.linked()) * VectorRows.plainBytes(query.dense().length);
+    }
+  }
+
+  /** Scores rows approximately, by their quantized vectors. */
+  record Quantized() implements GraphScoring {
+    @Override
+    public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
+      return graph.estimateNanos(ef);
+    }
+
+    @Override
+    public long walk(
+        NearestQuery query,
+        GraphIndex graph,
+        int ef,
+        GraphSearchScope scope,
+        int wanted,
+        GraphIndex.Hits hits) {
+      graph.estimate(query.dense(), ef, scope, wanted, hits);
+      return Math.min(ef, graph.linked()) * Objects.requireNonNull(graph.compact()).strideBytes();
+    }
+  }
+
+  /** Scores rows by MaxSim, on a graph built from the points' mean vectors. */
+  record Multivectors(MultivectorSlot vectors) implements GraphScoring {
+    /** Multiplier for ef, as links between mean vectors guide a MaxSim search less precisely. */
+    private static final int WIDER = 2;
+
+    /** Rows between deadline checks. */
+    private static final int CHECK_EVERY = 32;
+
+    private static int width(GraphIndex graph, int ef) {
+      return (int) Math.min((long) WIDER * ef, graph.linked());
+    }
+
+    /** Estimates the rows scored. About half of a row's links lead to unvisited rows. */
+    private static long compared(GraphIndex graph, int ef) {
+      return Math.min((long) width(graph, ef) * graph.settings().m(), graph.linked());
+    }
+
+    @Override
+    public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
+      return compared(graph, ef)
+          * (vectors.nanosOfOne(query.vector()) + SearchCost.RANDOM_ROW_NANOS);
+    }
+
+    @Override
+    public long walk(
+        NearestQuery query,
+        GraphIndex graph,
+        int ef,
+        GraphSearchScope scope,
+        int wanted,
+        GraphIndex.Hits hits) {
+      var multi = VectorField.multi(query.vector());
+      var scorer = vectors.scorer(multi);
+      var maxSim =
+          new Similarity() {
+            private int scored;
+
+            @Override
+            public float score(int row) {
+              if (++scored % CHECK_EVERY == 0) {
+                query.deadline().check();
+              }
+              return scorer.score(row);
+            }
+
+            @Override
+            public MemorySegment memory(int row) {
+              return vectors.memory(row);
+            }
+          };
+      var mean = MeanVector.of(multi.flat(), multi.dimension(), query.distance());
+      graph.searchBy(mean, maxSim, width(graph, ef), scope, wanted, hits);
+      return compared(graph, ef) * vectors.averageBytes();
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.index.graph.GraphSearchScope;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Searches the graph index of one segment, on one thread. */
+public final class GraphSearch implements Searcher {
+  /** Maximum number of entry points for a search within one payload group. */
+  private static final int MAX_ENTRY_POINTS = 64;
+
+  private final NearestQuery query;
+  private final SegmentView view;
+  private final int segment;
+  private final FilterPlan plan;
+  private final GraphIndex graph;
+  private final WalkParams way;
+  private final Searcher fallback;
+
+  /**
+   * The parameters of one graph search.
+   *
+   * @param wanted the result limit
+   * @param skips true to traverse non-matching rows without scoring them (ACORN)
+   * @param group the payload group that the search is confined to, or {@code null}
+   */
+  record WalkParams(
+      SearchEf breadth,
+      int wanted,
+      GraphScoring steering,
+      boolean skips,
+      @Nullable RoaringBitmap group) {
+    int ef() {
+      return breadth.ef();
+    }
+
+    WalkParams widest() {
+      return new WalkParams(breadth.widest(), wanted, steering, skips, group);
+    }
+  }
+
+  /**
+   * Creates the search for one segment.
+   *
+   * @param fallback the fallback scan, used if the filtered graph search finds too few rows
+   */
+  GraphSearch(
+      NearestQuery query,
+      SegmentView view,
+      int segment,
+      FilterPlan plan,
+      GraphIndex graph,
+      WalkParams way,
+      Searcher fallback) {
+    this.query = query;
+    this.view = view;
+    this.segment = segment;
+    this.plan = plan;
+    this.graph = graph;
+    this.way = way;
+    this.fallback = fallback;
+  }
+
+  /** Returns true if non-matching rows are traversed without scoring (ACORN). */
+  boolean skips() {
+    return way.skips();
+  }
+
+  boolean isTooNarrow(TopHits best) {
+    return way.breadth().isTooNarrow(best.countOf(segment), best.size());
+  }
+
+  GraphSearch widest() {
+    return new GraphSearch(query, view, segment, plan, graph, way.widest(), fallback);
+  }
+
+  @Override
+  public void widenIfNeeded(TopHits best, UsageCounter tally) {
+    if (isTooNarrow(best)) {
+      best.drop(segment);
+      widest().search(0, 1, best, tally);
+    }
+  }
+
+  @Override
+  public int size() {
+    return 1;
+  }
+
+  @Override
+  public int unitsPerTask() {
+    return 1;
+  }
+
+  @Override
+  public long costNanos() {
+    return way.steering().costNanos(query, graph, way.ef());
+  }
+
+  @Override
+  public void search(int from, int to, TopHits hits, UsageCounter tally) {
+    query.deadline().check();
+    int wanted = way.wanted();
+    var scope = scope(new MatchingRows(view, plan, tally));
+    var found = new Found(Math.min(wanted, graph.linked()));
+    tally.vectorsCompared(way.steering().walk(query, graph, way.ef(), scope, wanted, found));
+    if (found.count < Math.min(wanted, view.live())) {
+      fallback.search(0, fallback.size(), hits, tally);
+      return;
+    }
+    for (int i = 0; i < found.count; i++) {
+      if (!(found.scores[i] < hits.floor())) {
+        hits.offer(found.scores[i], segment, found.rows[i]);
+      }
+    }
+  }
+
+  private GraphSearchScope scope(MatchingRows matching) {
+    var group = way.group();
+    boolean isWhole =
+        view.live() == view.bound()
+            && (plan.matchesAll()
+                || (group != null
+                    && plan.exact()
+                    && plan.estimate().min() == group.getLongCardinality()));
+    @Nullable IntPredicate accepted = isWhole ? null : matching::matches;
+    return new GraphSearchScope(
+        accepted, group == null ? null : spread(group), way.skips() && !isWhole);
+  }
+
+  /** Picks evenly spaced entry points in a group, as the graph's own may all be outside it. */
+  private static int[] spread(RoaringBitmap group) {
+    int count = Math.min(MAX_ENTRY_POINTS, group.getCardinality());
+    var rows = new int[count];
+    for (int i = 0; i < count; i++) {
+      rows[i] = group.select((int) ((long) i * group.getCardinality() / count));
+    }
+    return rows;
+  }
+
+  private static final class Found implements GraphIndex.Hits {
+    private final int[] rows;
+    private final float[] scores;
+    private int count;
+
+    Found(int most) {
+      rows = new int[most];
+      scores = new float[most];
+    }
+
+    @Override
+    public void take(int row, float score) {
+      rows[count] = row;
+      scores[count++] = score;
+    }
+  }
+}

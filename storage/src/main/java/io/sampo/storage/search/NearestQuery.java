@@ -1,0 +1,81 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.VectorSearch;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A validated nearest-neighbor search, with its vector preprocessed for scoring.
+ *
+ * @param minScore the minimum internal score of a hit
+ */
+public record NearestQuery(
+    VectorField field, VectorSearch search, VectorValue vector, float minScore, Deadline deadline) {
+
+  /** Validates the search against the field and preprocesses its vector. */
+  public static NearestQuery of(VectorField field, VectorSearch search, Deadline deadline) {
+    field.checkQueried(search.query());
+    if (search.params().idfCorpus() != null && !field.hasInverseFrequency()) {
+      throw new RejectedException(
+          new Rejection.BadInput(
+              "Validation failed: search param `idf` requires a sparse vector with the `idf`"
+                  + " modifier, which vector \""
+                  + field.name()
+                  + "\" is not"));
+    }
+    return new NearestQuery(
+        field,
+        search,
+        field.toQuery(search.query()),
+        minScore(field.distance(), search.scoreThreshold()),
+        deadline);
+  }
+
+  /** Converts the score threshold to an internal score, with slack for rounding in Euclid. */
+  private static float minScore(Distance distance, @Nullable Float threshold) {
+    if (threshold == null) {
+      return Float.NEGATIVE_INFINITY;
+    }
+    return switch (distance) {
+      case COSINE, DOT -> threshold;
+      case MANHATTAN -> -threshold;
+      case EUCLID -> -(threshold * threshold) * (1 + 1e-6f);
+    };
+  }
+
+  /** Applies IDF weights, computed from the given segments, if the field has the IDF modifier. */
+  NearestQuery withIdf(List<SegmentView> views) {
+    if (!field.hasInverseFrequency()) {
+      return this;
+    }
+    var weights =
+        IdfWeighting.weigh(
+            views, field, VectorField.sparse(vector), search.params().idfCorpus(), deadline);
+    return new NearestQuery(field, search, weights, minScore, deadline);
+  }
+
+  /**
+   * Returns this query with its limit capped at {@code rows}, so that it can size an allocation.
+   */
+  NearestQuery limitedTo(int rows) {
+    return search.limit() <= rows
+        ? this
+        : new NearestQuery(field, search.withLimit(rows), vector, minScore, deadline);
+  }
+
+  /** Returns the query vector. The field must be dense. */
+  float[] dense() {
+    return VectorField.dense(vector);
+  }
+
+  Distance distance() {
+    return field.distance();
+  }
+}

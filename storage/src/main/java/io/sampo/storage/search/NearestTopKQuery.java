@@ -1,0 +1,45 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.vector.Scores;
+import java.util.List;
+
+/** A nearest-neighbor query for a single vector. */
+record NearestTopKQuery(NearestQuery query) implements TopKQuery {
+  @Override
+  public int limit() {
+    return query.search().limit();
+  }
+
+  @Override
+  public Deadline deadline() {
+    return query.deadline();
+  }
+
+  @Override
+  public float minScore() {
+    return query.minScore();
+  }
+
+  @Override
+  public boolean largerIdFirst() {
+    return query.distance().largerIsBetter();
+  }
+
+  @Override
+  public List<Searcher> searchers(List<SegmentView> views) {
+    return SearchPlan.of(views, query);
+  }
+
+  @Override
+  public float displayed(float score) {
+    return Scores.displayed(query.distance(), score);
+  }
+
+  @Override
+  public boolean accepts(float displayed) {
+    var threshold = query.search().scoreThreshold();
+    return threshold == null || Scores.beats(query.distance(), displayed, threshold);
+  }
+}

@@ -1,0 +1,105 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.index.graph.PruningCodes;
+import io.sampo.storage.segment.DenseVectorSlot;
+import io.sampo.storage.segment.SearchCost;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import org.roaringbitmap.PeekableIntIterator;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * An exact scan with the same results as {@link RowScan}, which skips rows whose {@link
+ * PruningCodes} prove that they cannot beat the current worst hit.
+ */
+final class PrunedExactScan implements Searcher {
+  private static final int BLOCK = 64;
+
+  /** Rows per parallel task, about 0.25 ms of work. */
+  private static final int PART = 128 * BLOCK;
+
+  private final NearestQuery query;
+  private final SegmentView view;
+  private final int segment;
+  private final int slot;
+  private final FilterPlan plan;
+  private final DenseVectorSlot dense;
+  private final PruningCodes outlines;
+
+  /**
+   * Creates the scan for one segment.
+   *
+   * @param segment index of the view, recorded in hits
+   */
+  PrunedExactScan(
+      NearestQuery query,
+      SegmentView view,
+      int segment,
+      int slot,
+      FilterPlan plan,
+      DenseVectorSlot dense,
+      PruningCodes outlines) {
+    this.query = query;
+    this.view = view;
+    this.segment = segment;
+    this.slot = slot;
+    this.plan = plan;
+    this.dense = dense;
+    this.outlines = outlines;
+  }
+
+  @Override
+  public int size() {
+    return view.bound();
+  }
+
+  @Override
+  public int unitsPerTask() {
+    return PART;
+  }
+
+  @Override
+  public long costNanos() {
+    return SearchCost.outlines(
+        Math.min(plan.estimate().max(), view.bound()),
+        query.search().limit(),
+        outlines.strideBytes(),
+        dense.rows().effortBytes());
+  }
+
+  @Override
+  public void search(int from, int to, TopHits hits, UsageCounter tally) {
+    var matching = new MatchingRows(view, plan, tally);
+    var test = outlines.test(query.dense());
+    var scorer = dense.scorer(query.vector());
+    var candidates = matching.candidates();
+    var left =
+        (candidates == null ? RoaringBitmap.bitmapOfRange(from, to) : candidates).getIntIterator();
+    left.advanceIfNeeded(from);
+    var rows = new int[BLOCK];
+    long compared = 0;
+    for (int count = take(left, to, rows); count > 0; count = take(left, to, rows)) {
+      query.deadline().check();
+      int kept = test.keep(rows, count, hits.floor());
+      compared += kept;
+      for (int i = 0; i < kept; i++) {
+        float score = scorer.score(rows[i]);
+        if (!(score < hits.floor())
+            && view.segment().rows().hasVector(rows[i], slot)
+            && matching.candidateMatches(rows[i])) {
+          hits.offer(score, segment, rows[i]);
+        }
+      }
+    }
+    tally.vectorsCompared(compared * dense.averageBytes());
+  }
+
+  private static int take(PeekableIntIterator left, int to, int[] rows) {
+    int count = 0;
+    while (count < rows.length && left.hasNext() && left.peekNext() < to) {
+      rows[count++] = left.next();
+    }
+    return count;
+  }
+}

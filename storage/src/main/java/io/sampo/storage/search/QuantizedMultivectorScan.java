@@ -1,0 +1,200 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.quantization.SignCodeQuery;
+import io.sampo.storage.quantization.SignCodeTable;
+import io.sampo.storage.quantization.SignCodes;
+import io.sampo.storage.quantization.SignKernels;
+import io.sampo.storage.segment.MultivectorSlot;
+import io.sampo.storage.segment.RowScorer;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.VectorField;
+import java.util.Arrays;
+
+/**
+ * Bounds each multivector's MaxSim score from the 1-bit codes of its vectors, then exactly scores
+ * the rows that could be top hits.
+ */
+final class QuantizedMultivectorScan implements Searcher {
+  /** Error margin in standard errors. One estimate in 160 exceeds it and may be missed. */
+  private static final float ERROR_MARGIN = 2.5f;
+
+  /** Rows to score exactly first, which raises the pruning threshold for the rest. */
+  private static final int FIRST_PASS_ROWS = 32;
+
+  /** Cost of estimating one block of 32 vectors and processing the results. */
+  private static final long BLOCK_NANOS = 280;
+
+  private static final long PART_NANOS = 250_000;
+
+  /** Rows between deadline checks. */
+  private static final int CHECK_EVERY = 256;
+
+  private final NearestQuery query;
+  private final SegmentView view;
+  private final int segment;
+  private final MultivectorSlot vectors;
+  private final FilterPlan plan;
+  private final long nanosPerPoint;
+
+  /**
+   * Creates the scan for one segment.
+   *
+   * @param segment index of the view, recorded in hits
+   * @param nanosPerPoint estimated cost of scoring one point exactly
+   */
+  QuantizedMultivectorScan(
+      NearestQuery query,
+      SegmentView view,
+      int segment,
+      MultivectorSlot vectors,
+      FilterPlan plan,
+      long nanosPerPoint) {
+    this.query = query;
+    this.view = view;
+    this.segment = segment;
+    this.vectors = vectors;
+    this.plan = plan;
+    this.nanosPerPoint = nanosPerPoint;
+  }
+
+  @Override
+  public int size() {
+    return view.bound();
+  }
+
+  @Override
+  public int unitsPerTask() {
+    return (int) Math.max(1, PART_NANOS * size() / Math.max(1, costNanos()));
+  }
+
+  @Override
+  public long costNanos() {
+    long points = Math.min(plan.estimate().max(), view.bound());
+    double blocks =
+        Math.ceil(vectors.first(view.bound()) / (double) SignCodes.BLOCK / view.bound() * points);
+    return (long) (blocks * VectorField.multi(query.vector()).rows() * BLOCK_NANOS)
+        + Math.min(points, 4 * FIRST_PASS_ROWS) * nanosPerPoint;
+  }
+
+  @Override
+  public void search(int from, int to, TopHits hits, UsageCounter tally) {
+    var matching = new MatchingRows(view, plan, tally);
+    var bounds = new Bounds(vectors.codes(view.bound()));
+    var highest = new float[to - from];
+    Arrays.fill(highest, Float.NEGATIVE_INFINITY);
+    var promising = new TopEstimates(Math.max(FIRST_PASS_ROWS, query.search().limit()));
+    int checked = from;
+    for (int row = matching.nextCandidate(from); row < to; row = matching.nextCandidate(row + 1)) {
+      if (row >= checked) {
+        query.deadline().check();
+        checked = row + CHECK_EVERY;
+      }
+      int first = vectors.first(row);
+      int end = vectors.first(row + 1);
+      if (first < end) {
+        highest[row - from] = bounds.of(first, end);
+        if (highest[row - from] > promising.floor() && matching.candidateMatches(row)) {
+          promising.offer(highest[row - from], row);
+        }
+      }
+    }
+    // Score the best estimates first, so that the threshold prunes most other rows.
+    var scorer = vectors.scorer(query.vector());
+    long compared = 0;
+    for (int i = 0; i < promising.size(); i++) {
+      if (highest[promising.row(i) - from] > hits.floor()) {
+        compare(scorer, promising.row(i), hits);
+        compared++;
+      }
+      highest[promising.row(i) - from] = Float.NEGATIVE_INFINITY;
+    }
+    for (int row = from; row < to; row++) {
+      if (highest[row - from] > hits.floor() && matching.candidateMatches(row)) {
+        query.deadline().check();
+        compare(scorer, row, hits);
+        compared++;
+      }
+    }
+    tally.vectorsCompared(compared * vectors.averageBytes());
+  }
+
+  private void compare(RowScorer scorer, int row, TopHits hits) {
+    float score = scorer.score(row);
+    if (!(score < hits.floor())) {
+      hits.offer(score, segment, row);
+    }
+  }
+
+  /** Computes upper bounds on MaxSim scores from 1-bit codes. Not thread-safe. */
+  private final class Bounds {
+    private final SignKernels kernels = SignKernels.forScan();
+    private final SignCodeTable table;
+    private final SignCodeQuery[] parts;
+    private final float[] middles;
+    private final float[] slacks;
+
+    /** The similarity bounds of the current block, per query vector. */
+    private final float[][] bounds;
+
+    /** The highest bound within the current point, per query vector. */
+    private final float[] highest;
+
+    private int block = -1;
+
+    Bounds(SignCodeTable table) {
+      this.table = table;
+      VectorValue.Multi multi = VectorField.multi(query.vector());
+      parts = new SignCodeQuery[multi.rows()];
+      middles = new float[parts.length];
+      slacks = new float[parts.length];
+      bounds = new float[parts.length][SignCodes.BLOCK];
+      highest = new float[parts.length];
+      // Independent errors partly cancel: their sum grows with the square root of their count.
+      float errors = ERROR_MARGIN / (float) Math.sqrt(parts.length);
+      for (int i = 0; i < parts.length; i++) {
+        int at = i * multi.dimension();
+        parts[i] = new SignCodeQuery(table.space());
+        parts[i].set(Arrays.copyOfRange(multi.flat(), at, at + multi.dimension()));
+        middles[i] = parts[i].centroidSimilarity();
+        slacks[i] = errors * parts[i].centroidDistance();
+      }
+    }
+
+    /** Returns the score bound of the point that consists of vectors {@code [first, end)}. */
+    float of(int first, int end) {
+      Arrays.fill(highest, Float.NEGATIVE_INFINITY);
+      for (int vector = first; vector < end; ) {
+        load(vector / SignCodes.BLOCK);
+        int start = vector % SignCodes.BLOCK;
+        int stop = Math.min(SignCodes.BLOCK, start + end - vector);
+        for (int part = 0; part < parts.length; part++) {
+          for (int place = start; place < stop; place++) {
+            highest[part] = Math.max(highest[part], bounds[part][place]);
+          }
+        }
+        vector += stop - start;
+      }
+      float sum = 0;
+      for (float one : highest) {
+        sum += one;
+      }
+      return sum;
+    }
+
+    private void load(int wanted) {
+      if (wanted == block) {
+        return;
+      }
+      block = wanted;
+      long at = table.offset(block * SignCodes.BLOCK);
+      long errorsAt = at + SignCodes.bytes(table.space().size());
+      for (int part = 0; part < parts.length; part++) {
+        kernels.estimate(parts[part], table.memory(), at, middles[part], Float.POSITIVE_INFINITY);
+        kernels.bound(parts[part], table.memory(), errorsAt, slacks[part], bounds[part], 0);
+      }
+    }
+  }
+}

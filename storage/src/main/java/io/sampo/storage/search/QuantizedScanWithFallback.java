@@ -1,0 +1,50 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.quantization.QuantizedQuery;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+
+/**
+ * Scans quantized vectors, and falls back to the original vectors if the quantization is too coarse
+ * to rank the hits (see {@link QuantizedQuery#canRank}).
+ *
+ * @param exact the fallback; must partition its work like {@code estimating}
+ * @param wanted the result limit
+ * @param segment index of the view, recorded in hits
+ */
+record QuantizedScanWithFallback(
+    Searcher estimating, Searcher exact, LazyQuantizedQuery codes, int wanted, int segment)
+    implements Searcher {
+
+  @Override
+  public int size() {
+    return estimating.size();
+  }
+
+  @Override
+  public int unitsPerTask() {
+    return estimating.unitsPerTask();
+  }
+
+  @Override
+  public long costNanos() {
+    return estimating.costNanos();
+  }
+
+  @Override
+  public void search(int from, int to, TopHits hits, UsageCounter tally) {
+    int count = Math.max(wanted, QuantizedQuery.MIN_RANKED);
+    var found = hits.another(count);
+    estimating.search(from, to, found, tally);
+    found.sort();
+    if (found.size() == count
+        && !codes
+            .get()
+            .canRank(found.score(count / 4 - 1), found.score(count - 1), found.row(count - 1))) {
+      exact.search(from, to, hits, tally);
+      return;
+    }
+    for (int i = 0; i < found.size() && !(found.score(i) < hits.floor()); i++) {
+      hits.offer(found.score(i), segment, found.row(i));
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.VectorSchema;
+
+/** Validates query vectors against a collection's schema before the request reaches its shards. */
+public final class QueryVectorValidator {
+  private final CollectionParams params;
+  private final VectorSchema schema;
+
+  public QueryVectorValidator(CollectionParams params) {
+    this.params = params;
+    schema = VectorSchema.of(VectorField.of(params));
+  }
+
+  /**
+   * Validates a query vector.
+   *
+   * @throws RejectedException for an unknown name, or a wrong vector type or dimension
+   */
+  public void check(String using, VectorValue value) {
+    schema.require(using).checkQueried(value);
+  }
+
+  /** Returns the named vector's metric, or the dot product for sparse vectors and unknown names. */
+  public Distance distance(String using) {
+    var dense = params.vectors().byName().get(using);
+    return dense == null ? Distance.DOT : dense.distance();
+  }
+}

@@ -1,0 +1,69 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.segment.SearchCost;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.segment.VectorSlot;
+
+/**
+ * Fetches (oversampled) candidates by quantized score and rescores them with the original vectors.
+ */
+final class Rescoring implements Searcher {
+  private final Searcher estimating;
+  private final int wanted;
+  private final VectorSlot vectors;
+  private final VectorValue query;
+  private final int segment;
+
+  /**
+   * Wraps an approximate searcher.
+   *
+   * @param wanted number of candidates to rescore
+   * @param query the preprocessed query vector
+   * @param segment index of the view, recorded in hits
+   */
+  Rescoring(Searcher estimating, int wanted, VectorSlot vectors, VectorValue query, int segment) {
+    this.estimating = estimating;
+    this.wanted = wanted;
+    this.vectors = vectors;
+    this.query = query;
+    this.segment = segment;
+  }
+
+  @Override
+  public int size() {
+    return estimating.size();
+  }
+
+  @Override
+  public int unitsPerTask() {
+    return estimating.unitsPerTask();
+  }
+
+  @Override
+  public long costNanos() {
+    return estimating.costNanos() + SearchCost.rows(wanted, vectors.averageBytes(), false);
+  }
+
+  @Override
+  public void widenIfNeeded(TopHits best, UsageCounter tally) {
+    if (estimating instanceof GraphSearch walk && walk.isTooNarrow(best)) {
+      best.drop(segment);
+      new Rescoring(walk.widest(), wanted, vectors, query, segment).search(0, 1, best, tally);
+    }
+  }
+
+  @Override
+  public void search(int from, int to, TopHits hits, UsageCounter tally) {
+    var estimated = hits.another(wanted);
+    estimating.search(from, to, estimated, tally);
+    var scorer = vectors.scorer(query);
+    for (int i = 0; i < estimated.size(); i++) {
+      float score = scorer.score(estimated.row(i));
+      if (!(score < hits.floor())) {
+        hits.offer(score, segment, estimated.row(i));
+      }
+    }
+    tally.vectorsCompared(estimated.size() * vectors.averageBytes());
+  }
+}

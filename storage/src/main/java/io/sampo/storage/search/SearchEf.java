@@ -1,0 +1,57 @@
+package io.sampo.storage.search;
+
+/**
+ * The search width (HNSW {@code ef}) for one segment. A search over several segments scales ef by
+ * the cube root of each segment's share of the points. That gives about the recall of hnswlib with
+ * the full ef in every graph.
+ *
+ * @param ef size of the candidate list in this segment
+ * @param unscaledEf the unscaled ef, as if this were the only segment
+ * @param share this segment's fraction of all points that may match
+ */
+record SearchEf(int ef, int unscaledEf, double share) {
+  /**
+   * The widest graph search; wider ones scan. A walk keeps its candidates in a sorted array, so its
+   * cost grows with the square of the width, and it does not check the timeout.
+   */
+  static final int MAX_EF = 1 << 15;
+
+  /** Standard deviations above the expected hit count from which a segment counts as skewed. */
+  private static final int DEVIATIONS = 3;
+
+  /**
+   * Scales ef to a segment's share of the points.
+   *
+   * @param given ef of the request, or the graph's default
+   * @param wanted the result limit; a lower bound for ef, as all hits may be in this segment
+   */
+  static SearchEf of(long given, int wanted, double share) {
+    long part = (long) Math.ceil(given * Math.cbrt(share));
+    return new SearchEf(clamped(Math.max(part, wanted)), clamped(Math.max(given, wanted)), share);
+  }
+
+  private static int clamped(long width) {
+    return (int) Math.min(width, Integer.MAX_VALUE);
+  }
+
+  /** Widens ef for a filter that accepts only the fraction {@code accepted} of the rows. */
+  SearchEf among(double accepted, int linked) {
+    return new SearchEf(
+        (int) Math.min(ef / accepted, linked),
+        (int) Math.min(unscaledEf / accepted, linked),
+        share);
+  }
+
+  SearchEf widest() {
+    return new SearchEf(unscaledEf, unscaledEf, share);
+  }
+
+  /**
+   * Returns true if ef was scaled down but the segment holds significantly more top hits than its
+   * share predicts, so it should be searched again with the full ef.
+   */
+  boolean isTooNarrow(int here, int all) {
+    double expected = all * share;
+    return ef < unscaledEf && here > expected + DEVIATIONS * Math.sqrt(expected * (1 - share));
+  }
+}

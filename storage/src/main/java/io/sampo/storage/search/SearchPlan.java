@@ -1,0 +1,341 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.Cardinality;
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.index.graph.QuantizedQueryScorer;
+import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.quantization.SignCodes;
+import io.sampo.storage.segment.DenseVectorSlot;
+import io.sampo.storage.segment.GraphIndexedSlot;
+import io.sampo.storage.segment.MultivectorSlot;
+import io.sampo.storage.segment.PayloadGroups;
+import io.sampo.storage.segment.QuantizationPolicy;
+import io.sampo.storage.segment.SearchCost;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.SparseVectorSlot;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Picks the cheapest search strategy for each segment: graph search, quantized scan or exact scan.
+ * While no segment has a graph, all segments are scanned exactly.
+ */
+public final class SearchPlan {
+  /** Error margin for quantized scans, in standard errors; see {@link BinaryQuantizedScan}. */
+  private static final float STRICT_ERROR_MARGIN = 5;
+
+  private static final float ERROR_MARGIN = 2.5f;
+
+  /** Minimum number of rows for which computing 1-bit codes pays off. */
+  private static final int MIN_ROWS_FOR_CODES = 500;
+
+  /** Default of ACORN's {@code max_selectivity}. */
+  private static final double DEFAULT_ACORN_SELECTIVITY = 0.4;
+
+  private final NearestQuery query;
+  private final SegmentView view;
+  private final int segment;
+  private final int slot;
+  private final FilterPlan filter;
+
+  /** This segment's fraction of all points that may match. */
+  private double share = 1;
+
+  /**
+   * True if any segment has a graph, which makes the result approximate anyway. Segments without
+   * one then use a quantized scan, whose recall is far higher than a graph's.
+   */
+  private boolean isApproximate;
+
+  private SearchPlan(NearestQuery query, SegmentView view, int segment, int slot) {
+    this.query = query;
+    this.view = view;
+    this.segment = segment;
+    this.slot = slot;
+    filter = FilterPlan.of(query.search().filter(), view, query.deadline());
+  }
+
+  /**
+   * Returns a searcher for each segment that may contain hits, largest first, because its hits
+   * raise the pruning threshold for the smaller ones.
+   */
+  public static List<Searcher> of(List<SegmentView> views, NearestQuery given) {
+    var query = given.withIdf(views);
+    var plans = new ArrayList<SearchPlan>();
+    for (int i : largestFirst(views)) {
+      var view = views.get(i);
+      var slot = view.slot(query.field());
+      if (slot >= 0 && view.bound() > 0 && query.search().limit() > 0) {
+        plans.add(new SearchPlan(query.limitedTo(view.bound()), view, i, slot));
+      }
+    }
+    double all = plans.stream().mapToDouble(SearchPlan::expected).sum();
+    boolean isApproximate =
+        plans.stream().anyMatch(plan -> plan.view.segment().vectors(plan.slot).graph() != null);
+    var searchers = new ArrayList<Searcher>();
+    for (var plan : plans) {
+      plan.share = plan.expected() / all;
+      plan.isApproximate = isApproximate;
+      var searcher = plan.choose();
+      if (searcher != null) {
+        searchers.add(searcher);
+      }
+    }
+    return searchers;
+  }
+
+  /** Returns the estimated number of matching rows, at least 1 in case the estimate is wrong. */
+  private double expected() {
+    return Math.max(1, filter.estimate().expected());
+  }
+
+  private static List<Integer> largestFirst(List<SegmentView> views) {
+    var numbers = new ArrayList<Integer>(views.size());
+    for (int i = 0; i < views.size(); i++) {
+      numbers.add(i);
+    }
+    numbers.sort(Comparator.comparingInt(i -> -views.get(i).bound()));
+    return numbers;
+  }
+
+  private @Nullable Searcher choose() {
+    return switch (view.segment().vectors(slot)) {
+      case DenseVectorSlot dense -> choose(dense);
+      case SparseVectorSlot sparse -> choose(sparse);
+      case MultivectorSlot multi -> choose(multi);
+    };
+  }
+
+  private @Nullable Searcher choose(MultivectorSlot multi) {
+    var rows = new ScorerScan(query, view, segment, slot, filter, multi.nanosOfOne(query.vector()));
+    if (query.search().params().exact()) {
+      return rows;
+    }
+    if (isLeftOut()) {
+      return null;
+    }
+    var graph = multi.graph();
+    return graph == null || !graph.isReliable()
+        ? rows
+        : cheapest(
+            multi, query.search().limit(), new GraphScoring.Multivectors(multi), scan(rows, multi));
+  }
+
+  /** Chooses between the inverted index and a scan of filter candidates. Both are exact. */
+  private Searcher choose(SparseVectorSlot sparse) {
+    var postings = new PostingScan(query, view, segment, sparse, filter);
+    var rows = new ScorerScan(query, view, segment, slot, filter, SearchCost.SPARSE_ROW);
+    return filter.candidates() != null && rows.costNanos() < postings.costNanos() ? rows : postings;
+  }
+
+  private @Nullable Searcher choose(DenseVectorSlot dense) {
+    var params = query.search().params();
+    var graph = dense.graph();
+    var matching = filter.estimate();
+    var rows = new RowScan(query, view, segment, slot, dense.rows(), filter);
+    if (params.exact()) {
+      return exact(rows, dense);
+    }
+    if (isLeftOut()) {
+      return null;
+    }
+    if (graph == null ? !isApproximate : !graph.isReliable()) {
+      return exact(rows, dense);
+    }
+    var compact = graph == null || QuantizationPolicy.areIgnored(params) ? null : graph.compact();
+    int limit = query.search().limit();
+    if (compact == null) {
+      return cheapest(dense, limit, new GraphScoring.Vectors(), scan(rows, dense, matching));
+    }
+    boolean isRescored = QuantizationPolicy.areRescored(compact.bits(), params);
+    int wanted =
+        Math.min(
+            view.bound(), QuantizationPolicy.oversampled(isRescored ? widened() : limit, params));
+    var estimating =
+        cheapest(dense, wanted, new GraphScoring.Quantized(), scan(dense, compact, wanted));
+    return isRescored
+        ? new Rescoring(estimating, wanted, dense, query.vector(), segment)
+        : estimating;
+  }
+
+  private boolean isLeftOut() {
+    return query.search().params().indexedOnly()
+        && view.isLeftOut(query.field(), slot, filter.estimate().max());
+  }
+
+  private Searcher exact(RowScan rows, DenseVectorSlot dense) {
+    var graph = dense.graph();
+    var outlines = graph == null ? null : graph.outlines();
+    if (outlines == null) {
+      return rows;
+    }
+    var scan = new PrunedExactScan(query, view, segment, slot, filter, dense, outlines);
+    return scan.costNanos() < rows.costNanos() ? scan : rows;
+  }
+
+  /** Returns a scan of the quantized vectors of all matching rows. */
+  private Searcher scan(DenseVectorSlot dense, QuantizedRows compact, int wanted) {
+    var codes = new LazyQuantizedQuery(compact, query.dense());
+    long bytes = compact.strideBytes();
+    var estimating =
+        new ScorerScan(
+            query,
+            view,
+            segment,
+            slot,
+            filter,
+            SearchCost.rows(1, bytes, false),
+            bytes,
+            () -> codes.get()::score);
+
+    var exact =
+        new ScorerScan(
+            query, view, segment, slot, filter, SearchCost.rows(1, dense.averageBytes(), false));
+    return new QuantizedScanWithFallback(estimating, exact, codes, wanted, segment);
+  }
+
+  /** Returns a scan of a few candidates that uses the quantized vectors stored in the graph. */
+  private Searcher scan(DenseVectorSlot dense, RoaringBitmap few, QuantizedRows own) {
+    var codes = new LazyQuantizedQuery(own, query.dense());
+    var estimating =
+        new CandidateScan(
+            query,
+            view,
+            segment,
+            slot,
+            filter,
+            few,
+            own.rowBytes(),
+            () -> new QuantizedQueryScorer(own, codes.get())::scores);
+    var exact =
+        new CandidateScan(
+            query,
+            view,
+            segment,
+            slot,
+            filter,
+            few,
+            dense.averageBytes(),
+            () -> dense.blockScorer(query.dense()));
+    return new QuantizedScanWithFallback(estimating, exact, codes, widened(), segment);
+  }
+
+  /** Returns a graph search, or {@code scan} if that is cheaper. */
+  private Searcher cheapest(
+      GraphIndexedSlot vectors, int wanted, GraphScoring steering, Searcher scan) {
+    long vectorBytes = Math.min(filter.estimate().max(), view.live()) * vectors.averageBytes();
+    if (vectorBytes < view.indexing().fullScanBytes(query.field())) {
+      return scan;
+    }
+    var graphSearch = graphSearch(vectors.graph(), wanted, steering, scan);
+    var within = graphSearch(vectors.groups(), wanted, steering, scan);
+    if (within != null && (graphSearch == null || within.costNanos() < graphSearch.costNanos())) {
+      graphSearch = within;
+    }
+    return graphSearch != null
+            && (graphSearch.skips() || graphSearch.costNanos() < scan.costNanos())
+        ? graphSearch
+        : scan;
+  }
+
+  /**
+   * Returns a search of this graph, or {@code null} if the graph cannot reach all matching rows or
+   * ef is too large.
+   */
+  private @Nullable GraphSearch graphSearch(
+      @Nullable GraphIndex graph, int wanted, GraphScoring steering, Searcher scan) {
+    int key = graph == null ? 0 : graph.settings().group();
+    var group = key == 0 ? null : PayloadGroups.of(query.search().filter(), view, key);
+    if (graph == null
+        || !graph.isReliable()
+        || (key != 0 && (group == null || graph.linked() == 0))) {
+      return null;
+    }
+    var given = query.search().params().hnswEf();
+    long met = group == null ? view.bound() : group.getLongCardinality();
+    double accepted = expected() / met;
+    boolean skips = accepted < 1 && skips(accepted);
+    // Filtered-out rows are visited too, so ef grows to find as many matches as without a filter.
+    var breadth =
+        SearchEf.of(given == null ? graph.settings().ef() : given, wanted, share)
+            .among(skips ? 1 : accepted, graph.linked());
+    if (breadth.unscaledEf() > SearchEf.MAX_EF) {
+      return null;
+    }
+    var way = new GraphSearch.WalkParams(breadth, wanted, steering, skips, group);
+    return new GraphSearch(query, view, segment, filter, graph, way, scan);
+  }
+
+  /** Returns true if the request enables ACORN and the filter is selective enough for it. */
+  private boolean skips(double share) {
+    var acorn = query.search().params().acorn();
+    return acorn != null
+        && acorn.enable()
+        && share
+            <= (acorn.maxSelectivity() == null
+                ? DEFAULT_ACORN_SELECTIVITY
+                : acorn.maxSelectivity());
+  }
+
+  /** Returns the limit plus a small margin for rescoring, which covers the quantization error. */
+  private int widened() {
+    int limit = query.search().limit();
+    return limit + Math.max(2, limit / 8);
+  }
+
+  /** Returns the cheapest scan of a dense vector slot. */
+  private Searcher scan(RowScan rows, DenseVectorSlot dense, Cardinality matching) {
+    var graph = dense.graph();
+    if (!SignCodes.supports(query.distance())
+        || (graph == null && view.bound() < MIN_ROWS_FOR_CODES)) {
+      return rows;
+    }
+    long blocks =
+        Math.min(
+            view.bound() / SignCodes.BLOCK,
+            filter.candidates() == null ? Long.MAX_VALUE : matching.max());
+    long least = Math.min(rows.costNanos(), SearchCost.codes(blocks, dense.rows().effortBytes()));
+    var few = filter.candidates();
+    var own = graph == null ? null : graph.ownCodes();
+    if (own != null && few != null) {
+      var estimates = scan(dense, few, own);
+      if (estimates.costNanos() < least) {
+        return new Rescoring(estimates, widened(), dense, query.vector(), segment);
+      }
+    }
+    if (rows.costNanos() == least) {
+      return rows;
+    }
+    // Codes are built incrementally so that no search waits long; cheap searches build fewer.
+    long worthNanos = few != null && !filter.matchesAll() ? rows.costNanos() : Long.MAX_VALUE;
+    if (graph == null && !dense.codes().catchUp(view.bound(), worthNanos, query.deadline())) {
+      return rows;
+    }
+    var table = graph == null ? dense.codes().upTo(view.bound()) : graph.table();
+    return new BinaryQuantizedScan(
+        query,
+        view,
+        segment,
+        slot,
+        dense.rows(),
+        filter,
+        table,
+        blocks,
+        graph == null || graph.settings().group() != 0 ? STRICT_ERROR_MARGIN : ERROR_MARGIN);
+  }
+
+  /** Returns the cheapest scan of a multivector slot. */
+  private Searcher scan(ScorerScan rows, MultivectorSlot multi) {
+    if (!SignCodes.supports(query.distance()) || multi.first(view.bound()) < MIN_ROWS_FOR_CODES) {
+      return rows;
+    }
+    var codes =
+        new QuantizedMultivectorScan(
+            query, view, segment, multi, filter, multi.nanosOfOne(query.vector()));
+    return codes.costNanos() < rows.costNanos() ? codes : rows;
+  }
+}

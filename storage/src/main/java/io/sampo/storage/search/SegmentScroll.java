@@ -1,0 +1,170 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.segment.RowsById;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.UsageMeter.UsageCounter;
+import io.sampo.storage.shard.Deadline;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/** Iterates over the matching rows of several segments in id order. Not thread-safe. */
+final class SegmentScroll {
+  /**
+   * Candidate fraction up to which selecting the lowest ids among all candidates is cheaper than
+   * walking the segment in id order.
+   */
+  private static final double SELECTIVE = 0.1;
+
+  /** Minimum page size in the cost comparison, as a walk may first have to sort the segment. */
+  private static final int USUAL_PAGE = 256;
+
+  private final Deadline deadline;
+  private final UsageCounter tally;
+  private final PriorityQueue<Cursor> next =
+      new PriorityQueue<>(
+          (a, b) -> a.view.segment().rows().compareIds(a.row, b.view.segment().rows(), b.row));
+
+  /**
+   * Opens a scroll.
+   *
+   * @param from the first id (inclusive), or {@code null} for the lowest
+   * @param limit maximum number of rows that the caller will read
+   */
+  SegmentScroll(
+      List<SegmentView> views,
+      Filter filter,
+      @Nullable PointId from,
+      int limit,
+      Deadline deadline,
+      UsageCounter tally) {
+    this.deadline = deadline;
+    this.tally = tally;
+    for (var view : views) {
+      if (view.bound() > 0) {
+        var cursor = cursor(view, filter, from, limit);
+        if (cursor.advance()) {
+          next.add(cursor);
+        }
+      }
+    }
+  }
+
+  private Cursor cursor(SegmentView view, Filter filter, @Nullable PointId from, int limit) {
+    var plan = FilterPlan.of(filter, view, deadline);
+    var matching = new MatchingRows(view, plan, tally);
+    var candidates = matching.candidates();
+    if (candidates != null && areFew(candidates.getLongCardinality(), view.bound(), limit)) {
+      return new Cursor(view, lowest(view, matching, from, limit));
+    }
+    var order = view.segment().order().upTo(view.bound());
+    var place = from == null ? 0 : view.segment().order().place(order, from);
+    return new Cursor(view, matching, order, place);
+  }
+
+  /**
+   * Returns true if examining all candidates for each page is cheaper than a walk, which visits
+   * {@code rows / candidates} rows per match.
+   */
+  private static boolean areFew(long candidates, int rows, int limit) {
+    return candidates <= SELECTIVE * rows
+        && candidates * candidates <= (long) Math.max(limit, USUAL_PAGE) * rows;
+  }
+
+  private List<Integer> lowest(
+      SegmentView view, MatchingRows matching, @Nullable PointId from, int limit) {
+    var rows = view.segment().rows();
+    Comparator<Integer> byId = (a, b) -> rows.compareIds(a, rows, b);
+    var best = new PriorityQueue<>(byId.reversed());
+    matching.forEach(
+        deadline,
+        row -> {
+          if (from != null && rows.compareId(row, from) < 0) {
+            return;
+          }
+          if (best.size() < limit) {
+            best.add(row);
+          } else if (limit > 0 && byId.compare(row, best.element()) < 0) {
+            best.remove();
+            best.add(row);
+          }
+        });
+    var sorted = new ArrayList<>(best);
+    sorted.sort(byId);
+    return sorted;
+  }
+
+  /** Passes the next row to the visitor. Returns false at the end. */
+  boolean next(Visitor visitor) {
+    var cursor = next.poll();
+    if (cursor == null) {
+      return false;
+    }
+    visitor.visit(cursor.view, cursor.row);
+    if (cursor.advance()) {
+      next.add(cursor);
+    }
+    return true;
+  }
+
+  /** Receives a row and its segment view. */
+  interface Visitor {
+    void visit(SegmentView view, int row);
+  }
+
+  /** Iterates over one segment's matches, from a precomputed list or by walking in id order. */
+  private final class Cursor {
+    private static final int CHECK_EVERY = 1 << 12;
+
+    private final SegmentView view;
+    private final @Nullable List<Integer> listed;
+    private final @Nullable MatchingRows matching;
+    private final RowsById.@Nullable Sorted order;
+    private int place;
+    private int row;
+
+    Cursor(SegmentView view, List<Integer> listed) {
+      this.view = view;
+      this.listed = listed;
+      matching = null;
+      order = null;
+    }
+
+    Cursor(SegmentView view, MatchingRows matching, RowsById.Sorted order, int place) {
+      this.view = view;
+      listed = null;
+      this.matching = matching;
+      this.order = order;
+      this.place = place;
+    }
+
+    /** Advances to the next matching row. Returns false at the end. */
+    boolean advance() {
+      if (listed != null) {
+        if (place == listed.size()) {
+          return false;
+        }
+        row = listed.get(place++);
+        return true;
+      }
+      if (matching == null || order == null) {
+        throw new IllegalStateException("a scroll requires an order");
+      }
+      while (place < order.count()) {
+        if ((place & (CHECK_EVERY - 1)) == 0) {
+          deadline.check();
+        }
+        row = order.row(place++);
+        if (row < view.bound() && matching.matches(row)) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+}

@@ -1,0 +1,356 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.digest.Digest;
+import io.sampo.storage.digest.DigestBuilder;
+import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.memory.MemoryMeter;
+import io.sampo.storage.model.FacetHit;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.OrderBy;
+import io.sampo.storage.model.PayloadSelector;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
+import io.sampo.storage.model.PointState;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.segment.PointStates;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.UsageMeter;
+import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.VectorSchema;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ExampleSearch;
+import io.sampo.storage.shard.LocalView;
+import io.sampo.storage.shard.ReadWatermark;
+import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.TextSearch;
+import io.sampo.storage.shard.VectorSearch;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable read view of a shard as of one operation. Appends and deletions carry operation
+ * numbers, so later writes do not affect it.
+ *
+ * @param operation the last operation included
+ * @param segments the point segments, oldest first
+ * @param seen the same segments without deferred rows; see {@code DeferredPoints}
+ * @param deferred number of points whose latest version is hidden from clients
+ * @param tombstones the tombstone segments, which point reads ignore
+ * @param usage meters the bytes read
+ */
+public record ShardSearcher(
+    long operation,
+    VectorSchema schema,
+    List<SegmentView> segments,
+    List<SegmentView> seen,
+    long deferred,
+    List<SegmentView> tombstones,
+    EngineSettings settings,
+    UsageMeter usage)
+    implements LocalView {
+  /** Heap per collected id: the object plus its slots in the growing list and the sort. */
+  private static final int BYTES_PER_LISTED_ID = 40;
+
+  public ShardSearcher {
+    segments = List.copyOf(segments);
+    seen = List.copyOf(seen);
+    tombstones = List.copyOf(tombstones);
+  }
+
+  @Override
+  public <A> CompletionStage<A> read(ShardRead<A> request, Deadline deadline) {
+    return switch (request) {
+      case ShardRead.SingleThreaded<A> direct ->
+          CompletableFuture.supplyAsync(() -> readSync(direct, deadline), settings.search());
+      case ShardRead.Search search ->
+          charged(deadline).search(search, deadline).thenApply(request::respond);
+      case ShardRead.ByExamples(var search) ->
+          charged(deadline).search(search, deadline).thenApply(request::respond);
+    };
+  }
+
+  @Override
+  public <A> A readSync(ShardRead.SingleThreaded<A> request, Deadline deadline) {
+    deadline.check();
+    return charged(deadline).respond(request, deadline);
+  }
+
+  private ShardSearcher charged(Deadline deadline) {
+    var account = deadline.usage();
+    return account == null
+        ? this
+        : new ShardSearcher(
+            operation,
+            schema,
+            segments,
+            seen,
+            deferred,
+            tombstones,
+            settings,
+            usage.charging(account));
+  }
+
+  private <A> A respond(ShardRead.SingleThreaded<A> request, Deadline deadline) {
+    return request.respond(
+        switch (request) {
+          case ShardRead.Retrieve(var ids, var payload, var vectors) ->
+              retrieve(ids, payload, vectors, deadline);
+          case ShardRead.Scroll(var from, var limit, var filter, var payload, var vectors) ->
+              scroll(from, limit, filter, payload, vectors, deadline);
+          case ShardRead.OrderedScrollRead(
+                  var order,
+                  var limit,
+                  var filter,
+                  var payload,
+                  var vectors) ->
+              ordered(order, limit, filter, payload, vectors, deadline);
+          case ShardRead.Sample(var seed, var filter, var limit) ->
+              sample(seed, filter, limit, deadline);
+          case ShardRead.SearchText(var search) -> ranked(search, deadline);
+          case ShardRead.EvaluateFormula evaluate -> evaluate(evaluate, deadline);
+          case ShardRead.Facet(var key, var filter, var limit) ->
+              facet(key, filter, limit, deadline);
+          case ShardRead.Count(var filter, var exact) -> count(filter, exact, deadline);
+          case ShardRead.MatchingIds(var filter) -> resolve(filter, deadline);
+          case ShardRead.ReadPointStates(var after, var limit, var among) ->
+              states(after, limit, among, deadline);
+          case ShardRead.ComputeDigest() -> digest(deadline);
+          case ShardRead.LoadContent(var hits, var payload, var vectors) ->
+              complete(hits, payload, vectors, deadline);
+        });
+  }
+
+  @Override
+  public ShardSearcher stored() {
+    return deferred == 0
+        ? this
+        : new ShardSearcher(operation, schema, segments, segments, 0, tombstones, settings, usage);
+  }
+
+  @Override
+  public ReadWatermark visibility() {
+    long visible = operation;
+    for (int i = 0; i < seen.size(); i++) {
+      var view = seen.get(i);
+      if (view.bound() < segments.get(i).bound()) {
+        visible = Math.min(visible, view.segment().rows().operation(view.bound()) - 1);
+      }
+    }
+    return new ReadWatermark(operation, visible);
+  }
+
+  private CompletionStage<List<ScoredPoint>> search(ShardRead.Search search, Deadline deadline) {
+    var hits = search(search.search(), deadline);
+    return search.isBare()
+        ? hits
+        : hits.thenApply(found -> complete(found, search.payload(), search.vectors(), deadline));
+  }
+
+  /** Returns the number of points visible to clients. */
+  public long pointCount() {
+    return seen.stream().mapToLong(SegmentView::live).sum();
+  }
+
+  public List<PointRecord> retrieve(
+      Collection<PointId> ids, PayloadSelector payload, VectorSelector vectors, Deadline deadline) {
+    try (var tally = usage.tally()) {
+      var reader = new PointReader(schema, payload, vectors, deadline, tally);
+      var records = new ArrayList<PointRecord>(ids.size());
+      for (var id : new LinkedHashSet<>(ids)) {
+        deadline.check();
+        for (var view : seen.reversed()) {
+          var row = view.find(id);
+          if (row >= 0) {
+            records.add(reader.record(view, row, null));
+            break;
+          }
+        }
+      }
+      return records;
+    }
+  }
+
+  public List<PointRecord> scroll(
+      @Nullable PointId from,
+      int limit,
+      Filter filter,
+      PayloadSelector payload,
+      VectorSelector vectors,
+      Deadline deadline) {
+    try (var tally = usage.tally()) {
+      var reader = new PointReader(schema, payload, vectors, deadline, tally);
+      var records = new ArrayList<PointRecord>();
+      var scroll = new SegmentScroll(seen, filter, from, limit, deadline, tally);
+      while (records.size() < limit
+          && scroll.next((view, row) -> records.add(reader.record(view, row, null)))) {
+        deadline.check();
+      }
+      return records;
+    }
+  }
+
+  List<PointRecord> ordered(
+      OrderBy order,
+      int limit,
+      Filter filter,
+      PayloadSelector payload,
+      VectorSelector vectors,
+      Deadline deadline) {
+    try (var tally = usage.tally()) {
+      var reader = new PointReader(schema, payload, vectors, deadline, tally);
+      return new OrderedScroll(seen, order, filter, deadline, tally).read(limit, reader);
+    }
+  }
+
+  private List<ScoredPoint> sample(long seed, Filter filter, int limit, Deadline deadline) {
+    try (var tally = usage.tally()) {
+      return new RandomSample(seed, limit).of(seen, filter, deadline, tally);
+    }
+  }
+
+  private List<ScoredPoint> ranked(TextSearch search, Deadline deadline) {
+    try (var tally = usage.tally()) {
+      return new Bm25Search(seen, search, deadline, tally).run();
+    }
+  }
+
+  private List<ScoredPoint> evaluate(ShardRead.EvaluateFormula asked, Deadline deadline) {
+    try (var tally = usage.tally()) {
+      return new FormulaScan(asked, tally).of(seen, deadline);
+    }
+  }
+
+  private List<FacetHit> facet(JsonPath key, Filter filter, int limit, Deadline deadline) {
+    try (var tally = usage.tally()) {
+      return new FacetCount(key, filter).of(seen, limit, deadline, tally);
+    }
+  }
+
+  long count(Filter filter, boolean exact, Deadline deadline) {
+    try (var tally = usage.tally()) {
+      long count = 0;
+      for (var view : seen) {
+        var plan = FilterPlan.of(filter, view, deadline);
+        if (plan.matchesAll()) {
+          count += view.live();
+        } else if (exact) {
+          count += new MatchingRows(view, plan, tally).toBitmap(deadline).getCardinality();
+        } else {
+          count += Math.clamp(plan.estimate().expected(), 0, view.live());
+        }
+      }
+      return count;
+    }
+  }
+
+  public List<PointId> resolve(Filter filter, Deadline deadline) {
+    var ids = new ArrayList<PointId>();
+    var meter = new MemoryMeter(deadline.memory());
+    try (var tally = usage.tally()) {
+      for (var view : segments) {
+        new MatchingRows(view, FilterPlan.of(filter, view, deadline), tally)
+            .forEach(
+                deadline,
+                row -> {
+                  meter.charge(BYTES_PER_LISTED_ID);
+                  ids.add(view.id(row));
+                });
+      }
+    }
+    ids.sort(null);
+    return ids;
+  }
+
+  public List<PointState> states(@Nullable PointId after, int limit, Deadline deadline) {
+    return states(after, limit, Filter.ALL, deadline);
+  }
+
+  private List<PointState> states(
+      @Nullable PointId after, int limit, Filter among, Deadline deadline) {
+    var all = new ArrayList<>(segments);
+    all.addAll(tombstones);
+    var states = new ArrayList<PointState>();
+    // The scroll starts at `after`, which is skipped, so read one extra row.
+    var rows = after == null ? limit : limit + 1;
+    try (var tally = usage.tally()) {
+      var scroll = new SegmentScroll(all, among, after, rows, deadline, tally);
+      while (states.size() < limit
+          && scroll.next(
+              (view, row) -> {
+                if (after == null || view.segment().rows().compareId(row, after) > 0) {
+                  states.add(PointStates.read(view.segment(), row, schema, tally));
+                }
+              })) {
+        deadline.check();
+      }
+      return states;
+    }
+  }
+
+  Digest digest(Deadline deadline) {
+    var builder = new DigestBuilder();
+    try (var tally = usage.tally()) {
+      for (var view : segments) {
+        new MatchingRows(view, FilterPlan.of(Filter.ALL, view, deadline), tally)
+            .forEach(
+                deadline,
+                row -> {
+                  var segment = view.segment();
+                  builder.add(
+                      view.id(row),
+                      segment.payload(row, tally),
+                      PointStates.vectors(segment, row, schema, tally));
+                });
+      }
+    }
+    return builder.digest();
+  }
+
+  CompletionStage<List<ScoredPoint>> search(VectorSearch search, Deadline deadline) {
+    return search(
+        search.using(), field -> new NearestTopKQuery(NearestQuery.of(field, search, deadline)));
+  }
+
+  private CompletionStage<List<ScoredPoint>> search(ExampleSearch search, Deadline deadline) {
+    return search(search.using(), field -> ExampleTopKQuery.of(field, search, deadline));
+  }
+
+  private CompletionStage<List<ScoredPoint>> search(
+      String using, Function<VectorField, TopKQuery> query) {
+    try {
+      var field = schema.require(using);
+      return new ShardSearch(seen, query.apply(field), usage)
+          .run(settings.search(), settings.searchParallelism());
+    } catch (RejectedException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  List<ScoredPoint> complete(
+      List<ScoredPoint> hits, PayloadSelector payload, VectorSelector vectors, Deadline deadline) {
+    try (var tally = usage.tally()) {
+      var reader = new PointReader(schema, payload, vectors, deadline, tally);
+      var completed = new ArrayList<ScoredPoint>(hits.size());
+      for (var hit : hits) {
+        for (var view : seen.reversed()) {
+          var row = view.find(hit.id());
+          if (row >= 0) {
+            completed.add(reader.complete(hit, view, row));
+            break;
+          }
+        }
+      }
+      return completed;
+    }
+  }
+}

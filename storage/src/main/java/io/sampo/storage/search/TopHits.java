@@ -1,0 +1,199 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.segment.SegmentView;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Collects the top {@code limit} rows in a min-heap. Ties go to the larger id if {@code
+ * largerIdFirst}, otherwise to the smaller. Not thread-safe.
+ */
+final class TopHits {
+  private static final int INITIAL = 64;
+  private static final long ENTRY_BYTES = Float.BYTES + 2 * Integer.BYTES;
+
+  private final List<SegmentView> views;
+  private final int limit;
+  private final boolean largerIdFirst;
+  private final float atLeast;
+  private final Reservation memory;
+  private float[] scores;
+  private int[] segments;
+  private int[] rows;
+  private int size;
+  private float floor;
+
+  /** Creates a collector without memory accounting, for small limits. */
+  TopHits(List<SegmentView> views, int limit, boolean largerIdFirst, float atLeast) {
+    this(views, limit, largerIdFirst, atLeast, Reservation.UNLIMITED);
+  }
+
+  /**
+   * Creates a collector.
+   *
+   * @param atLeast the minimum score of a hit
+   * @param memory charged for the hits actually collected, not for the limit
+   */
+  TopHits(
+      List<SegmentView> views,
+      int limit,
+      boolean largerIdFirst,
+      float atLeast,
+      Reservation memory) {
+    this.memory = memory;
+    this.views = views;
+    this.limit = limit;
+    this.largerIdFirst = largerIdFirst;
+    this.atLeast = atLeast;
+    floor = atLeast;
+    var capacity = Math.min(limit, INITIAL);
+    scores = new float[capacity];
+    segments = new int[capacity];
+    rows = new int[capacity];
+  }
+
+  /** Creates an empty collector for the same segments, with another limit and no minimum score. */
+  TopHits another(int most) {
+    return new TopHits(views, most, largerIdFirst, Float.NEGATIVE_INFINITY, memory);
+  }
+
+  /** Returns the minimum competitive score. Callers skip {@link #offer} below it. */
+  float floor() {
+    return floor;
+  }
+
+  int size() {
+    return size;
+  }
+
+  float score(int index) {
+    return scores[index];
+  }
+
+  SegmentView view(int index) {
+    return views.get(segments[index]);
+  }
+
+  int row(int index) {
+    return rows[index];
+  }
+
+  /** Adds a row if it is among the best so far. NaN ranks highest. */
+  void offer(float score, int segment, int row) {
+    if (size < limit) {
+      if (size == scores.length) {
+        var larger = (int) Math.min(limit, 2L * size);
+        memory.grow((larger - size) * ENTRY_BYTES);
+        scores = Arrays.copyOf(scores, larger);
+        segments = Arrays.copyOf(segments, larger);
+        rows = Arrays.copyOf(rows, larger);
+      }
+      set(size, score, segment, row);
+      up(size++);
+    } else if (isBetter(score, segment, row, 0)) {
+      set(0, score, segment, row);
+      down();
+    }
+    if (size == limit) {
+      floor = Math.max(atLeast, scores[0]);
+    }
+  }
+
+  private void set(int index, float score, int segment, int row) {
+    scores[index] = score;
+    segments[index] = segment;
+    rows[index] = row;
+  }
+
+  private boolean isBetter(float score, int segment, int row, int other) {
+    if (score != scores[other]) {
+      return Float.compare(score, scores[other]) > 0;
+    }
+    var ids =
+        views
+            .get(segment)
+            .segment()
+            .rows()
+            .compareIds(row, view(other).segment().rows(), rows[other]);
+    return largerIdFirst ? ids > 0 : ids < 0;
+  }
+
+  private boolean isBetter(int index, int other) {
+    return isBetter(scores[index], segments[index], rows[index], other);
+  }
+
+  private void swap(int a, int b) {
+    var score = scores[a];
+    var segment = segments[a];
+    var row = rows[a];
+    set(a, scores[b], segments[b], rows[b]);
+    set(b, score, segment, row);
+  }
+
+  private void up(int from) {
+    int at = from;
+    while (at > 0 && isBetter((at - 1) / 2, at)) {
+      swap(at, (at - 1) / 2);
+      at = (at - 1) / 2;
+    }
+  }
+
+  private void down() {
+    int at = 0;
+    while (true) {
+      var worst = at;
+      for (int child = 2 * at + 1; child <= 2 * at + 2 && child < size; child++) {
+        if (isBetter(worst, child)) {
+          worst = child;
+        }
+      }
+      if (worst == at) {
+        return;
+      }
+      swap(at, worst);
+      at = worst;
+    }
+  }
+
+  /** Returns the number of hits from the given segment. */
+  int countOf(int segment) {
+    int count = 0;
+    for (int i = 0; i < size; i++) {
+      count += segments[i] == segment ? 1 : 0;
+    }
+    return count;
+  }
+
+  /** Removes the hits of the given segment. */
+  void drop(int segment) {
+    int all = size;
+    size = 0;
+    floor = atLeast;
+    for (int i = 0; i < all; i++) {
+      if (segments[i] != segment) {
+        offer(scores[i], segments[i], rows[i]);
+      }
+    }
+  }
+
+  /** Merges in the hits of another task of the same search. */
+  void addAll(TopHits other) {
+    for (int i = 0; i < other.size; i++) {
+      if (!(other.scores[i] < floor)) {
+        offer(other.scores[i], other.segments[i], other.rows[i]);
+      }
+    }
+  }
+
+  /** Sorts the hits, best first. No more hits may be offered afterwards. */
+  void sort() {
+    int all = size;
+    while (size > 1) {
+      size--;
+      swap(0, size);
+      down();
+    }
+    size = all;
+  }
+}

@@ -1,0 +1,27 @@
+package io.sampo.storage.search;
+
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.shard.Deadline;
+import java.util.List;
+
+/** A top-k query that {@link ShardSearch} runs on all segments of a shard. */
+interface TopKQuery {
+  int limit();
+
+  Deadline deadline();
+
+  /** Returns the minimum internal score of a hit. */
+  float minScore();
+
+  /** Returns true if the larger id wins a tie in score. */
+  boolean largerIdFirst();
+
+  /** Returns one searcher for each segment that may contain hits. */
+  List<Searcher> searchers(List<SegmentView> views);
+
+  /** Converts an internal score to the score that clients see. */
+  float displayed(float score);
+
+  /** Returns true if a client-facing score passes the score threshold. */
+  boolean accepts(float displayed);
+}

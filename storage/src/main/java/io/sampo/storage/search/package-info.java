@@ -1,0 +1,8 @@
+/**
+ * Reads on an immutable view of a shard: search plans, scans, scrolls and facets. Must not know the
+ * write path, replicas or peers.
+ */
+@NullMarked
+package io.sampo.storage.search;
+
+import org.jspecify.annotations.NullMarked;

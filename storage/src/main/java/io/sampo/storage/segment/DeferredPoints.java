@@ -1,0 +1,162 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.segment.SegmentFiles.Layout;
+import io.sampo.storage.segment.SegmentGroup.Location;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Implements {@code prevent_unoptimized}: hides (defers) rows written to a segment that has
+ * exceeded the indexing threshold but has no graph yet. Until the segment is merged, clients see
+ * the point's last non-deferred version, if any. Not thread-safe.
+ */
+public final class DeferredPoints {
+  /** The last non-deferred row of each point whose latest row is deferred. */
+  private final Map<PointId, Location> former = new HashMap<>();
+
+  /** Number of live deferred rows. */
+  private long count;
+
+  /**
+   * Returns, per vector slot, the unindexed bytes above which new rows are deferred, or {@link
+   * Long#MAX_VALUE} if the slot needs no graph.
+   */
+  public static long[] limits(VectorIndexPolicy indexing, Layout layout) {
+    var isOn =
+        Boolean.TRUE.equals(indexing.config().optimizers().preventUnoptimized())
+            && indexing.indexingBytes() > 0;
+    return layout.slots().stream()
+        .mapToLong(
+            field ->
+                isOn && indexing.graph(field, 1) != null
+                    ? indexing.indexingBytes()
+                    : Long.MAX_VALUE)
+        .toArray();
+  }
+
+  public long count() {
+    return count;
+  }
+
+  /**
+   * Records an added row.
+   *
+   * @param old the live row that it replaces, or {@code null}
+   */
+  void added(Location row, @Nullable Location old) {
+    if (!row.isDeferred() && count == 0) {
+      return;
+    }
+    if (old != null && old.isDeferred()) {
+      count(old, -1);
+    }
+    if (!row.isDeferred()) {
+      hide(row.id());
+      return;
+    }
+    count(row, 1);
+    if (old != null && !old.isDeferred()) {
+      show(row.id(), old);
+    }
+  }
+
+  /** Records that a point's latest row was deleted without replacement. */
+  void ended(Location row) {
+    if (row.isDeferred()) {
+      count(row, -1);
+      hide(row.id());
+    }
+  }
+
+  private void count(Location row, int more) {
+    count += more;
+    row.segment().seen().countDeferred(more);
+  }
+
+  private void show(PointId id, Location row) {
+    hide(id);
+    former.put(id, row);
+    row.segment().seen().show(row.row());
+  }
+
+  private @Nullable Location hide(PointId id) {
+    var row = former.remove(id);
+    if (row != null) {
+      row.segment().seen().hide(row.row());
+    }
+    return row;
+  }
+
+  /**
+   * Returns, per segment, the superseded rows that clients still see and whose deferred
+   * replacements are outside {@code segments}. A merge of these segments must retain them.
+   */
+  public Map<Segment, RoaringBitmap> replacedFromOutside(
+      List<Segment> segments, SegmentGroup group) {
+    var rows = new HashMap<Segment, RoaringBitmap>();
+    former.forEach(
+        (id, row) -> {
+          var latest = group.find(id);
+          if (segments.contains(row.segment())
+              && latest != null
+              && !segments.contains(latest.segment())) {
+            rows.computeIfAbsent(row.segment(), _ -> new RoaringBitmap()).add(row.row());
+          }
+        });
+    return rows;
+  }
+
+  /**
+   * Records that a merged segment replaced its sources. Their deferred rows become visible, and
+   * serve as the visible version of points that have been updated since.
+   */
+  void replaced(List<Segment> old, Segment rewritten, SegmentGroup group) {
+    for (var segment : old) {
+      count -= segment.seen().deferred();
+    }
+    var changed = new HashSet<>(former.keySet());
+    if (count > 0) {
+      var ended = rewritten.deleted();
+      for (int index = 0; index < ended.count(); index++) {
+        changed.add(rewritten.rows().id(ended.deletedRow(index)));
+      }
+    }
+    for (var id : changed) {
+      var before = hide(id);
+      var latest = group.find(id);
+      if (latest != null && latest.isDeferred()) {
+        var seen = latestSeen(latest, group);
+        if (seen == null && before != null) {
+          seen =
+              old.contains(before.segment())
+                  ? new Location(rewritten, rewritten.ids().newest(id))
+                  : before;
+        }
+        if (seen != null) {
+          show(id, seen);
+        }
+      }
+    }
+  }
+
+  /** Returns the point's newest non-deferred row, or {@code null} if none remains. */
+  private static @Nullable Location latestSeen(Location latest, SegmentGroup group) {
+    var row = latest;
+    while (row != null && row.isDeferred()) {
+      row = group.before(row);
+    }
+    return row;
+  }
+
+  /** Makes all deferred rows visible. */
+  public void release(List<Segment> segments) {
+    segments.forEach(segment -> segment.seen().release());
+    List.copyOf(former.keySet()).forEach(this::hide);
+    count = 0;
+  }
+}

@@ -1,0 +1,41 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.index.graph.GraphIndex;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A vector slot that gets graph indexes once its segment is sealed. */
+public abstract sealed class GraphIndexedSlot extends VectorSlot
+    permits DenseVectorSlot, MultivectorSlot {
+  public final VectorSlotGraphs graphs;
+
+  GraphIndexedSlot(VectorField field) {
+    super(field);
+    graphs = new VectorSlotGraphs(field);
+  }
+
+  @Override
+  public final @Nullable GraphIndex graph() {
+    return graphs.main();
+  }
+
+  /** Returns the additional graph that links rows within payload groups, or {@code null}. */
+  public final @Nullable GraphIndex groups() {
+    return graphs.groups();
+  }
+
+  @Override
+  public final List<GraphIndex> graphs() {
+    return graphs.all();
+  }
+
+  @Override
+  public final long unindexedBytes(VectorIndexPolicy indexing) {
+    return graph() == null && indexing.graph(field(), bytes()) != null ? bytes() : 0;
+  }
+
+  @Override
+  public final boolean isOutdated(VectorIndexPolicy indexing) {
+    return graphs.areOutdated(indexing, bytes());
+  }
+}

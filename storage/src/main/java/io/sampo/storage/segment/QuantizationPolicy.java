@@ -1,0 +1,69 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.model.SearchParams;
+import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.quantization.Rotation;
+import io.sampo.storage.schema.QuantizationConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Interprets quantization settings. Every quantization type is stored as {@link QuantizedRows},
+ * with the number of bits per dimension that the type implies.
+ */
+public final class QuantizationPolicy {
+  /**
+   * At this many bits per dimension or fewer, ranking is coarse and hits are rescored by default.
+   */
+  private static final int FEW_BITS = 2;
+
+  private QuantizationPolicy() {}
+
+  /** Returns the bits per dimension, or 0 if the vectors are not quantized. */
+  static int bits(VectorField field, @Nullable QuantizationConfig config) {
+    if (config == null || !field.isPlain() || !QuantizedRows.supports(field.distance())) {
+      return 0;
+    }
+    int bits =
+        switch (config) {
+          case QuantizationConfig.Scalar _ -> 8;
+          case QuantizationConfig.Product product ->
+              switch (product.compression()) {
+                case X4 -> 8;
+                case X8 -> 4;
+                case X16 -> 2;
+                case X32, X64 -> 1;
+              };
+          case QuantizationConfig.Binary binary ->
+              binary.encoding() == null || binary.encoding() == QuantizationConfig.Encoding.ONE_BIT
+                  ? 1
+                  : 2;
+          case QuantizationConfig.Turbo turbo ->
+              switch (turbo.bits()) {
+                case BITS1 -> 1;
+                case BITS1_5, BITS2 -> 2;
+                case BITS8 -> 8;
+                case BITS4 -> 4;
+                case null -> 4;
+              };
+        };
+    int size = Rotation.size(field.size());
+    return QuantizedRows.strideBytes(size, bits) < field.encoding().bytes(field.size()) ? bits : 0;
+  }
+
+  /** Returns true if the search asks to bypass quantization. */
+  public static boolean areIgnored(SearchParams params) {
+    return params.quantization() != null && params.quantization().ignore();
+  }
+
+  /** Returns true if hits should be rescored with the original vectors. */
+  public static boolean areRescored(int bits, SearchParams params) {
+    var wanted = params.quantization() == null ? null : params.quantization().rescore();
+    return wanted == null ? bits <= FEW_BITS : wanted;
+  }
+
+  /** Returns the number of candidates to fetch: the limit times the oversampling factor. */
+  public static int oversampled(int limit, SearchParams params) {
+    var factor = params.quantization() == null ? null : params.quantization().oversampling();
+    return factor == null ? limit : Math.max(limit, (int) (factor * limit));
+  }
+}

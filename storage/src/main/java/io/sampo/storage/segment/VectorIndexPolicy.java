@@ -1,0 +1,138 @@
+package io.sampo.storage.segment;
+
+import io.sampo.storage.index.field.FieldIndexes;
+import io.sampo.storage.index.graph.GraphSettings;
+import io.sampo.storage.quantization.SignCodes;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.NewVector;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.QuantizationConfig;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives vector index settings from a collection's configuration.
+ *
+ * @param maxCodedBytes size limit of a graph with inline codes, which is built in memory
+ * @param payloads the payload indexes of the segment in question, if any
+ */
+public record VectorIndexPolicy(
+    CollectionConfig config, long maxCodedBytes, FieldIndexes payloads) {
+  private static final long KILO = 1024;
+
+  /**
+   * Minimum dimension for inline codes. Below it, 1-bit codes are too imprecise and save little.
+   */
+  private static final int CODED_SIZE = 64;
+
+  public VectorIndexPolicy(CollectionConfig config, long maxCodedBytes) {
+    this(config, maxCodedBytes, FieldIndexes.empty());
+  }
+
+  /** Returns this policy for a specific segment. */
+  public VectorIndexPolicy of(Segment segment) {
+    return new VectorIndexPolicy(config, maxCodedBytes, segment.indexes());
+  }
+
+  /**
+   * Returns a field's effective HNSW settings: its own, then the collection's, then the defaults.
+   */
+  public HnswConfig hnsw(VectorField field) {
+    var params = config.params().vectors().byName().get(field.name());
+    var own = params == null ? null : params.hnswConfig();
+    var all = config.hnsw().over(HnswConfig.DEFAULTS);
+    return own == null ? all : own.over(all);
+  }
+
+  /** Returns the graph settings for a field of this size, or {@code null} if it needs no graph. */
+  @Nullable GraphSettings graphFor(VectorField field, long vectorBytes) {
+    return vectorBytes == 0 || indexingBytes() == 0 || vectorBytes < indexingBytes()
+        ? null
+        : graph(field, vectorBytes);
+  }
+
+  /**
+   * Returns the graph settings regardless of the indexing threshold, or {@code null} if disabled.
+   */
+  public @Nullable GraphSettings graph(VectorField field, long vectorBytes) {
+    var hnsw = hnsw(field);
+    return orZero(hnsw.m()) > 0
+        ? graph(field, vectorBytes, orZero(hnsw.m()), 0)
+        : groups(field, vectorBytes);
+  }
+
+  /** Returns the settings of the per-group graph that complements the main one, or {@code null}. */
+  @Nullable GraphSettings groupsBeside(VectorField field, long vectorBytes) {
+    return orZero(hnsw(field).m()) > 0 ? groups(field, vectorBytes) : null;
+  }
+
+  private @Nullable GraphSettings groups(VectorField field, long vectorBytes) {
+    int key = PayloadGroups.key(payloads.schemas());
+    return key == 0 ? null : graph(field, vectorBytes, orZero(hnsw(field).payloadM()), key);
+  }
+
+  private @Nullable GraphSettings graph(VectorField field, long vectorBytes, long m, int group) {
+    if (m == 0 || !(field.definition() instanceof NewVector.Dense)) {
+      return null;
+    }
+    var hnsw = hnsw(field);
+    var isCoded = isCoded(field, hnsw) && GraphSettings.codedBytes(vectorBytes, m) <= maxCodedBytes;
+    return new GraphSettings(
+        (int) Math.min(m, Integer.MAX_VALUE / 2),
+        Math.clamp(orZero(hnsw.efConstruct()), 1, 1 << 20),
+        isCoded,
+        // inline codes double as quantization
+        isCoded ? 0 : QuantizationPolicy.bits(field, quantization(field)),
+        group);
+  }
+
+  /** Returns the field's quantization settings, which default to the collection's. */
+  public @Nullable QuantizationConfig quantization(VectorField field) {
+    var params = config.params().vectors().byName().get(field.name());
+    return params == null || params.quantizationConfig() == null
+        ? config.quantization()
+        : params.quantizationConfig();
+  }
+
+  /**
+   * Returns true if the graph stores 1-bit codes inline with its links. That makes it as large as
+   * the vectors, and several times faster while in memory. It is the default unless the graph is on
+   * disk or the vectors are quantized. As in Qdrant, {@code inline_storage: true} is ignored
+   * without quantization.
+   */
+  private boolean isCoded(VectorField field, HnswConfig hnsw) {
+    if (!field.isPlain() || !SignCodes.supports(field.distance())) {
+      return false;
+    }
+    if (hnsw.inlineStorage() != null && (!hnsw.inlineStorage() || quantization(field) != null)) {
+      return hnsw.inlineStorage();
+    }
+    var isCold =
+        hnsw.memory() == null ? Boolean.TRUE.equals(hnsw.onDisk()) : hnsw.memory() == Memory.COLD;
+    return !isCold && quantization(field) == null && field.size() >= CODED_SIZE;
+  }
+
+  private static long orZero(@Nullable Long value) {
+    return value == null ? 0 : value;
+  }
+
+  /** Returns the size of matching vectors below which a scan is used even if a graph exists. */
+  public long fullScanBytes(VectorField field) {
+    return bytes(orZero(hnsw(field).fullScanThreshold()));
+  }
+
+  /** Returns the most unindexed vector bytes that an {@code indexed_only} search still scans. */
+  long smallScanBytes(VectorField field) {
+    return Math.max(fullScanBytes(field), indexingBytes());
+  }
+
+  /** Returns the vector bytes at which a segment gets a graph; 0 disables indexing. */
+  public long indexingBytes() {
+    return bytes(orZero(config.optimizers().over(OptimizersConfig.DEFAULTS).indexingThreshold()));
+  }
+
+  private static long bytes(long kilobytes) {
+    return kilobytes > Long.MAX_VALUE / KILO ? Long.MAX_VALUE : kilobytes * KILO;
+  }
+}

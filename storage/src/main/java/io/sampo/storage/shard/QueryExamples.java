@@ -1,0 +1,34 @@
+package io.sampo.storage.shard;
+
+import io.sampo.storage.model.VectorValue;
+import java.util.List;
+
+/**
+ * The example vectors of a recommend, discover, context or feedback query, and how they combine
+ * into a score. Higher scores are better for every metric.
+ */
+public sealed interface QueryExamples {
+  /** Scores by the closest example: positive if that is a positive example, otherwise negative. */
+  record BestScore(List<VectorValue> positive, List<VectorValue> negative)
+      implements QueryExamples {}
+
+  /** Scores by the sum of similarities to positives minus those to negatives. */
+  record SumScores(List<VectorValue> positive, List<VectorValue> negative)
+      implements QueryExamples {}
+
+  /** Ranks by the number of satisfied context pairs, then by similarity to the target. */
+  record Discover(VectorValue target, List<Pair> pairs) implements QueryExamples {}
+
+  /** Scores by how far a point is on the wrong side of the pairs; 0 is best. */
+  record Context(List<Pair> pairs) implements QueryExamples {}
+
+  /** Scores by similarity to the target, adjusted by the differences between rated examples. */
+  record Feedback(VectorValue target, List<Rated> rated, double a, double b, double c)
+      implements QueryExamples {}
+
+  /** A context pair: a point should be closer to the positive than to the negative. */
+  record Pair(VectorValue positive, VectorValue negative) {}
+
+  /** An example vector with its relevance score from the client. */
+  record Rated(VectorValue example, float score) {}
+}

@@ -1,0 +1,21 @@
+package io.sampo.storage.shard;
+
+/**
+ * The read watermark of a replica, which lags while {@code prevent_unoptimized} hides unindexed
+ * points. Operation numbers are comparable only within one replica.
+ *
+ * @param applied the last applied operation
+ * @param visible the last operation up to which no point is deferred
+ */
+public record ReadWatermark(long applied, long visible) {
+  /** The watermark of a replica without deferred points. */
+  public static final ReadWatermark ALL = new ReadWatermark(0, 0);
+
+  /** The watermark when points are deferred since an unknown operation. */
+  public static final ReadWatermark UNKNOWN = new ReadWatermark(Long.MAX_VALUE, 0);
+
+  /** Returns true if everything that was applied at the time of {@code earlier} is now visible. */
+  public boolean covers(ReadWatermark earlier) {
+    return visible >= Math.min(applied, earlier.applied);
+  }
+}

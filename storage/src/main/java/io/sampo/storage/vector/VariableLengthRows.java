@@ -1,0 +1,91 @@
+package io.sampo.storage.vector;
+
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileExtent;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+
+/**
+ * Variable-length rows of one segment: their concatenated bytes in one file, and each row's 8-byte
+ * end offset in another. A row without a vector is empty. One writer thread, any number of readers.
+ */
+public record VariableLengthRows(AppendFile content, AppendFile ends) {
+  private static final long ENDS_CHUNK = 1L << 17;
+  private static final ValueLayout.OfLong LONG =
+      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  public static VariableLengthRows create(Disk disk, Path content, Path ends, long chunkBytes) {
+    return new VariableLengthRows(
+        AppendFile.create(disk, content, chunkBytes), AppendFile.create(disk, ends, ENDS_CHUNK));
+  }
+
+  /** Opens files made by {@link #create}, for appending. */
+  public static VariableLengthRows open(
+      Disk disk, Path content, FileExtent bytes, Path ends, FileExtent rows, long chunkBytes) {
+    return new VariableLengthRows(
+        AppendFile.open(disk, content, chunkBytes, bytes),
+        AppendFile.open(disk, ends, ENDS_CHUNK, rows));
+  }
+
+  /** Opens sealed files, read-only. */
+  public static VariableLengthRows openSealed(
+      Disk disk, Path content, FileExtent bytes, Path ends, FileExtent rows, long chunkBytes) {
+    return new VariableLengthRows(
+        AppendFile.openSealed(disk, content, chunkBytes, bytes),
+        AppendFile.openSealed(disk, ends, ENDS_CHUNK, rows));
+  }
+
+  /** Returns the number of rows. Writer thread only, unless the files are sealed. */
+  public int count() {
+    return (int) (ends.lengthBytes() / Long.BYTES);
+  }
+
+  /** Returns the end offset of a row in the content file. */
+  public long end(int row) {
+    var at = (long) row * Long.BYTES;
+    return ends.chunk((int) (at / ENDS_CHUNK)).get(LONG, at % ENDS_CHUNK);
+  }
+
+  /** Returns the start offset of a row in the content file. */
+  public long begin(int row) {
+    return row == 0 ? 0 : end(row - 1);
+  }
+
+  /** Returns the size of a row. */
+  public long lengthBytes(int row) {
+    return end(row) - begin(row);
+  }
+
+  /** Returns a row's bytes off heap: in place, or copied if the row spans two mappings. */
+  public MemorySegment get(int row) {
+    return get(begin(row), lengthBytes(row));
+  }
+
+  /** Returns a range of the content off heap: in place, or copied if it spans two mappings. */
+  public MemorySegment get(long begin, long length) {
+    if (length == 0) {
+      return MemorySegment.NULL;
+    }
+    var all = content.whole();
+    if (all.byteSize() > 0) {
+      return all.asSlice(begin, length);
+    }
+    var chunk = content.chunkBytes();
+    int first = (int) (begin / chunk);
+    if (begin % chunk + length <= chunk) {
+      return content.chunk(first).asSlice(begin % chunk, length);
+    }
+    var copy = Arena.ofAuto().allocate(length, Long.BYTES);
+    for (long done = 0; done < length; ) {
+      var at = begin + done;
+      var part = Math.min(length - done, chunk - at % chunk);
+      MemorySegment.copy(content.chunk((int) (at / chunk)), at % chunk, copy, done, part);
+      done += part;
+    }
+    return copy;
+  }
+}

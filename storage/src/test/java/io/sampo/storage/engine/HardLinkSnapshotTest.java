@@ -1,0 +1,102 @@
+package io.sampo.storage.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.storage.digest.Digest;
+import io.sampo.storage.io.WholeFiles;
+import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.UpdateOperation.DeletePoints;
+import io.sampo.storage.model.UpdateOperation.Reset;
+import io.sampo.storage.model.UpdateOperation.Upsert;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.search.EngineHarness;
+import io.sampo.storage.shard.ShardRead;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import io.sampo.storage.snapshot.SnapshotReader;
+import io.sampo.storage.snapshot.SnapshotWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HardLinkSnapshotTest {
+  @TempDir Path folder;
+
+  private static Upsert upsert(long id, float x) {
+    return new Upsert(
+        List.of(
+            new Point(
+                PointId.num(id),
+                Map.of("", new VectorValue.Dense(new float[] {x, 1})),
+                Payload.EMPTY)));
+  }
+
+  private EngineHarness rig(String name) {
+    return new EngineHarness(folder.resolve(name), EngineHarness.plain(2, Distance.DOT));
+  }
+
+  private ShardSnapshotFiles freeze(EngineHarness rig) {
+    return rig.engine().freeze(folder.resolve("frozen"), new byte[0]).toCompletableFuture().join();
+  }
+
+  private static Digest sum(EngineHarness rig) {
+    return rig.engine().view().readSync(new ShardRead.ComputeDigest(), EngineHarness.LATE);
+  }
+
+  /** Opens a copy of the frozen files, because the originals still belong to the shard. */
+  private EngineHarness thawed(ShardSnapshotFiles frozen) throws Exception {
+    var archive = folder.resolve("archive");
+    try (var writer = new SnapshotWriter(archive)) {
+      frozen
+          .lengths()
+          .forEach((name, length) -> writer.add(name, frozen.folder().resolve(name), length));
+      writer.finish();
+    }
+    try (var in = WholeFiles.read(archive)) {
+      new SnapshotReader(in, Reservation.UNLIMITED).extract(folder.resolve("copy"));
+    }
+    return rig("copy");
+  }
+
+  @Test
+  void holdsWhatWasAppliedAndNothingLater() throws Exception {
+    try (var rig = rig("shard")) {
+      rig.apply(upsert(1, 1));
+      rig.apply(upsert(2, 2));
+      rig.apply(new DeletePoints(List.of(PointId.num(1))));
+      var expected = sum(rig);
+
+      var frozen = freeze(rig);
+      rig.apply(upsert(3, 3));
+      rig.apply(new DeletePoints(List.of(PointId.num(2))));
+      rig.flush();
+
+      try (var copy = thawed(frozen)) {
+        assertThat(sum(copy)).isEqualTo(expected);
+        assertThat(copy.all()).hasSize(1);
+      }
+    }
+  }
+
+  @Test
+  void keepsFilesThatTheShardRemoves() throws Exception {
+    try (var rig = rig("shard")) {
+      rig.apply(upsert(1, 1));
+      var expected = sum(rig);
+      var frozen = freeze(rig);
+
+      rig.apply(new Reset());
+      rig.flush();
+
+      assertThat(rig.all()).isEmpty();
+      try (var copy = thawed(frozen)) {
+        assertThat(sum(copy)).isEqualTo(expected);
+      }
+    }
+  }
+}

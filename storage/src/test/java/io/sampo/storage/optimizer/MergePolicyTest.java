@@ -1,0 +1,145 @@
+package io.sampo.storage.optimizer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class MergePolicyTest {
+  private static final long MB = 1 << 20;
+
+  /** Thresholds with a target of 2 segments and a maximum segment size of 500 MB. */
+  private static final MergeThresholds TWO = MergeThresholds.of(OptimizersConfig.DEFAULTS, 2);
+
+  private static SegmentMergeStats sealed(int number, int rows, int dead, long bytes) {
+    return new SegmentMergeStats(number, false, rows, dead, bytes, bytes * dead / rows, 0, false);
+  }
+
+  private static SegmentMergeStats appendable(int number, int rows, int dead, long bytes) {
+    return new SegmentMergeStats(
+        number, true, rows, dead, bytes, bytes * dead / Math.max(1, rows), 0, false);
+  }
+
+  private static List<Integer> plan(SegmentMergeStats... segments) {
+    return MergePolicy.next(Arrays.asList(segments), TWO)
+        .map(MergeTask::segments)
+        .orElse(List.of());
+  }
+
+  @Test
+  void thresholdsFollowTheMachineWhereTheUserSaysNothing() {
+    assertThat(TWO)
+        .isEqualTo(new MergeThresholds(true, 0.2, 1000, 2, 2 * 256_000L * 1024, 10_000L * 1024));
+    assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64).targetSegments()).isEqualTo(8);
+    assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64).maxSegmentBytes())
+        .isEqualTo(16 * 256_000L * 1024);
+  }
+
+  @Test
+  void noThreadsMeansNothingIsDone() {
+    var off =
+        new OptimizersConfig(
+            null, null, null, null, null, null, null, new OptimizationThreads.Fixed(0), null);
+    assertThat(MergeThresholds.of(off, 2).enabled()).isFalse();
+    assertThat(TWO.enabled()).isTrue();
+  }
+
+  @Test
+  void aSegmentWithManyDeadRowsIsRewritten() {
+    assertThat(plan(sealed(1, 1000, 201, MB), appendable(2, 5, 0, 100))).containsExactly(1);
+    assertThat(plan(sealed(1, 1000, 200, MB), appendable(2, 5, 0, 100))).isEmpty();
+    assertThat(plan(sealed(1, 999, 900, MB), appendable(2, 5, 0, 100))).isEmpty();
+  }
+
+  @Test
+  void theAppendableSegmentIsRewrittenOnlyWhereItSavesSpace() {
+    assertThat(plan(appendable(2, 10_000, 9_000, 4 * MB))).isEmpty();
+    assertThat(plan(appendable(2, 10_000, 9_000, 5 * MB))).containsExactly(2);
+  }
+
+  @Test
+  void aSegmentWithFewRowsIsVacuumedByItsDeadBytes() {
+    assertThat(plan(sealed(1, 10, 5, 8 * MB))).containsExactly(1);
+    assertThat(plan(appendable(1, 10, 5, 8 * MB))).containsExactly(1);
+    assertThat(plan(sealed(1, 10, 5, 7 * MB))).as("too few bytes").isEmpty();
+    assertThat(plan(sealed(1, 10, 1, 100 * MB))).as("too small a share").isEmpty();
+  }
+
+  @Test
+  void theSmallestSegmentsAreMergedAtLeastThreeAtOnce() {
+    assertThat(plan(sealed(1, 10, 0, 300 * MB), sealed(2, 10, 0, 30 * MB), appendable(9, 0, 0, 0)))
+        .as("two segments are not enough")
+        .isEmpty();
+    assertThat(
+            plan(
+                sealed(1, 10, 0, 300 * MB),
+                sealed(2, 10, 0, 60 * MB),
+                sealed(3, 10, 0, 60 * MB),
+                appendable(9, 0, 0, 0)))
+        .containsExactlyInAnyOrder(1, 2, 3);
+    assertThat(
+            plan(
+                sealed(1, 10, 0, 499 * MB),
+                sealed(2, 10, 0, 60 * MB),
+                sealed(3, 10, 0, 50 * MB),
+                sealed(4, 10, 0, 40 * MB),
+                appendable(9, 0, 0, 0)))
+        .as("what would become too large stays")
+        .containsExactlyInAnyOrder(2, 3, 4);
+  }
+
+  @Test
+  void aGraphOfOtherSettingsIsBuiltAnewWhateverItsSize() {
+    var facts = new SegmentMergeStats(1, false, 10, 0, 100, 0, 0, true);
+    assertThat(MergePolicy.next(List.of(facts, appendable(2, 0, 0, 0)), TWO))
+        .contains(new MergeTask(MergeTask.Reason.SETTINGS, List.of(1)));
+  }
+
+  @Test
+  void allThatIsDueIsListedAndNoSegmentTwice() {
+    var unindexed = new SegmentMergeStats(1, false, 9000, 0, 20 * MB, 0, 20 * MB, false);
+    var outdated = new SegmentMergeStats(2, false, 9000, 0, 90 * MB, 0, 0, true);
+    assertThat(
+            MergePolicy.all(
+                List.of(unindexed, outdated, sealed(3, 1000, 900, MB), appendable(4, 0, 0, 0)),
+                TWO))
+        .containsExactly(
+            new MergeTask(MergeTask.Reason.VACUUM, List.of(3)),
+            new MergeTask(MergeTask.Reason.INDEX, List.of(1)),
+            new MergeTask(MergeTask.Reason.SETTINGS, List.of(2)));
+  }
+
+  @Test
+  void everyPlanEndsAndKeepsTheLargestSize() {
+    for (long seed = 0; seed < 200; seed++) {
+      var random = new Random(seed);
+      var segments = new ArrayList<SegmentMergeStats>();
+      for (int i = 0; i < 40; i++) {
+        segments.add(sealed(i, 2000, random.nextInt(1500), random.nextLong(700 * MB)));
+      }
+      segments.add(appendable(40, 0, 0, 0));
+      int next = 41;
+      int steps = 0;
+      for (var plan = MergePolicy.next(segments, TWO);
+          plan.isPresent();
+          plan = MergePolicy.next(segments, TWO)) {
+        var chosen = plan.get().segments();
+        var parts = segments.stream().filter(s -> chosen.contains(s.number())).toList();
+        assertThat(parts).as("seed %d", seed).hasSameSizeAs(chosen).noneMatch(s -> s.appendable());
+        var bytes = parts.stream().mapToLong(SegmentMergeStats::liveBytes).sum();
+        if (plan.get().why() == MergeTask.Reason.MERGE) {
+          assertThat(bytes).as("seed %d", seed).isLessThan(TWO.maxSegmentBytes());
+        }
+        segments.removeAll(parts);
+        var rows = parts.stream().mapToInt(s -> s.rows() - s.deadRows()).sum();
+        segments.add(sealed(next++, rows, 0, bytes));
+        assertThat(++steps).as("seed %d", seed).isLessThan(100);
+      }
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package io.sampo.storage.search;
+
+import static io.sampo.storage.engine.SegmentedShardTest.point;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.Point;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.SearchParams;
+import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.VectorParams;
+import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.shard.ExampleSearch;
+import io.sampo.storage.shard.QueryExamples;
+import io.sampo.storage.shard.QueryExamples.Rated;
+import io.sampo.storage.shard.ShardRead;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Compares multi-example searches on an HNSW graph with exact search. */
+class ExampleSearchTest {
+  private static final int DIMENSIONS = 64;
+  private static final int POINTS = 8_000;
+  private static final int QUERIES = 50;
+  private static final SearchParams EXACT = new SearchParams(null, true, false, null, null, null);
+  private static final OptimizersConfig SOON =
+      new OptimizersConfig(null, null, null, null, null, 80L, null, null, null);
+
+  @TempDir Path folder;
+
+  private final Random random = new Random(5);
+  private EngineHarness rig;
+
+  @BeforeEach
+  void create() {
+    rig = rig(Distance.COSINE);
+  }
+
+  private EngineHarness rig(Distance distance) {
+    var vectors = VectorsConfig.unnamed(VectorParams.of(DIMENSIONS, distance));
+    return new EngineHarness(
+        folder.resolve(distance.name()),
+        EngineHarness.config(vectors, SOON),
+        LocalDisk.INSTANCE,
+        1 << 20);
+  }
+
+  private void fill() {
+    var points = new ArrayList<Point>();
+    for (int id = 0; id < POINTS; id++) {
+      points.add(point(id, vector()));
+    }
+    rig.apply(new UpdateOperation.Upsert(points));
+    rig.runBackground();
+  }
+
+  @AfterEach
+  void close() {
+    rig.close();
+  }
+
+  /** Returns a vector near one of twenty cluster centers. */
+  private float[] vector() {
+    var centre = new Random(random.nextInt(20));
+    var vector = new float[DIMENSIONS];
+    for (int i = 0; i < DIMENSIONS; i++) {
+      vector[i] = (float) (centre.nextGaussian() + 0.6 * random.nextGaussian());
+    }
+    return vector;
+  }
+
+  private List<VectorValue> vectors(int count) {
+    return Stream.generate(() -> (VectorValue) new VectorValue.Dense(vector()))
+        .limit(count)
+        .toList();
+  }
+
+  private List<ScoredPoint> search(QueryExamples examples, Filter filter, SearchParams params) {
+    var search = new ExampleSearch("", examples, filter, params, null, 10);
+    return rig.engine()
+        .view()
+        .read(new ShardRead.ByExamples(search), EngineHarness.LATE)
+        .toCompletableFuture()
+        .join();
+  }
+
+  /** Returns the recall, and checks that each hit has its exact score. */
+  private double recall(QueryExamples examples, Filter filter) {
+    var exact =
+        search(examples, filter, EXACT).stream()
+            .collect(Collectors.toMap(ScoredPoint::id, ScoredPoint::score));
+    int hits = 0;
+    for (var found : search(examples, filter, SearchParams.DEFAULT)) {
+      var score = exact.get(found.id());
+      if (score != null) {
+        assertThat(found.score()).isCloseTo(score, within(1e-4f * Math.max(1, Math.abs(score))));
+        hits++;
+      }
+    }
+    return hits / 10.0;
+  }
+
+  /**
+   * Returns the ratio of vector bytes compared by exact search to those compared by graph search.
+   */
+  private double saving(QueryExamples examples) {
+    long before = compared();
+    search(examples, Filter.ALL, SearchParams.DEFAULT);
+    long between = compared();
+    search(examples, Filter.ALL, EXACT);
+    return (compared() - between) / (double) (between - before);
+  }
+
+  private long compared() {
+    return rig.engine().stats().usage().vectorBytesCompared();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Distance.class)
+  void theBestScoreIsLookedForAroundEachPositive(Distance distance) {
+    rig.close();
+    rig = rig(distance);
+    fill();
+    double sum = 0;
+    for (int i = 0; i < QUERIES; i++) {
+      sum += recall(new QueryExamples.BestScore(vectors(3), vectors(1)), Filter.ALL);
+    }
+    assertThat(sum / QUERIES).isGreaterThan(0.95);
+    assertThat(saving(new QueryExamples.BestScore(vectors(3), vectors(1)))).isGreaterThan(10);
+  }
+
+  @Test
+  void negativesThatWinEverywhereLeaveAComparisonOfAll() {
+    fill();
+    var same = vectors(1);
+    assertThat(recall(new QueryExamples.BestScore(same, same), Filter.ALL)).isEqualTo(1);
+    assertThat(recall(new QueryExamples.BestScore(List.of(), same), Filter.ALL)).isEqualTo(1);
+  }
+
+  @Test
+  void aFilterThatLeavesFewIsKept() {
+    fill();
+    var few = LongStream.range(0, 30).mapToObj(PointId::num).collect(Collectors.toSet());
+    var filter = Filter.must(new Condition.HasId(few));
+    var examples = new QueryExamples.BestScore(vectors(2), vectors(1));
+    assertThat(recall(examples, filter)).isEqualTo(1);
+    assertThat(search(examples, filter, SearchParams.DEFAULT))
+        .extracting(ScoredPoint::id)
+        .isSubsetOf(few);
+  }
+
+  @Test
+  void sumsOfDotProductsAreOneSearch() {
+    fill();
+    double sums = 0;
+    double feedback = 0;
+    for (int i = 0; i < QUERIES; i++) {
+      sums += recall(new QueryExamples.SumScores(vectors(3), vectors(1)), Filter.ALL);
+      var rated = List.of(new Rated(vectors(1).get(0), 0.9f), new Rated(vectors(1).get(0), 0.2f));
+      feedback +=
+          recall(new QueryExamples.Feedback(vectors(1).get(0), rated, 1, 1, 0.3), Filter.ALL);
+    }
+    assertThat(sums / QUERIES).isGreaterThan(0.95);
+    assertThat(feedback / QUERIES).isGreaterThan(0.95);
+    assertThat(saving(new QueryExamples.SumScores(vectors(3), vectors(1)))).isGreaterThan(10);
+  }
+}

@@ -1,0 +1,41 @@
+package io.sampo.fault;
+
+/**
+ * A consistency violation that no ordering of the writes explains.
+ *
+ * @param changed start time of the write that is not visible, or 0 if no write is involved
+ * @param begin start time of the read
+ * @param at time of the observation
+ */
+record ConsistencyViolation(Kind kind, long point, long changed, long begin, long at, String what) {
+  enum Kind {
+    /** An acknowledged write is missing from the final state. */
+    LOST,
+    /** An acknowledged update of a point that had to exist is missing from the final state. */
+    GONE,
+    /** Like {@code GONE}, but observed before the end of the run. */
+    MISSED,
+    /** A deleted point is present in the final state. */
+    BACK,
+    /** A read misses a write that completed before the read began. */
+    STALE,
+    /** A read returned a value that was never written, or written only later. */
+    MADE_UP,
+    /** A write is only partially visible. */
+    TORN,
+    /** Replicas have diverged. */
+    UNEQUAL,
+    /** The cluster did not recover in time. */
+    NOT_WELL
+  }
+
+  /** Creates a cluster-wide violation that concerns no single point. */
+  static ConsistencyViolation of(Kind kind, String what) {
+    return new ConsistencyViolation(kind, -1, 0, 0, 0, what);
+  }
+
+  @Override
+  public String toString() {
+    return point < 0 ? kind + ": " + what : "%s, point %d: %s".formatted(kind, point, what);
+  }
+}

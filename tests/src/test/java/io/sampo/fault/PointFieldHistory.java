@@ -1,0 +1,80 @@
+package io.sampo.fault;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * All writes to one cell of one point, used to validate reads. A value is valid if its write began
+ * before the read ended, and no write that must be visible falls entirely between the two in real
+ * time. This is weaker than linearizability, so it reports no false violations.
+ */
+final class PointFieldHistory {
+  /** For each value, the latest end time of the writes of that value, indexed by start time. */
+  private final Map<Long, TreeMap<Long, Long>> placed = new HashMap<>();
+
+  /** The latest-starting write among those that must be visible, indexed by end time. */
+  private final TreeMap<Long, RecordedWrite> seen = new TreeMap<>();
+
+  private final Optional<RecordedWrite> lastKept;
+
+  /**
+   * Builds the history from the writes that affect the cell.
+   *
+   * @param writes in any order
+   */
+  PointFieldHistory(PointField cell, List<RecordedWrite> writes) {
+    var touching = writes.stream().filter(write -> write.kind().touches(cell)).toList();
+    placed.put(PointField.ABSENT, new TreeMap<>(Map.of(Long.MIN_VALUE, Long.MIN_VALUE)));
+    touching.stream()
+        .filter(write -> write.heard() != RecordedWrite.ObservedOutcome.UNSENT)
+        .sorted(Comparator.comparingLong(RecordedWrite::begin))
+        .forEach(write -> place(cell, write));
+    touching.stream()
+        .filter(RecordedWrite::isSeen)
+        .sorted(Comparator.comparingLong(RecordedWrite::end))
+        .forEach(this::see);
+    lastKept =
+        touching.stream()
+            .filter(RecordedWrite::isKept)
+            .max(Comparator.comparingLong(RecordedWrite::begin));
+  }
+
+  private void place(PointField cell, RecordedWrite write) {
+    var same =
+        placed.computeIfAbsent(
+            write.kind().leaves(cell, write.value()), _ -> new TreeMap<Long, Long>());
+    var before = same.lastEntry();
+    same.put(
+        write.begin(),
+        Math.max(write.placedBefore(), before == null ? Long.MIN_VALUE : before.getValue()));
+  }
+
+  private void see(RecordedWrite write) {
+    var before = seen.lastEntry();
+    boolean later = before == null || before.getValue().begin() < write.begin();
+    seen.put(write.end(), later ? write : before.getValue());
+  }
+
+  /** Returns whether a write of this value began before the read ended. */
+  boolean wasWritten(long value, RecordedRead read) {
+    var same = placed.get(value);
+    return same != null && same.lowerEntry(read.end()) != null;
+  }
+
+  /** Returns the write that the read should have seen instead, or empty if the value is valid. */
+  Optional<RecordedWrite> missing(long value, RecordedRead read) {
+    long placedBefore = Objects.requireNonNull(placed.get(value)).lowerEntry(read.end()).getValue();
+    return mustBeSeen(read).filter(write -> placedBefore < write.begin());
+  }
+
+  private Optional<RecordedWrite> mustBeSeen(RecordedRead read) {
+    return read.last()
+        ? lastKept
+        : Optional.ofNullable(seen.lowerEntry(read.begin())).map(Map.Entry::getValue);
+  }
+}

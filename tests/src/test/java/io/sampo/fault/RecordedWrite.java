@@ -1,0 +1,97 @@
+package io.sampo.fault;
+
+import java.util.Set;
+
+/**
+ * A recorded write and its outcome.
+ *
+ * @param value positive and unique among all writes of a history
+ * @param begin start time in nanoseconds on the history's clock, like all times here
+ * @param where the peer that received the write, and the request options
+ */
+record RecordedWrite(
+    Kind kind,
+    long value,
+    Set<Long> points,
+    long begin,
+    long end,
+    ObservedOutcome heard,
+    String where) {
+
+  /** A time later than any recorded time. */
+  static final long NEVER = Long.MAX_VALUE;
+
+  RecordedWrite {
+    points = Set.copyOf(points);
+  }
+
+  /** The type of a write, which determines its effect on a point's fields. */
+  enum Kind {
+    UPSERT,
+    OVERWRITE,
+    SET_A,
+    SET_B,
+    DELETE,
+    /** Deletes the point if it has the expected value. */
+    DELETE_IF;
+
+    /** Returns whether the write sets or clears the field. */
+    boolean touches(PointField cell) {
+      return switch (this) {
+        case UPSERT, DELETE, DELETE_IF -> true;
+        case OVERWRITE -> cell != PointField.VECTOR;
+        case SET_A -> cell == PointField.A;
+        case SET_B -> cell == PointField.B;
+      };
+    }
+
+    /** Returns the field's value after the write. */
+    long leaves(PointField cell, long value) {
+      return switch (this) {
+        case UPSERT ->
+            cell == PointField.VECTOR || cell == PointField.N ? value : PointField.ABSENT;
+        case OVERWRITE -> cell == PointField.O ? value : PointField.ABSENT;
+        case SET_A, SET_B -> value;
+        case DELETE, DELETE_IF -> PointField.ABSENT;
+      };
+    }
+
+    /**
+     * Returns whether the effect is independent of the point's previous state, including its
+     * absence.
+     */
+    boolean isUnconditional() {
+      return this == UPSERT || this == DELETE;
+    }
+  }
+
+  /** The outcome of a write, as far as the client knows. */
+  enum ObservedOutcome {
+    /** The write was applied and is visible to all readers. */
+    APPLIED,
+    /** The write is durable and will become visible. */
+    LOGGED,
+    /** The write may have been applied, may be applied at any later time, or may never be. */
+    UNKNOWN,
+    /** The write never reached a server. */
+    UNSENT
+  }
+
+  /**
+   * Returns the time by which the write's position in the order is fixed, if it takes effect at
+   * all.
+   */
+  long placedBefore() {
+    return heard == ObservedOutcome.UNKNOWN || heard == ObservedOutcome.UNSENT ? NEVER : end;
+  }
+
+  /** Returns whether a read that starts after this write ended must see it or a later write. */
+  boolean isSeen() {
+    return heard == ObservedOutcome.APPLIED && kind != Kind.DELETE_IF;
+  }
+
+  /** Returns whether the write must be reflected in the final state. */
+  boolean isKept() {
+    return isSeen() || (heard == ObservedOutcome.LOGGED && kind.isUnconditional());
+  }
+}

@@ -1,0 +1,87 @@
+package io.sampo.launcher;
+
+import io.sampo.contract.SampoProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+
+/** The objects in a Kubernetes manifest. */
+record KubernetesManifest(String name, List<Map<?, ?>> objects) {
+
+  /** Reads a file of {@code k8s/}. */
+  static KubernetesManifest read(String name) {
+    var objects = new ArrayList<Map<?, ?>>();
+    try {
+      var text = Files.readString(folder().resolve(name));
+      for (var object : new Load(LoadSettings.builder().build()).loadAllFromString(text)) {
+        objects.add((Map<?, ?>) object);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new KubernetesManifest(name, objects);
+  }
+
+  static Path folder() {
+    return tree().resolve("k8s");
+  }
+
+  private static Path tree() {
+    return SampoProcess.launcher().orElseThrow().resolve("../..").normalize();
+  }
+
+  /** Returns the distribution directory, which is {@code /sampo} in a pod. */
+  static Path home() {
+    return tree().resolve("node/target/dist");
+  }
+
+  /** Returns the objects of the given kind. */
+  List<Map<?, ?>> all(String kind) {
+    return objects.stream().filter(object -> kind.equals(object.get("kind"))).toList();
+  }
+
+  /** Returns the value at a path of keys and list indexes; fails if there is none. */
+  static Object at(Object from, Object... path) {
+    Object now = from;
+    for (var step : path) {
+      var next =
+          now instanceof List<?> list ? list.get((Integer) step) : ((Map<?, ?>) now).get(step);
+      if (next == null) {
+        throw new AssertionError("no " + step + " in " + now);
+      }
+      now = next;
+    }
+    return now;
+  }
+
+  Object container() {
+    return at(all("StatefulSet").getFirst(), "spec", "template", "spec", "containers", 0);
+  }
+
+  /**
+   * Returns the container's environment variables. Values that Kubernetes supplies at run time are
+   * empty.
+   */
+  Map<String, Optional<String>> environment() {
+    var variables = new TreeMap<String, Optional<String>>();
+    for (var variable : (List<?>) at(container(), "env")) {
+      var value = ((Map<?, ?>) variable).get("value");
+      variables.put((String) at(variable, "name"), Optional.ofNullable((String) value));
+    }
+    return variables;
+  }
+
+  /** Translates a container command to use this source tree's distribution. */
+  static List<String> command(Object words) {
+    return ((List<?>) words)
+        .stream().map(word -> ((String) word).replaceFirst("^/sampo/", home() + "/")).toList();
+  }
+}

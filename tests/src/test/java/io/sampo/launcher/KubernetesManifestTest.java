@@ -1,0 +1,51 @@
+package io.sampo.launcher;
+
+import static io.sampo.launcher.KubernetesManifest.at;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that the Kubernetes manifests are consistent and that the commands they run exist. */
+class KubernetesManifestTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"sampo.yaml", "cluster.yaml"})
+  void objectsBelongTogether(String file) {
+    var manifest = KubernetesManifest.read(file);
+    assertThat(manifest.objects())
+        .allSatisfy(
+            object -> {
+              assertThat(at(object, "apiVersion")).isInstanceOf(String.class);
+              assertThat(at(object, "metadata", "name")).asString().startsWith("sampo");
+            });
+    var set = manifest.all("StatefulSet").getFirst();
+    var labels = at(set, "spec", "template", "metadata", "labels");
+    assertThat(at(set, "spec", "selector", "matchLabels")).isEqualTo(labels);
+    assertThat(manifest.all("Service"))
+        .allSatisfy(service -> assertThat(at(service, "spec", "selector")).isEqualTo(labels))
+        .filteredOn(service -> "None".equals(((Map<?, ?>) at(service, "spec")).get("clusterIP")))
+        .singleElement()
+        .satisfies(
+            service ->
+                assertThat(at(service, "metadata", "name"))
+                    .isEqualTo(at(set, "spec", "serviceName")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sampo.yaml", "cluster.yaml"})
+  void theContainerStartsWhatThereIsAndProbesItsPorts(String file) {
+    var container = KubernetesManifest.read(file).container();
+    assertThat(Path.of(KubernetesManifest.command(at(container, "command")).getFirst()))
+        .isExecutable();
+    var ports =
+        ((List<?>) at(container, "ports"))
+            .stream().map(port -> at(port, "name")).collect(Collectors.toSet());
+    for (var probe : List.of("startupProbe", "readinessProbe", "livenessProbe")) {
+      assertThat(ports).contains(at(container, probe, "httpGet", "port"));
+    }
+  }
+}

@@ -1,0 +1,280 @@
+package io.sampo.peers;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * A TCP proxy that injects partitions and delays between local peers. Peers bind to 127.0.0.1 and
+ * each advertises its own loopback address, where the proxy listens on the same ports and forwards
+ * traffic.
+ *
+ * <p>The caller is identified from the first bytes: the data plane greeting and the remoting
+ * handshake both contain the sender's address as text. A cut direction stalls without closing
+ * connections: as with TCP under packet loss, the data arrives in order after healing. A connection
+ * opened over a cut direction is silent until then. Thread-safe.
+ */
+public final class PartitionProxy implements AutoCloseable {
+  private static final int BACKLOG = 64;
+
+  /** Keeps address octets away from the reserved values 0 and 255. */
+  private static final int PEERS_PER_OCTET = 250;
+
+  private final String prefix;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+  private final Set<Link> cuts = new HashSet<>();
+  private final Map<Link, Duration> delays = new HashMap<>();
+  private final Map<Link, LongAdder> passedBytes = new ConcurrentHashMap<>();
+  private final Set<Integer> peers = new HashSet<>();
+  private final List<ServerSocket> listeners = new ArrayList<>();
+  private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
+  private boolean closed;
+
+  private PartitionProxy(String prefix) {
+    this.prefix = prefix;
+  }
+
+  /** Returns whether this machine has a whole loopback network rather than a single address. */
+  public static boolean isPossible() {
+    try (var socket = new ServerSocket()) {
+      socket.bind(new InetSocketAddress("127.0.253.1", 0));
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /** Creates a network on a random loopback prefix, with no peers and no partitions. */
+  public static PartitionProxy create() {
+    var random = ThreadLocalRandom.current();
+    return new PartitionProxy("127." + random.nextInt(1, PEERS_PER_OCTET) + ".");
+  }
+
+  /** Returns the address that a peer advertises. */
+  public String host(int peer) {
+    return prefix + peer / PEERS_PER_OCTET + "." + (peer % PEERS_PER_OCTET + 1);
+  }
+
+  /** Starts forwarding connections to a peer's port. */
+  public void serve(int peer, int port) {
+    try {
+      var listener = new ServerSocket();
+      listener.bind(new InetSocketAddress(host(peer), port), BACKLOG);
+      lock.lock();
+      try {
+        peers.add(peer);
+        listeners.add(listener);
+      } finally {
+        lock.unlock();
+      }
+      Thread.ofVirtual().start(() -> accept(listener, peer, port));
+    } catch (BindException e) {
+      throw new UncheckedIOException("port " + port + " of " + host(peer), e);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void accept(ServerSocket listener, int peer, int port) {
+    try {
+      while (true) {
+        var caller = listener.accept();
+        Thread.ofVirtual().start(() -> connect(caller, peer, port));
+      }
+    } catch (SocketException _) {
+      // The listener was closed.
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void connect(Socket caller, int peer, int port) {
+    try {
+      var called = new Socket();
+      try {
+        called.connect(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port));
+      } catch (IOException e) {
+        called.close();
+        throw e;
+      }
+      var connection = new ProxiedConnection(this, peer, caller, called);
+      connections.add(connection);
+      if (isClosed()) {
+        connection.close();
+      } else {
+        connection.start();
+      }
+    } catch (IOException _) {
+      // The connection is already accepted, so a reset is the closest thing to refusing it.
+      ProxiedConnection.reset(caller);
+    }
+  }
+
+  void ended(ProxiedConnection connection) {
+    connections.remove(connection);
+  }
+
+  /** Returns the peers that can connect to this peer: all but itself. */
+  Collection<Integer> callersOf(int peer) {
+    lock.lock();
+    try {
+      return peers.stream().filter(other -> other != peer).toList();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Blocks traffic in one direction. */
+  public void cut(int from, int to) {
+    change(() -> cuts.add(new Link(from, to)));
+  }
+
+  /** Blocks traffic between two peers in both directions. */
+  public void cutBothWays(int one, int other) {
+    cut(one, other);
+    cut(other, one);
+  }
+
+  /** Blocks all traffic to and from a peer. */
+  public void isolate(int peer) {
+    isolateOut(peer);
+    isolateIn(peer);
+  }
+
+  /** Blocks a peer's outbound traffic only. */
+  public void isolateOut(int peer) {
+    callersOf(peer).forEach(other -> cut(peer, other));
+  }
+
+  /** Blocks a peer's inbound traffic only. */
+  public void isolateIn(int peer) {
+    callersOf(peer).forEach(other -> cut(other, peer));
+  }
+
+  /** Delays traffic in one direction. */
+  public void delay(int from, int to, Duration by) {
+    change(() -> delays.put(new Link(from, to), by));
+  }
+
+  /** Delays all traffic to and from a peer. */
+  public void delayAll(int peer, Duration by) {
+    for (var other : callersOf(peer)) {
+      delay(peer, other, by);
+      delay(other, peer, by);
+    }
+  }
+
+  /** Returns the number of bytes delivered in one direction. */
+  public long passedBytes(int from, int to) {
+    var passed = passedBytes.get(new Link(from, to));
+    return passed == null ? 0 : passed.sum();
+  }
+
+  void passed(Link link, int bytes) {
+    passedBytes.computeIfAbsent(link, _ -> new LongAdder()).add(bytes);
+  }
+
+  /** Removes all cuts and delays, and delivers the traffic that was held back. */
+  public void heal() {
+    change(
+        () -> {
+          cuts.clear();
+          delays.clear();
+        });
+  }
+
+  private void change(Runnable change) {
+    lock.lock();
+    try {
+      change.run();
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean isClosed() {
+    lock.lock();
+    try {
+      return closed;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  Duration delayOf(Optional<Link> link) {
+    lock.lock();
+    try {
+      return link.map(known -> delays.getOrDefault(known, Duration.ZERO)).orElse(Duration.ZERO);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Waits until a connection's direction is not cut.
+   *
+   * @param forward whether the bytes flow toward the called peer
+   */
+  void awaitOpen(ProxiedConnection connection, boolean forward) throws InterruptedException {
+    lock.lock();
+    try {
+      while (!closed && isCut(connection, forward)) {
+        changed.await();
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Returns whether the direction is cut. A connection from an unidentified caller counts as cut if
+   * any peer is cut off from the called peer.
+   */
+  private boolean isCut(ProxiedConnection connection, boolean forward) {
+    var known = connection.link(forward);
+    int called = connection.called();
+    return known
+        .map(cuts::contains)
+        .orElseGet(
+            () -> cuts.stream().anyMatch(cut -> (forward ? cut.to() : cut.from()) == called));
+  }
+
+  /** Wakes the waiting connections after a caller has been identified. */
+  void identified() {
+    change(() -> {});
+  }
+
+  @Override
+  public void close() {
+    change(() -> closed = true);
+    for (var listener : listeners) {
+      try {
+        listener.close();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    connections.forEach(ProxiedConnection::close);
+  }
+}

@@ -1,0 +1,46 @@
+package io.sampo.truth;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The two collections that hold a data set: one with unnamed cosine vectors and payloads, and one
+ * with a named vector for each other metric.
+ */
+enum DataSetCollection {
+  COSINE(Set.of(Metric.COSINE), true),
+  METRICS(Set.of(Metric.DOT, Metric.EUCLID, Metric.MANHATTAN), false);
+
+  private final Set<Metric> metrics;
+  private final boolean withPayload;
+
+  DataSetCollection(Set<Metric> metrics, boolean withPayload) {
+    this.metrics = metrics;
+    this.withPayload = withPayload;
+  }
+
+  Set<Metric> metrics() {
+    return metrics;
+  }
+
+  boolean withPayload() {
+    return withPayload;
+  }
+
+  /** Returns the collection's name on the server, which differs per protocol. */
+  String name(ProtocolClient door) {
+    return "truth-" + door.name().toLowerCase(Locale.ROOT) + "-" + name().toLowerCase(Locale.ROOT);
+  }
+
+  static DataSetCollection of(Metric metric) {
+    return COSINE.metrics.contains(metric) ? COSINE : METRICS;
+  }
+
+  /** Returns the vector name used for a metric, or empty for the unnamed vector. */
+  static Optional<String> vectorName(Metric metric) {
+    return of(metric) == COSINE
+        ? Optional.empty()
+        : Optional.of(metric.name().toLowerCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,76 @@
+package io.sampo.transfer.points;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointState;
+import io.sampo.storage.shard.ShardRead;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Sends the points of a local replica that match a filter to a replica of another shard.
+ * Thread-safe.
+ */
+public final class FilteredPointSender {
+  private final PointFeed feed;
+  private final MergeClient line;
+
+  /** Client for the target replicas. */
+  @FunctionalInterface
+  public interface MergeClient {
+    /**
+     * Merges point states into the replica on {@code peer}, and completes when it has accepted
+     * them.
+     */
+    CompletionStage<Void> merge(PeerId peer, ReplicaId replica, List<PointState> points);
+  }
+
+  /** The replica that receives the points. */
+  public record Target(ReplicaId replica, PeerId peer) {}
+
+  public FilteredPointSender(PointFeed feed, MergeClient line) {
+    this.feed = feed;
+    this.line = line;
+  }
+
+  /**
+   * Sends points for a few seconds.
+   *
+   * @param transfer the transfer's id, equal in all steps
+   * @return true if the target has every write that preceded the call
+   */
+  public CompletionStage<Boolean> send(
+      ReplicaId source, long transfer, Target target, Filter filter) {
+    return feed.send(
+        source, transfer, Filter.ALL, 1, points -> send(source, target, filter, points));
+  }
+
+  /**
+   * Sends the matching points and all tombstones, because the target may hold an older version of a
+   * deleted point.
+   */
+  private CompletionStage<Void> send(
+      ReplicaId source, Target target, Filter filter, List<PointState> points) {
+    var alive = new HashSet<PointId>();
+    points.stream().filter(point -> point.stamps().alive()).forEach(one -> alive.add(one.id()));
+    return feed.read(
+            source, new ShardRead.MatchingIds(filter.and(Filter.must(new Condition.HasId(alive)))))
+        .thenApply(Set::copyOf)
+        .thenCompose(
+            matching -> {
+              var chosen =
+                  points.stream()
+                      .filter(point -> !alive.contains(point.id()) || matching.contains(point.id()))
+                      .toList();
+              return chosen.isEmpty()
+                  ? CompletableFuture.completedFuture(null)
+                  : line.merge(target.peer(), target.replica(), chosen);
+            });
+  }
+}
