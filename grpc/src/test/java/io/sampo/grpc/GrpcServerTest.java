@@ -202,7 +202,7 @@ class GrpcServerTest {
     var requests = ClientCalls.asyncBidiStreamingCall(call, into(statuses));
     requests.onNext(io.grpc.health.v1.HealthCheckRequest.getDefaultInstance());
     assertHealthCheckSucceeds(); // a round trip, so that the message arrives before the end of the
-                                 // request
+    // request
     requests.onCompleted();
 
     assertThat(statuses.poll(20, TimeUnit.SECONDS)).isNotNull();
