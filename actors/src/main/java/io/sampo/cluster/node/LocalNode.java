@@ -177,11 +177,7 @@ public final class LocalNode {
         : ReplicaLog.start(system);
   }
 
-  /**
-   * The Raft state found in a storage folder.
-   *
-   * @param uri this peer's previous address; empty if it was standalone
-   */
+  /** The stored Raft state, with this peer's previous URI (empty if it was standalone). */
   public record StoredRaftState(Optional<String> uri) {}
 
   /** Inspects a storage folder that is not in use, and returns empty if it has no Raft state. */

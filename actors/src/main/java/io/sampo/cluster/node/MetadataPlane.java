@@ -44,11 +44,7 @@ interface MetadataPlane {
   /** Returns the statistics of calls to remote replicas. */
   RemoteCallRecorder calls();
 
-  /**
-   * Returns the client that replicates operations between peers.
-   *
-   * @param executor the executor that encodes operations
-   */
+  /** Returns the client that replicates operations; {@code executor} encodes them. */
   ReplicaClient client(PeerId self, Executor executor);
 
   /**
@@ -65,9 +61,7 @@ interface MetadataPlane {
       IssueRegistry issues,
       PeerServices.Threads executors);
 
-  /**
-   * Starts serving this peer's quota usage, and returns a function that polls all peers for theirs.
-   */
+  /** Starts serving this peer's quota usage and returns a function that polls all peers. */
   default Supplier<CompletionStage<Map<PeerId, PeerQuotas.PeerUsage>>> share(
       Quotas own, Executor executor) {
     return () -> CompletableFuture.completedFuture(Map.of());
@@ -86,10 +80,7 @@ interface MetadataPlane {
       CompletionStage<Void> loaded,
       Executor management);
 
-  /**
-   * Hands Raft leadership and the singletons over before shutdown, so that other peers need not
-   * wait for a timeout.
-   */
+  /** Hands over Raft leadership and singletons, so peers need not wait for a timeout. */
   default CompletionStage<Void> handOver() {
     return CompletableFuture.completedStage(null);
   }

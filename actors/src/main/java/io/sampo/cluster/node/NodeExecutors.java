@@ -29,10 +29,7 @@ record NodeExecutors(
     ExecutorService copies,
     ExecutorService moves) {
 
-  /**
-   * Limit on flush threads. Flushes mostly wait for the disk, which gains little from more
-   * concurrent fsyncs.
-   */
+  /** Flushes mostly wait for the disk, which gains little from more concurrent fsyncs. */
   private static final int MAX_FLUSH_THREADS = 8;
 
   /** Two threads, because a report on large shards may occupy one for a while. */

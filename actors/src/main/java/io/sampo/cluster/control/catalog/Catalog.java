@@ -48,10 +48,7 @@ public final class Catalog {
     collectionListeners.add(listener);
   }
 
-  /**
-   * Publishes a state. An older state is ignored, and listeners are notified only if the index
-   * advances.
-   */
+  /** Publishes a state unless it is older. Notifies listeners only if the index advances. */
   public void publish(CatalogState next) {
     var before = state;
     if (next.index() < before.index()) {

@@ -153,11 +153,7 @@ public sealed interface CatalogCommand {
   /** Ends a resharding whose work is done. */
   record EndResharding(UUID collection, long number) implements CatalogCommand {}
 
-  /**
-   * Aborts a resharding.
-   *
-   * @param number the resharding's number, or 0 for the running one
-   */
+  /** Aborts the resharding with this number, or the running one if the number is 0. */
   record AbortResharding(UUID collection, long number, String why) implements CatalogCommand {}
 
   /** Removes a replica, unless it is the last Active one. */

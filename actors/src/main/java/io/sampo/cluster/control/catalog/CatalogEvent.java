@@ -59,11 +59,7 @@ public sealed interface CatalogEvent {
   /** A transfer was aborted and its target became Dead. The target of a move was removed. */
   record TransferAborted(long index, String collection, long number) implements CatalogEvent {}
 
-  /**
-   * Resharding started.
-   *
-   * @param replicas the replica states of the added shard, by peer
-   */
+  /** Resharding started; {@code replicas} holds the new shard's replica states by peer. */
   record ReshardingStarted(
       long index, String collection, ReshardingEntry resharding, Map<Long, ReplicaState> replicas)
       implements CatalogEvent {}

@@ -53,10 +53,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The catalog's state machine as pure functions: commands are decided into events, and events
- * evolve the state.
- */
+/** The catalog's pure state machine: commands produce events, and events update the state. */
 public final class CatalogMachine {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogMachine.class);
 

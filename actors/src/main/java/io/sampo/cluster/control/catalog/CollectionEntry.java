@@ -290,10 +290,7 @@ public record CollectionEntry(
     return with(config, indexes, changed, left);
   }
 
-  /**
-   * Returns the peers whose replica of the shard is being replaced by a full transfer rather than a
-   * WAL delta.
-   */
+  /** Returns the peers that are receiving the shard by full transfer, not by WAL delta. */
   public Set<PeerId> fullTransferTargets(ShardId shard) {
     return transfers.stream()
         .filter(transfer -> transfer.shard() == shard.value() && transfer.toShard() == null)

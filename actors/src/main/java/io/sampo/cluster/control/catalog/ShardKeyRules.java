@@ -58,10 +58,7 @@ public final class ShardKeyRules {
             + " specify placement");
   }
 
-  /**
-   * Returns the error for a collection with automatic sharding. Qdrant uses the same text for
-   * create and drop.
-   */
+  /** Returns Qdrant's error for creating or dropping a key with automatic sharding. */
   private static Rejection automatic() {
     return new Rejection.BadRequest("Shard Key cannot be created with Auto sharding method");
   }

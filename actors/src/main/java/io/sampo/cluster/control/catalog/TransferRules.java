@@ -135,10 +135,7 @@ final class TransferRules {
     return CatalogDecision.reject(new Rejection.NotFound("there is no such collection any more"));
   }
 
-  /**
-   * Starts recovering a Dead replica. If several compete for the transfer limit, the first request
-   * wins.
-   */
+  /** Starts recovering a Dead replica. At the transfer limit, the first request wins. */
   static CatalogDecision recover(CatalogState state, RecoverReplica recover) {
     var entry = entry(state, recover.collection()).orElse(null);
     if (entry != null
@@ -201,10 +198,7 @@ final class TransferRules {
                     .findFirst());
   }
 
-  /**
-   * Accepts a command for a transfer that has already ended, without effect, so that retries are
-   * idempotent.
-   */
+  /** Accepts a command for an ended transfer as a no-op, so that retries are idempotent. */
   private static CatalogDecision unknown() {
     return CatalogDecision.accept(false);
   }

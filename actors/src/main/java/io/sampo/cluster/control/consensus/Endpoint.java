@@ -2,10 +2,7 @@ package io.sampo.cluster.control.consensus;
 
 import io.microraft.RaftEndpoint;
 
-/**
- * Adapts a member id to MicroRaft's endpoint type. It holds no address, so a member's address can
- * change.
- */
+/** A member id as a MicroRaft endpoint. It omits the address, so that addresses can change. */
 record Endpoint(MemberId member) implements RaftEndpoint {
   @Override
   public Object getId() {

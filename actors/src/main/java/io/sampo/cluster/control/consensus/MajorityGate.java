@@ -43,10 +43,7 @@ final class MajorityGate {
     this.state = node.state();
   }
 
-  /**
-   * Forwards the response and any progress that it releases. Returns true if part of the response
-   * was withheld.
-   */
+  /** Forwards the response and any progress it releases. Returns true if part is withheld. */
   boolean pass(AppendEntriesSuccessResponse response) {
     if (state.leaderState() == null || !state.isVotingMember(response.getSender())) {
       node.handle(response);

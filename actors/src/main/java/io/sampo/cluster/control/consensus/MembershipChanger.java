@@ -38,10 +38,7 @@ final class MembershipChanger {
     this.state = node.state();
   }
 
-  /**
-   * Starts a membership change. The future fails with a {@link ConsensusException} if the change is
-   * not allowed.
-   */
+  /** Starts a change. The future fails with {@link ConsensusException} if it is not allowed. */
   CompletableFuture<?> make(MembershipChange change) {
     if (state.role() == RaftRole.LEADER) {
       if (change.equals(new MembershipChange.Remove(self.member()))

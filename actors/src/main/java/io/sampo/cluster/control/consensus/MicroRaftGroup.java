@@ -33,9 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class MicroRaftGroup implements RaftGroup {
   private static final Logger LOG = LoggerFactory.getLogger(MicroRaftGroup.class);
 
-  /**
-   * Queue limit. Only a stalled Raft thread reaches it, and further items would be stale anyway.
-   */
+  /** Only a stalled Raft thread fills the queue, and further items would be stale anyway. */
   private static final int MAX_WAITING = 1024;
 
   private static final long MAX_BACKOFF_SECONDS = 5;
@@ -167,9 +165,7 @@ public final class MicroRaftGroup implements RaftGroup {
     }
   }
 
-  /**
-   * Publishes the view after a task and then completes futures, so callers see their own effects.
-   */
+  /** Publishes the view before completing futures, so that callers see their own effects. */
   private void afterTurn(MicroRaftInstance of) {
     var failure = of.failure();
     if (failure != null) {
@@ -304,9 +300,7 @@ public final class MicroRaftGroup implements RaftGroup {
     }
   }
 
-  /**
-   * Completes the request with the future's result, after the Raft task that produced it has ended.
-   */
+  /** Completes the request with the future's result once the producing Raft task has ended. */
   private <T, R> void settle(
       MicroRaftInstance in,
       CompletableFuture<T> future,

@@ -82,11 +82,7 @@ final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
   private Set<MemberId> members = Set.of();
   private Set<MemberId> voters = Set.of();
 
-  /**
-   * Builds the node from the store without starting it.
-   *
-   * @param afterTask called after each task
-   */
+  /** Builds the node from the store without starting it. */
   MicroRaftInstance(
       RaftStartMode start,
       RaftSettings settings,
@@ -231,10 +227,7 @@ final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
     return failure;
   }
 
-  /**
-   * Returns true if a received snapshot requires rebuilding the node with a different snapshot
-   * interval.
-   */
+  /** Returns true if a received snapshot requires a node with another snapshot interval. */
   boolean needsNewSnapshotInterval() {
     return guards.contains(MicroRaftWorkaround.CLOSE_SNAPSHOTS)
         && !SnapshotInterval.leavesNoGap(interval, state.log().snapshotIndex());

@@ -42,10 +42,7 @@ final class MicroRaftStore implements RaftStore {
   private KeyValueBatch collected = new KeyValueBatch();
   private @Nullable RuntimeException failure;
 
-  /**
-   * First and last index of the stored or buffered entries. The log is empty if {@code last ==
-   * first - 1}.
-   */
+  /** The stored or buffered index range; the log is empty if {@code last == first - 1}. */
   private long first = 1;
 
   private long last;

@@ -21,10 +21,7 @@ enum MicroRaftWorkaround {
    */
   STALE_ANSWER,
 
-  /**
-   * A short, delayed AppendEntries request lowers the commit index. Fixed in {@link
-   * RaftMessageFilter}.
-   */
+  /** A short, delayed AppendEntries lowers the commit index. See {@link RaftMessageFilter}. */
   COMMIT_GOES_BACK,
 
   /**
@@ -84,10 +81,7 @@ enum MicroRaftWorkaround {
    */
   FAIL_STOP,
 
-  /**
-   * A learner can be promoted to voter however far its log lags. Fixed in {@link
-   * MembershipChanger}.
-   */
+  /** A learner can be promoted however far its log lags. Fixed in {@link MembershipChanger}. */
   CAUGHT_UP_VOTER,
 
   /**

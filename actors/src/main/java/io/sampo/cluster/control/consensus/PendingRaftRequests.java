@@ -18,11 +18,7 @@ final class PendingRaftRequests {
   private final AtomicLong asked = new AtomicLong();
   private volatile boolean closed;
 
-  /**
-   * A pending request and its future.
-   *
-   * @param number sequence number in submission order
-   */
+  /** A pending request and its future, numbered in submission order. */
   record PendingRequest<T>(long number, CompletableFuture<T> response, AtomicBoolean begun)
       implements Comparable<PendingRequest<?>> {
     @Override
@@ -73,11 +69,7 @@ final class PendingRaftRequests {
     }
   }
 
-  /**
-   * Translates a MicroRaft failure.
-   *
-   * @param atOnce true if the operation failed before it had any effect
-   */
+  /** Translates a MicroRaft failure; {@code atOnce} means that the operation had no effect. */
   static ConsensusException failure(Throwable e, boolean atOnce) {
     var cause = Failures.cause(e);
     if (cause instanceof ConsensusException known) {

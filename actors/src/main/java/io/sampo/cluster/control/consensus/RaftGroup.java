@@ -13,10 +13,7 @@ public interface RaftGroup {
   /** Returns the member's latest Raft status without blocking. */
   RaftView view();
 
-  /**
-   * Registers a listener for changes of role, term, leader, membership or health. It runs on the
-   * Raft thread.
-   */
+  /** Adds a listener, run on the Raft thread, for role, term, leader, membership and health. */
   void listen(Consumer<RaftView> listener);
 
   /**
@@ -61,11 +58,6 @@ public interface RaftGroup {
   /** Maximum operation size, chosen so that a batch of entries fits in one transport frame. */
   int MAX_OPERATION_BYTES = 128 << 10;
 
-  /**
-   * The result of a committed and applied entry.
-   *
-   * @param index the entry's log index
-   * @param answer the value returned by {@link ReplicatedState#apply}
-   */
+  /** An applied entry's log index and the result of {@link ReplicatedState#apply}. */
   record Applied(long index, Object answer) {}
 }

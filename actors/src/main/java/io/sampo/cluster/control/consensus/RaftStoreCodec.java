@@ -12,10 +12,7 @@ import java.util.Collection;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Encodes the values of the Raft store: a version byte, then a structure from {@link
- * RaftModelCodec}.
- */
+/** Encodes Raft store values: a version byte, then a {@link RaftModelCodec} structure. */
 final class RaftStoreCodec {
   private static final int VERSION = 1;
 
@@ -67,10 +64,7 @@ final class RaftStoreCodec {
     return writer().int32(term).member(votedFor).toBytes();
   }
 
-  /**
-   * Reads the persisted term and vote. Returns term 0 for a learner that no leader has contacted
-   * yet.
-   */
+  /** Reads the stored term and vote. The term is 0 for a learner that no leader has contacted. */
   static RaftTermPersistentState term(KeyValueStore store) {
     var value = store.get(RaftKeys.term());
     var term = MODELS.createRaftTermPersistentStateBuilder();

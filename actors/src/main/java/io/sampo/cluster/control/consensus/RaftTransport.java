@@ -1,9 +1,6 @@
 package io.sampo.cluster.control.consensus;
 
-/**
- * Carries Raft messages between members. It may lose, duplicate or reorder them, but never blocks
- * or throws.
- */
+/** Carries Raft messages. It may lose, duplicate or reorder them, but never blocks or throws. */
 public interface RaftTransport {
   /** Sends a message, or drops it and counts the drop. */
   void send(MemberId to, byte[] message);

@@ -6,10 +6,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Holds the member's latest Raft status and notifies listeners of changes. Updated only by the Raft
- * thread.
- */
+/** Holds the member's Raft status and notifies listeners. Only the Raft thread updates it. */
 final class RaftViewPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(RaftViewPublisher.class);
 
@@ -35,10 +32,7 @@ final class RaftViewPublisher {
     listeners.add(listener);
   }
 
-  /**
-   * Publishes a view, and notifies listeners if the role, term, leader, membership or health
-   * changed.
-   */
+  /** Publishes a view. Listeners see changes of role, term, leader, membership or health. */
   void publish(RaftView next) {
     var before = view;
     view = next;

@@ -5,14 +5,9 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/**
- * The clock given to MicroRaft: monotonic, and scaled so that one second equals one heartbeat
- * interval.
- */
+/** MicroRaft's clock: monotonic, and scaled so that one second is one heartbeat interval. */
 final class ScaledClock extends Clock {
-  /**
-   * The clock's start value. It is large because MicroRaft expects timestamp 0 to mean long ago.
-   */
+  /** The start value is large because MicroRaft expects timestamp 0 to mean long ago. */
   private static final long FIRST_MILLIS = 1_000_000_000_000L;
 
   private final RaftThread thread;

@@ -10,10 +10,7 @@ import io.microraft.impl.log.RaftLog;
 final class SnapshotInterval {
   private SnapshotInterval() {}
 
-  /**
-   * Returns the smallest interval of at least {@code wanted} that is safe after a snapshot at
-   * {@code snapshotIndex}.
-   */
+  /** Returns the smallest safe interval of at least {@code wanted} after the given snapshot. */
   static int after(long snapshotIndex, int wanted) {
     var interval = wanted;
     while (!leavesNoGap(interval, snapshotIndex)) {
@@ -22,18 +19,12 @@ final class SnapshotInterval {
     return interval;
   }
 
-  /**
-   * Returns true if the next automatic snapshot is far enough from the one at {@code
-   * snapshotIndex}.
-   */
+  /** Returns true if the next automatic snapshot is far enough from the given one. */
   static boolean leavesNoGap(int interval, long snapshotIndex) {
     return next(interval, snapshotIndex) - kept(interval) >= snapshotIndex;
   }
 
-  /**
-   * Returns true if an extra snapshot at index {@code another} is far enough from the previous and
-   * the next one.
-   */
+  /** Returns true if a snapshot at {@code another} is far enough from the previous and next. */
   static boolean allows(int interval, long snapshotIndex, long another) {
     return another - kept(interval) >= snapshotIndex && leavesNoGap(interval, another);
   }

@@ -18,11 +18,7 @@ final class StableFollowerTracker {
   private final Map<MemberId, Integer> responded = new HashMap<>();
   private Set<MemberId> members = Set.of();
 
-  /**
-   * Creates an empty tracker.
-   *
-   * @param heartbeats heartbeats per leader timeout
-   */
+  /** Creates a tracker for the given number of heartbeats per leader timeout. */
   StableFollowerTracker(int heartbeats) {
     this.heartbeats = heartbeats;
   }

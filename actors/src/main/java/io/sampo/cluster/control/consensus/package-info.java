@@ -1,7 +1,4 @@
-/**
- * Raft consensus, built on MicroRaft. This package treats operations as opaque bytes and members as
- * numeric ids.
- */
+/** Raft consensus on MicroRaft. Operations are opaque bytes and members are numeric ids. */
 @NullMarked
 package io.sampo.cluster.control.consensus;
 

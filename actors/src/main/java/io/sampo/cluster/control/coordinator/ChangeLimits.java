@@ -33,9 +33,7 @@ final class ChangeLimits {
   /** Limit on user metadata, which every peer holds on its heap; see {@link UserMetadataSize}. */
   private static final long MAX_USER_METADATA_BYTES = 32L << 20;
 
-  /**
-   * Limit on error text, because the catalog stores recent errors and they may quote the request.
-   */
+  /** Limits error text, because the catalog stores recent errors, which may quote requests. */
   private static final int MAX_ERROR_CHARS = 4096;
 
   private ChangeLimits() {}

@@ -63,10 +63,7 @@ public final class CollectionSupervisor {
   private final Consumer<ActorRef<Command>> passivate;
   private final RecoveryScheduler recoveries;
 
-  /**
-   * Returns true if the collection needs a supervisor. A running transfer counts, because it may
-   * fail.
-   */
+  /** Returns true if the collection needs a supervisor. Transfers count, as they may fail. */
   static boolean hasWork(CollectionEntry entry) {
     return entry.resharding() != null
         || !entry.transfers().isEmpty()

@@ -45,11 +45,7 @@ public final class Coordinator
     record Execute(CoordinatorRequest request, ActorRef<Response> replyTo) implements Command {}
   }
 
-  /**
-   * The coordinator's response to a command.
-   *
-   * @param index the catalog index that includes its effect
-   */
+  /** The outcome of a command and the catalog index that includes its effect. */
   public record Response(CommandOutcome outcome, long index) {}
 
   /** Evaluates deadlines given on other peers' clocks. */
@@ -160,9 +156,7 @@ public final class Coordinator
         .build();
   }
 
-  /**
-   * Starts the timers after every recovery, because a restart after a persist failure cancels them.
-   */
+  /** Starts the timers after each recovery; a restart after a persist failure cancels them. */
   private void begin(CatalogState state) {
     context.getLog().info("Coordinator started on this peer at catalog index {}", state.index());
     if (transfers.isPresent()) {

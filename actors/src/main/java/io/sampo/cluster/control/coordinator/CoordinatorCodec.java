@@ -10,10 +10,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.UUID;
 
-/**
- * The JSON codec for messages between peers and the coordinator. Newer releases may only add
- * fields.
- */
+/** The JSON codec for messages between peers and the coordinator. Fields may only be added. */
 final class CoordinatorCodec {
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 

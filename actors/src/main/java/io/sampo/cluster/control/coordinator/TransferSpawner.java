@@ -67,10 +67,7 @@ final class TransferSpawner<T> {
         context.spawn(behavior, "transfer-" + transfer.number() + "-" + ++spawned));
   }
 
-  /**
-   * Logs how a transfer ended. The child cannot, because clients and replica failures abort
-   * transfers too.
-   */
+  /** Logs how a transfer ended. The child cannot: clients and replica failures also abort it. */
   private static void logEnd(Child child, CollectionEntry collection) {
     var to = child.transfer().to();
     if (collection.stateAt(to, child.target()).filter(ReplicaState::isActive).isPresent()) {

@@ -15,9 +15,7 @@ import java.util.Optional;
 final class ControlClusterMachine {
   private ControlClusterMachine() {}
 
-  /**
-   * A join takes two or three round trips; after this timeout it restarts with a new actor system.
-   */
+  /** A join takes two or three round trips. On timeout it restarts with a new actor system. */
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(8);
 
   /** The state of this peer's control cluster membership. */
@@ -88,10 +86,7 @@ final class ControlClusterMachine {
     return seen.stage() == Stage.UP && !seen.isOutdated();
   }
 
-  /**
-   * Returns another member of the current generation, preferring the Raft leader, or empty if none
-   * is known.
-   */
+  /** Returns another known member of the current generation, preferring the Raft leader. */
   static Optional<MemberId> relayPeer(Observation seen) {
     var self = seen.raft().self();
     return seen.raft()

@@ -9,9 +9,7 @@ import java.util.Set;
 final class DowningRule {
   private DowningRule() {}
 
-  /**
-   * How long a member of an unknown peer may be unreachable; about the failure detector's delay.
-   */
+  /** How long an unknown peer's member may be unreachable; about the failure detector's delay. */
   private static final Duration UNKNOWN_UNREACHABLE = Duration.ofSeconds(4);
 
   /**
@@ -29,11 +27,7 @@ final class DowningRule {
       boolean lost,
       Optional<Duration> unreachableFor) {}
 
-  /**
-   * Returns the reason to down the member, or empty if it may stay.
-   *
-   * @param members the Raft group's members
-   */
+  /** Returns the reason to down the candidate, if any, given the Raft group's members. */
   static Optional<String> reason(Candidate candidate, Set<MemberId> members) {
     if (candidate.owner().isEmpty()) {
       return candidate

@@ -22,10 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class HeartbeatSender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSender.class);
 
-  /**
-   * The heartbeat interval. Several must fit into the failure timeout, but each costs a message per
-   * peer.
-   */
+  /** Several heartbeats must fit in the failure timeout, but each costs a message per peer. */
   private static final Duration PERIOD = Duration.ofMillis(250);
 
   /** The delay that coalesces several early heartbeat requests into one. */
@@ -77,10 +74,7 @@ public final class HeartbeatSender implements AutoCloseable {
             .start(() -> run(beat));
   }
 
-  /**
-   * Sends the next heartbeat early, because other peers wait for its content. Thread-safe and
-   * non-blocking.
-   */
+  /** Sends a heartbeat early, for peers awaiting its content. Thread-safe and non-blocking. */
   public void soon() {
     news.release();
   }

@@ -22,10 +22,7 @@ public final class Liveness {
   /** After a pause of this process, no peer counts as lost for this long. */
   private static final Duration GRACE = Duration.ofMillis(700);
 
-  /**
-   * How long after a start or pause this peer waits for news before it assumes that it is
-   * partitioned.
-   */
+  /** How long after a start or pause this peer waits for news before assuming a partition. */
   private static final Duration WAKING = Duration.ofSeconds(3);
 
   /** A peer whose Raft thread has not run for this long counts as lost. */
@@ -68,10 +65,7 @@ public final class Liveness {
       this.windowFromNanos = nowNanos;
     }
 
-    /**
-     * Shifts the timestamps by a pause of this process, so that it does not count as the peer's
-     * silence.
-     */
+    /** Shifts the timestamps so that a local pause does not count as the peer's silence. */
     void shift(long gapNanos, long nowNanos) {
       nanos += gapNanos;
       ledNanos += gapNanos;
@@ -98,12 +92,7 @@ public final class Liveness {
     }
   }
 
-  /**
-   * Creates a detector that knows no peers.
-   *
-   * @param failureTimeout the failure timeout: a peer without a heartbeat for this long counts as
-   *     lost
-   */
+  /** Creates a detector. A peer is lost after {@code failureTimeout} without a heartbeat. */
   public Liveness(Duration failureTimeout) {
     this.failureTimeout = failureTimeout;
   }
@@ -113,11 +102,7 @@ public final class Liveness {
     return clocks;
   }
 
-  /**
-   * Records a received heartbeat.
-   *
-   * @param clockMillis this peer's wall clock
-   */
+  /** Records a received heartbeat; {@code clockMillis} is this peer's wall clock. */
   public synchronized void recordHeartbeat(Heartbeat heartbeat, long nowNanos, long clockMillis) {
     var known =
         recordHeartbeat.computeIfAbsent(

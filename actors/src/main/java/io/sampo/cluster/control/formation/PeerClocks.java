@@ -17,10 +17,7 @@ import java.util.stream.LongStream;
  * clock is changed and while no peer is reachable.
  */
 public final class PeerClocks {
-  /**
-   * The tolerated clock skew. It far exceeds heartbeat latency, so NTP-synchronized clocks are
-   * never corrected.
-   */
+  /** Far above heartbeat latency, so that NTP-synchronized clocks are never corrected. */
   public static final Duration MAX_SKEW = Duration.ofSeconds(10);
 
   /**

@@ -19,10 +19,7 @@ import org.jspecify.annotations.Nullable;
  * coordinator's fencing epoch.
  */
 public final class JournalAccess implements Extension {
-  /**
-   * Timeout of a journal operation: longer than an election, shorter than the plug-ins' circuit
-   * breaker timeout.
-   */
+  /** A journal operation's timeout: longer than an election, below the circuit breaker's. */
   private static final Duration LIMIT = Duration.ofSeconds(6);
 
   /**

@@ -27,18 +27,10 @@ public final class LogClient {
   private final LongSupplier nanoTime;
   private final RaftListener listener;
 
-  /**
-   * The result of a committed operation.
-   *
-   * @param index its log index
-   */
+  /** The log index and result of a committed operation. */
   public record Logged(long index, LogResult response) {}
 
-  /**
-   * Creates a client for a Raft group.
-   *
-   * @param listener receives commit latencies, on any thread
-   */
+  /** Creates a client. The listener receives commit latencies, on any thread. */
   public LogClient(RaftGroup group, LeaderLink link, LongSupplier nanoTime, RaftListener listener) {
     this.group = group;
     this.link = link;

@@ -23,11 +23,7 @@ public interface ClusterApi {
   /** Triggers a Raft snapshot of the metadata. */
   CompletionStage<Boolean> recover();
 
-  /**
-   * Removes a peer permanently.
-   *
-   * @param force true to remove it even if it hosts replicas
-   */
+  /** Removes a peer permanently; with {@code force}, even if it hosts replicas. */
   CompletionStage<Boolean> removePeer(PeerId peer, boolean force, @Nullable Duration timeout);
 
   /**
@@ -64,16 +60,10 @@ public interface ClusterApi {
   /** Collects the telemetry of all peers. A peer that times out is listed as unresponsive. */
   CompletionStage<ClusterTelemetry> telemetry(int detailsLevel, @Nullable Duration timeout);
 
-  /**
-   * Returns a collection's replicas and transfers as this peer sees them. Also works on a
-   * standalone node.
-   */
+  /** Returns this peer's view of a collection's replicas and transfers. Works standalone too. */
   CompletionStage<CollectionClusterInfo> collection(String collection);
 
-  /**
-   * Returns a content digest for each local shard of a collection. Identical replicas have equal
-   * digests.
-   */
+  /** Returns a content digest per local shard. Identical replicas have equal digests. */
   CompletionStage<Map<Integer, Digest>> digests(String collection);
 
   /** Waits up to the given time for this peer to become ready, and returns whether it is. */

@@ -20,12 +20,7 @@ public record ClusterStatus(
     ConsensusThread thread,
     Map<String, SendFailures> sendFailures) {
 
-  /**
-   * A peer's address and version.
-   *
-   * @param uri its peer-to-peer URI, with a trailing slash
-   * @param version the API version that it serves
-   */
+  /** A peer's peer-to-peer URI, with a trailing slash, and the API version that it serves. */
   public record Peer(String uri, String version) {}
 
   /**

@@ -45,11 +45,7 @@ public final class DistributedCluster implements ClusterApi {
 
   private final Dependencies dependencies;
 
-  /**
-   * The collaborators of the cluster API.
-   *
-   * @param sendFailures failed Raft messages by peer URI
-   */
+  /** The cluster API's collaborators; {@code sendFailures} has Raft failures by peer URI. */
   public record Dependencies(
       PeerId self,
       RaftGroup group,

@@ -38,10 +38,7 @@ public final class Membership implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
   private static final Duration PERIOD = Duration.ofMillis(200);
 
-  /**
-   * The reconciliation interval while peers are joining. Each needs two changes: add as learner,
-   * then promote.
-   */
+  /** The reconciliation interval while peers join, each first as a learner, then as a voter. */
   private static final Duration BUSY_PERIOD = Duration.ofMillis(50);
 
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(4);

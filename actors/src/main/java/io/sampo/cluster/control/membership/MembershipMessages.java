@@ -47,12 +47,7 @@ final class MembershipMessages {
     }
   }
 
-  /**
-   * A request for another peer's status.
-   *
-   * @param asker the sender's Raft member id
-   * @param detailsLevel the level of collection detail
-   */
+  /** A request for another peer's status; {@code asker} is the sender's Raft member id. */
   record StatusRequest(long asker, int detailsLevel) {}
 
   /**
@@ -81,11 +76,7 @@ final class MembershipMessages {
     }
   }
 
-  /**
-   * The status of one replica.
-   *
-   * @param searchedBytes 0 from older peers
-   */
+  /** The status of one replica. Older peers report {@code searchedBytes} as 0. */
   record ReplicaReport(
       int shard,
       String state,

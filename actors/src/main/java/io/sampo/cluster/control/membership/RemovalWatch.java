@@ -38,11 +38,7 @@ public final class RemovalWatch {
   private long leaderSeenNanos;
   private long missingSinceNanos;
 
-  /**
-   * Starts watching for removal.
-   *
-   * @param onRemoval called once, on any thread
-   */
+  /** Starts watching for removal, and calls {@code onRemoval} once, on any thread. */
   public static void start(
       RaftGroup group,
       Metadata metadata,

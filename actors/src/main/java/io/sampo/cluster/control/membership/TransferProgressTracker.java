@@ -68,10 +68,7 @@ public final class TransferProgressTracker {
     begunNanos.keySet().retainAll(going);
   }
 
-  /**
-   * Returns the progress of a collection's transfers by number; empty if the collection does not
-   * exist.
-   */
+  /** Returns a collection's transfer progress by number; empty for an unknown collection. */
   public CompletionStage<Map<Long, TransferProgress>> of(String nameOrAlias) {
     var entry = catalog.state().resolve(nameOrAlias);
     var asked = new HashMap<Long, CompletableFuture<TransferProgress>>();

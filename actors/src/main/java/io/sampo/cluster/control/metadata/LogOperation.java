@@ -36,9 +36,6 @@ public sealed interface LogOperation {
   /** Starts a new control cluster if its generation is the next one. */
   record Form(ControlClusterGeneration formation) implements LogOperation {}
 
-  /**
-   * Reports an unreachable member. It changes nothing, but committing it proves that the proposer
-   * has a quorum.
-   */
+  /** Reports an unreachable member: a no-op whose commit proves the proposer has a quorum. */
   record Lost(long member) implements LogOperation {}
 }

@@ -5,17 +5,12 @@ public sealed interface LogResult {
   /** The operation was applied. */
   record Done() implements LogResult {}
 
-  /**
-   * The caller now owns the journal, and has its full content once this entry is applied locally.
-   */
+  /** The caller owns the journal, and has all of it once this entry is applied locally. */
   record Acquired(long epoch, long sequence) implements LogResult {}
 
   /** Rejected, because another coordinator has acquired the journal. */
   record Fenced(long epoch) implements LogResult {}
 
-  /**
-   * Rejected, because the operation is based on an outdated sequence, generation or incarnation
-   * number.
-   */
+  /** The operation was rejected for an outdated sequence, generation or incarnation number. */
   record Conflict(long current) implements LogResult {}
 }

@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/**
- * Holds this peer's latest applied cluster state. Thread-safe, and outlives restarts of the Raft
- * store.
- */
+/** This peer's latest applied cluster state. Thread-safe; outlives Raft store restarts. */
 public final class Metadata {
   private final List<Consumer<ClusterState>> listeners = new CopyOnWriteArrayList<>();
   private final Catalog catalog;

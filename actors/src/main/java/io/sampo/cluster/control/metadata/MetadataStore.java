@@ -109,10 +109,7 @@ public final class MetadataStore {
         .map(bytes -> LogCodec.read(bytes, JoinAdmission.class));
   }
 
-  /**
-   * Writes the difference between two states. The write survives a process crash but is not
-   * fsynced.
-   */
+  /** Writes the difference between two states. It survives a process crash but is not fsynced. */
   public void save(ClusterState before, ClusterState after, long applied) {
     var changes = new KeyValueBatch();
     var old = before.catalog();

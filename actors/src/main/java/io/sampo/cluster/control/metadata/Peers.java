@@ -84,10 +84,7 @@ public record Peers(SortedMap<Long, Peer> known, SortedMap<Long, Integer> lives)
     return new Peers(changed, lives);
   }
 
-  /**
-   * Returns a registry with only this member's peer, at its previous address, for forcing a new
-   * cluster.
-   */
+  /** Returns a registry of only this peer, at its previous address, to force a new cluster. */
   public Peers only(MemberId member) {
     var alone = new Peers(new TreeMap<>(), lives);
     return of(member.peer())

@@ -16,10 +16,7 @@ import java.util.Collection;
 public final class HashRing {
   private static final int VIRTUAL_NODES = 100;
 
-  /**
-   * Ring positions in unsigned order, with the sign bit flipped so that a signed binary search
-   * works.
-   */
+  /** Ring positions in unsigned order, with the sign bit flipped for a signed binary search. */
   private final long[] positions;
 
   private final ShardId[] owners;
@@ -47,10 +44,7 @@ public final class HashRing {
     return owners[at == owners.length ? 0 : at];
   }
 
-  /**
-   * Returns a filter condition that matches the shard's points, for code that has no access to the
-   * ring.
-   */
+  /** Returns a condition that matches the shard's points, for code without the ring. */
   public Condition.HashIn owns(ShardId shard) {
     var bounds = new long[owners.length + 1];
     int count = 0;

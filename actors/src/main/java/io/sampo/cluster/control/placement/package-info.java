@@ -1,6 +1,4 @@
-/**
- * Pure functions that map points to shards and shards to peers. Independent of actors and files.
- */
+/** Pure functions that map points to shards and shards to peers, without actors or files. */
 @NullMarked
 package io.sampo.cluster.control.placement;
 

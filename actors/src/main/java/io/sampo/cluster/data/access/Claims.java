@@ -19,11 +19,7 @@ import org.jspecify.annotations.Nullable;
 sealed interface Claims {
   ObjectMapper JSON = new ObjectMapper();
 
-  /**
-   * Valid claims.
-   *
-   * @param condition the {@code value_exists} claim, or {@code null} if absent
-   */
+  /** Valid claims; {@code condition} is the {@code value_exists} claim, if any. */
   record Valid(Rights rights, @Nullable ValueExists condition) implements Claims {}
 
   /** A {@code value_exists} claim: the token is valid only while a point matches this filter. */

@@ -16,10 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Verifies JWTs signed with a full-access API key (HS256), which can grant restricted access.
- * Thread-safe.
- */
+/** Verifies HS256 JWTs signed with a full-access API key; they may restrict access. Thread-safe. */
 final class JwtAuthenticator {
   private static final int LEEWAY_SECONDS = 30;
   private static final long FOR_EVER_SECONDS = 1L << 40;

@@ -14,11 +14,7 @@ public sealed interface Rights {
   /** Global read-only access. */
   Rights READ = new Global(false);
 
-  /**
-   * Access to the node and all collections.
-   *
-   * @param changes true if writes are allowed
-   */
+  /** Access to the node and all collections, including writes if {@code changes} is true. */
   record Global(boolean changes) implements Rights {
     @Override
     public Optional<String> rejection(RequiredAccess need, @Nullable String collection) {
@@ -116,10 +112,7 @@ public sealed interface Rights {
   /** Returns true if the client may read the collection. */
   boolean sees(String collection);
 
-  /**
-   * Returns true if the client may list an alias, which requires access to both its name and its
-   * collection.
-   */
+  /** Returns true if the client may list the alias: it needs access to name and collection. */
   boolean sees(Alias alias);
 
   /** Returns true if the rights cover the whole node rather than specific collections. */

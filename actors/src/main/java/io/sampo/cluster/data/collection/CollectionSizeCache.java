@@ -30,11 +30,7 @@ final class CollectionSizeCache {
     }
   }
 
-  /**
-   * Creates an empty cache.
-   *
-   * @param shards fetches a collection's current size from its shards
-   */
+  /** Creates an empty cache; {@code shards} fetches a collection's current size. */
   CollectionSizeCache(Function<CollectionEntry, CompletionStage<DataSize>> shards) {
     this.shards = shards;
   }

@@ -60,9 +60,7 @@ public final class ShardRestoreWriter {
     this.routes = routes;
   }
 
-  /**
-   * Creates a collection with a snapshot's configuration and waits until its replicas are ready.
-   */
+  /** Creates a collection with a snapshot's configuration and waits for ready replicas. */
   public CompletionStage<Boolean> create(String collection, CollectionConfig config) {
     return collections.create(collection, config, null);
   }

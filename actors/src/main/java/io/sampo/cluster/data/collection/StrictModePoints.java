@@ -53,11 +53,7 @@ final class StrictModePoints implements PointsApi {
   private final Dependencies dependencies;
   private final RateLimitCharger charges;
 
-  /**
-   * The collaborators of the admission checks.
-   *
-   * @param nanoTime the clock for timing reads
-   */
+  /** The collaborators of the admission checks; {@code nanoTime} times reads. */
   record Dependencies(
       Catalog catalog,
       RateLimits rates,

@@ -48,10 +48,7 @@ public final class DepartingReplicas {
 
   private static final int COUNTER_BITS = 16;
 
-  /**
-   * Handover attempts, about a minute in total, so that an offline peer cannot block freeing the
-   * disk.
-   */
+  /** Limits the handover to about a minute, so an offline peer cannot block freeing the disk. */
   private static final int MAX_ATTEMPTS = 1200;
 
   private final ReplicaRegistry replicas;
@@ -75,11 +72,7 @@ public final class DepartingReplicas {
    */
   private record Leaving(DesiredReplica replica, long since, boolean found) {}
 
-  /**
-   * Creates the tracker for this peer.
-   *
-   * @param executor runs the handover attempts
-   */
+  /** Creates the tracker; {@code executor} runs the handover attempts. */
   public DepartingReplicas(
       ReplicaRegistry replicas,
       ReplicaClient line,

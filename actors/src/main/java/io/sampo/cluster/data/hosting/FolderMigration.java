@@ -95,9 +95,7 @@ public final class FolderMigration {
     }
   }
 
-  /**
-   * Migrates the folder of a collection that this lagging peer has not yet seen in the Raft log.
-   */
+  /** Migrates the folder of a collection that this lagging peer has not seen in the Raft log. */
   private void migrateUnknown(Path folder) {
     var name = FileNames.name(folder);
     var target = folders.collections().resolve(FileNames.portable(name));

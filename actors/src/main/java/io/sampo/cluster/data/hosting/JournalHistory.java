@@ -7,9 +7,7 @@ import io.sampo.storage.journal.ReplicaLog;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/**
- * Reads a replica's past operations from its WAL, including those that a restart would not replay.
- */
+/** Reads a replica's past operations from its WAL, even those that a restart would not replay. */
 public final class JournalHistory implements OperationHistory {
   private final ReplicaLog log;
 

@@ -13,10 +13,7 @@ import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.function.BinaryOperator;
 
-/**
- * Opens temporary shard copies, such as extracted snapshots, for a single read pass with the
- * optimizer disabled.
- */
+/** Opens temporary shard copies, such as extracted snapshots, for one read without optimizer. */
 public record TemporaryShardEngines(Executor reads, InstantSource clock, MemoryBudget memory)
     implements EngineFactory {
   @Override

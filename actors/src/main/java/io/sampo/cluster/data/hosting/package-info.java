@@ -1,7 +1,4 @@
-/**
- * Manages this peer's replicas: which ones it hosts, their folders, and the informational files
- * beside them.
- */
+/** Manages which replicas this peer hosts, their folders and their informational files. */
 @NullMarked
 package io.sampo.cluster.data.hosting;
 

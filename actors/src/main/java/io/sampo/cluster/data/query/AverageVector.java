@@ -15,9 +15,7 @@ import java.util.stream.Stream;
 final class AverageVector {
   private AverageVector() {}
 
-  /**
-   * Combines the examples without normalizing them. Stored cosine vectors already have length 1.
-   */
+  /** Combines the examples without normalizing: stored cosine vectors already have length 1. */
   static VectorValue of(List<VectorValue> positive, List<VectorValue> negative) {
     if (Stream.concat(positive.stream(), negative.stream())
         .anyMatch(VectorValue.Multi.class::isInstance)) {

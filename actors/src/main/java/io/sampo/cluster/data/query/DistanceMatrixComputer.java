@@ -36,10 +36,7 @@ public final class DistanceMatrixComputer {
   private final int[] columns;
   private final float[] scores;
 
-  /**
-   * The number of the first cell in {@link #columns} and {@link #scores}, or -1 before the first
-   * block.
-   */
+  /** The number of the first cell in {@link #columns} and {@link #scores}; initially -1. */
   private long blockStart = -1;
 
   /**
@@ -109,10 +106,7 @@ public final class DistanceMatrixComputer {
     blockStart = start;
   }
 
-  /**
-   * Packs a key that sorts by descending similarity and then by column, which is in the low 32
-   * bits.
-   */
+  /** Packs a key that sorts by descending similarity, then by column (the low 32 bits). */
   private static long sortKey(float similarity, int column) {
     int bits = Float.floatToIntBits(-similarity);
     bits ^= (bits >> 31) & Integer.MAX_VALUE;

@@ -7,18 +7,12 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/**
- * A method for fusing several ranked lists into one, by summing a per-list score for each point.
- */
+/** A method for fusing ranked lists into one by summing each point's per-list scores. */
 public sealed interface Fusion {
   /** Returns each hit's contribution to the fused score; {@code list} is the index of its list. */
   float[] scores(List<ScoredPoint> hits, int list);
 
-  /**
-   * Reciprocal rank fusion (RRF).
-   *
-   * @param weights one weight per list; empty means 1 for all
-   */
+  /** Reciprocal rank fusion (RRF), with one weight per list; no weights means 1 for all. */
   record ReciprocalRank(long k, List<Float> weights) implements Fusion {
     private static final long DEFAULT_K = 2;
 
@@ -39,10 +33,7 @@ public sealed interface Fusion {
     }
   }
 
-  /**
-   * Distribution-based score fusion (DBSF): normalizes each list's scores to the range of their
-   * mean ± 3 standard deviations.
-   */
+  /** Distribution-based score fusion (DBSF): normalizes each list to its mean ± 3σ. */
   record DistributionBased() implements Fusion {
     private static final float UNDECIDED = 0.5f;
 
@@ -65,10 +56,7 @@ public sealed interface Fusion {
     }
   }
 
-  /**
-   * Fuses the lists, best first. A point that is in several lists takes all fields but the score
-   * from its first hit.
-   */
+  /** Fuses the lists, best first. A point takes all fields but the score from its first hit. */
   default List<ScoredPoint> merge(List<List<ScoredPoint>> lists) {
     var sums = new LinkedHashMap<PointId, ScoredPoint>();
     for (int list = 0; list < lists.size(); list++) {

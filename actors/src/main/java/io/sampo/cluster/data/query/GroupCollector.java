@@ -62,11 +62,7 @@ public final class GroupCollector {
   private boolean isFilling;
   private boolean isExhausted;
 
-  /**
-   * Starts grouping by a payload field.
-   *
-   * @param wanted the number of groups, each with up to {@code size} hits
-   */
+  /** Starts collecting {@code wanted} groups of up to {@code size} hits by a payload field. */
   public GroupCollector(
       JsonPath groupBy, int wanted, int size, boolean overPrefetch, Reservation memory) {
     this.groupBy = groupBy;
@@ -112,10 +108,7 @@ public final class GroupCollector {
         : new Filter(null, others, null, null);
   }
 
-  /**
-   * Adds the next hits of the current round. They must be ordered best first and include the {@code
-   * group_by} field.
-   */
+  /** Adds the round's next hits, which must be best first and include {@code group_by}. */
   public void add(List<ScoredPoint> hits) {
     for (var hit : hits) {
       if (overPrefetch && seen.add(hit.id())) {
@@ -131,10 +124,7 @@ public final class GroupCollector {
     }
   }
 
-  /**
-   * Returns a group's hits, creating the group if there is room, or {@code null} if enough better
-   * groups exist.
-   */
+  /** Returns a group's hits, creating it if needed, or null if enough better groups exist. */
   private @Nullable Map<PointId, ScoredPoint> group(PointGroup.Id id) {
     if (groups.size() < wanted && !groups.containsKey(id)) {
       memory.grow(

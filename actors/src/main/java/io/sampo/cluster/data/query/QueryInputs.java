@@ -17,10 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the point ids that a query uses as vector inputs at any stage, and substitutes their
- * vectors.
- */
+/** Finds the point ids used as vector inputs in any query stage, and substitutes their vectors. */
 public final class QueryInputs {
   private QueryInputs() {}
 

@@ -107,18 +107,14 @@ public final class QueryPlan {
     return (int) Math.min(Integer.MAX_VALUE - 1L, (long) request.limit() + offset(request));
   }
 
-  /**
-   * Returns the number of top hits to skip. It is 0 for a plain random sample, which has no order.
-   */
+  /** Returns the number of top hits to skip: 0 for a plain random sample, which is unordered. */
   public static int offset(QueryRequest request) {
     return request.query() instanceof Query.Sample && request.prefetch().isEmpty()
         ? 0
         : request.offset();
   }
 
-  /**
-   * Plans one stage. Its filter is pushed down into its prefetches, where the shards are searched.
-   */
+  /** Plans one stage, pushing its filter down into the prefetches that search the shards. */
   private QueryStage stage(Prefetch asked) {
     var inner =
         asked.prefetch().stream().map(prefetch -> stage(within(prefetch, asked.filter()))).toList();
@@ -157,10 +153,7 @@ public final class QueryPlan {
         : new QueryStage.Rescore(inner, request, asked.limit());
   }
 
-  /**
-   * Plans a nearest-neighbor search with optional MMR, whose candidate limit defaults to the
-   * query's limit.
-   */
+  /** Plans a nearest-neighbor search. MMR's candidate limit defaults to the query's limit. */
   private QueryStage nearest(Prefetch asked, List<QueryStage> inner, @Nullable Mmr mmr) {
     if (mmr == null) {
       return asking(asked, inner);

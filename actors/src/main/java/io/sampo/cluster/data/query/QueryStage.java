@@ -29,10 +29,7 @@ public sealed interface QueryStage {
     return limit() + inner.stream().mapToLong(QueryStage::totalLimit).sum();
   }
 
-  /**
-   * Returns the best-first comparator for this stage's hits. For unordered stages, all hits compare
-   * equal.
-   */
+  /** Returns the best-first comparator. In an unordered stage, all hits compare equal. */
   default Comparator<ScoredPoint> order() {
     return switch (this) {
       case Find(var request, _) -> ShardResultMerger.order(request);
@@ -48,11 +45,7 @@ public sealed interface QueryStage {
   /** Rescores the prefetch results with another query. */
   record Rescore(List<QueryStage> inner, ShardQuery request, int limit) implements QueryStage {}
 
-  /**
-   * Fuses the prefetch results into one list.
-   *
-   * @param scoreThreshold hits with lower scores are dropped
-   */
+  /** Fuses the prefetch results and drops hits that score below {@code scoreThreshold}. */
   record Fuse(List<QueryStage> inner, Fusion fusion, @Nullable Float scoreThreshold, int limit)
       implements QueryStage {
     /** Fuses the prefetch results, which must be in the order of the inner stages. */

@@ -31,11 +31,7 @@ public sealed interface ShardQuery {
     ShardRead<List<ScoredPoint>> read(Filter filter, int limit);
   }
 
-  /**
-   * A recommend, discover, context or feedback search over several example vectors.
-   *
-   * @param search the search; its limit is ignored
-   */
+  /** A recommend, discover, context or feedback search. The search's own limit is ignored. */
   record ByExamples(ExampleSearch search) implements Scored {
     @Override
     public Filter filter() {
@@ -55,11 +51,7 @@ public sealed interface ShardQuery {
     }
   }
 
-  /**
-   * A full-text search ranked by BM25.
-   *
-   * @param search the search; its limit is ignored
-   */
+  /** A full-text search ranked by BM25. The search's own limit is ignored. */
   record Ranked(TextSearch search) implements Scored {
     @Override
     public Filter filter() {
@@ -81,11 +73,7 @@ public sealed interface ShardQuery {
     }
   }
 
-  /**
-   * A nearest-neighbor search.
-   *
-   * @param search the search; its limit is ignored
-   */
+  /** A nearest-neighbor search. The search's own limit is ignored. */
   record Nearest(VectorSearch search, boolean largerIsBetter) implements ShardQuery {
     @Override
     public Filter filter() {

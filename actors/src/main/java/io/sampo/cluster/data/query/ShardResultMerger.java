@@ -37,10 +37,7 @@ public final class ShardResultMerger {
     return distinct(shards, order, ScoredPoint::id, limit);
   }
 
-  /**
-   * Returns the best-first comparator for a query's hits. For unordered queries, all hits compare
-   * equal.
-   */
+  /** Returns the best-first comparator. In an unordered query, all hits compare equal. */
   static Comparator<ScoredPoint> order(ShardQuery request) {
     return switch (request) {
       case ShardQuery.Nearest nearest -> byScore(nearest.largerIsBetter());
@@ -96,10 +93,7 @@ public final class ShardResultMerger {
     return distinct(lists, order, ScoredPoint::id, limit);
   }
 
-  /**
-   * Merges by order value and then by id, both in the given direction. A point appears once per
-   * value.
-   */
+  /** Merges by order value, then id, in the given direction. A point appears once per value. */
   public static List<PointRecord> ordered(
       List<List<PointRecord>> shards, OrderBy.Direction direction, int limit) {
     if (shards.size() == 1) {

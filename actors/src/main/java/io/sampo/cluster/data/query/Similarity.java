@@ -32,10 +32,7 @@ record Similarity(Distance distance) {
     }
   }
 
-  /**
-   * Computes MaxSim: the sum over all rows of the similarity to the closest row of the other
-   * multivector.
-   */
+  /** Computes MaxSim: the sum of each row's similarity to the other multivector's closest row. */
   private float nearestRows(float[] flat, int dimension, VectorValue.Multi other) {
     try (var arena = Arena.ofConfined()) {
       return nearestRows(

@@ -1,7 +1,4 @@
-/**
- * Query planning and result merging. The code is free of IO and does not know where shards are or
- * how they are reached.
- */
+/** Query planning and result merging, free of IO and of any knowledge of shard locations. */
 @NullMarked
 package io.sampo.cluster.data.query;
 

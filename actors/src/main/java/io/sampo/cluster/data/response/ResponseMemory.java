@@ -27,9 +27,7 @@ public final class ResponseMemory {
 
   private ResponseMemory() {}
 
-  /**
-   * Streams a serialized response in slices, and shrinks {@code memory} to the size of the body.
-   */
+  /** Streams a serialized response in slices, and shrinks {@code memory} to the body's size. */
   public static Source<ByteString, NotUsed> sending(ByteString body, Reservation memory) {
     memory.shrink(Math.max(0, memory.bytes() - body.length()));
     return Source.range(0, body.length() - 1, SLICE_BYTES)

@@ -1,6 +1,4 @@
-/**
- * Response memory accounting shared by the REST and gRPC servers. Independent of both protocols.
- */
+/** Protocol-independent response memory accounting, shared by the REST and gRPC servers. */
 @NullMarked
 package io.sampo.cluster.data.response;
 

@@ -8,17 +8,11 @@ import io.sampo.storage.model.VectorValue;
 import java.util.Collection;
 import java.util.function.LongUnaryOperator;
 
-/**
- * A point count with vector and payload bytes: the size of a collection, or an upper bound on what
- * a request adds.
- */
+/** Points, vector bytes and payload bytes: a collection's size, or the most a request adds. */
 public record DataSize(long points, long vectorBytes, long payloadBytes) {
   public static final DataSize NONE = new DataSize(0, 0, 0);
 
-  /**
-   * The byte estimate for a payload update by filter, whose point count is unknown. It exceeds any
-   * limit.
-   */
+  /** The byte estimate for a payload update by filter (point count unknown); above any limit. */
   private static final long ANY_NUMBER = 1L << 50;
 
   public DataSize plus(DataSize other) {

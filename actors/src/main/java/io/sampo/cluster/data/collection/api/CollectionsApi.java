@@ -46,10 +46,7 @@ public interface CollectionsApi {
   CompletionStage<Boolean> update(
       String collection, CollectionDiff diff, @Nullable Duration timeout);
 
-  /**
-   * Deletes a collection with its data and aliases. Completes with {@code false} if it does not
-   * exist.
-   */
+  /** Deletes a collection with its data and aliases. Yields false if it does not exist. */
   CompletionStage<Boolean> delete(String collection, @Nullable Duration timeout);
 
   /** Applies alias actions in order. Stops at the first failure without undoing earlier actions. */
@@ -61,15 +58,10 @@ public interface CollectionsApi {
   /** Returns a collection's aliases, or an empty list if it does not exist. */
   List<Alias> aliases(String collection);
 
-  /**
-   * Returns the shard keys in creation order, or empty if the collection uses automatic sharding.
-   */
+  /** Returns the shard keys in creation order, or empty with automatic sharding. */
   Optional<List<ShardKey>> shardKeys(String collection);
 
-  /**
-   * Creates a shard key and waits until its replicas are ready, unless the request sets their
-   * initial state.
-   */
+  /** Creates a shard key and waits for ready replicas, unless their initial state is given. */
   CompletionStage<Boolean> createShardKey(
       String collection, NewShardKey key, @Nullable Duration timeout);
 
@@ -77,10 +69,7 @@ public interface CollectionsApi {
   CompletionStage<Boolean> deleteShardKey(
       String collection, ShardKey key, @Nullable Duration timeout);
 
-  /**
-   * Starts, restarts or aborts a shard transfer, or drops a replica. Completes once the change is
-   * committed.
-   */
+  /** Starts, restarts or aborts a transfer, or drops a replica. Completes on commit. */
   CompletionStage<Boolean> changeShards(
       String collection, ShardChange change, @Nullable Duration timeout);
 

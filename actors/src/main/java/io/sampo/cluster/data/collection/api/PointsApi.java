@@ -25,10 +25,7 @@ import java.util.concurrent.CompletionStage;
  * @see CollectionsApi
  */
 public interface PointsApi {
-  /**
-   * Applies an update. The options determine whether the stage completes once it is logged or once
-   * it is applied.
-   */
+  /** Applies an update. The stage completes once it is logged or applied, as the options say. */
   CompletionStage<UpdateResult> update(
       String collection, UpdateRequest request, WriteOptions options);
 
@@ -73,10 +70,7 @@ public interface PointsApi {
     return retrieve(collection, request, options).thenApply(ResultPage::of);
   }
 
-  /**
-   * Streams the result of {@link #scroll} in pages. The last page holds the offset for the next
-   * request.
-   */
+  /** Streams {@link #scroll} in pages. The last page holds the next request's offset. */
   default CompletionStage<ResultPage<ScrollPage>> scrollPages(
       String collection, ReadRequest.Scroll request, ReadOptions options) {
     return scroll(collection, request, options).thenApply(ResultPage::of);
@@ -95,10 +89,7 @@ public interface PointsApi {
         .thenApply(groups -> ResultPage.of(new PageItems<>(groups, false)));
   }
 
-  /**
-   * Streams the result of {@link #matrix} in pages. Every page carries all ids, which can be
-   * iterated repeatedly.
-   */
+  /** Streams {@link #matrix} in pages. Each page carries all ids and can iterate them again. */
   default CompletionStage<ResultPage<DistanceMatrix>> matrixPages(
       String collection, MatrixRequest request, ReadOptions options) {
     return matrix(collection, request, options).thenApply(ResultPage::of);

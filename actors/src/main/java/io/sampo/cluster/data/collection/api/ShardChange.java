@@ -10,25 +10,16 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's request to transfer or drop a shard replica. */
 public sealed interface ShardChange {
-  /**
-   * Returns this change with {@code method} as the default if it is a transfer without a method.
-   */
+  /** Returns this change, using {@code method} if it is a transfer that specifies none. */
   default ShardChange withDefaultMethod(@Nullable TransferMethod method) {
     return this instanceof Transfer(var way, var keepsSource, var named) && named == null
         ? new Transfer(way, keepsSource, method)
         : this;
   }
 
-  /**
-   * The source and target of a shard transfer.
-   *
-   * @param toShard the target shard, or {@code null} if it is the source shard
-   */
+  /** A transfer's source and target. A null {@code toShard} means the source shard. */
   record TransferRoute(ShardId shard, @Nullable ShardId toShard, PeerId from, PeerId to) {
-    /**
-     * Returns a validation error if source and target are equal. REST and gRPC add their own field
-     * path.
-     */
+    /** Returns an error if source and target are equal. REST and gRPC add the field path. */
     public Optional<String> validationError() {
       boolean sameShard = toShard == null || toShard.equals(shard);
       return sameShard && from.equals(to)
@@ -50,9 +41,7 @@ public sealed interface ShardChange {
 
   /** Copies the points that match a filter from one shard key to another. */
   record CopyPoints(ShardKey from, ShardKey to, Filter filter) implements ShardChange {
-    /**
-     * Returns a validation error if the two keys are equal. REST and gRPC add their own field path.
-     */
+    /** Returns an error if the two keys are equal. REST and gRPC add the field path. */
     public Optional<String> fault() {
       return from.equals(to)
           ? Optional.of("Validation error: must be different from from_shard_key [{}]")
@@ -60,9 +49,7 @@ public sealed interface ShardChange {
     }
   }
 
-  /**
-   * Aborts a transfer. The target replica becomes Dead, or is removed if the transfer was a move.
-   */
+  /** Aborts a transfer. The target replica becomes Dead, or is removed in the case of a move. */
   record Abort(TransferRoute way) implements ShardChange {}
 
   /** Restarts a transfer with a different method. */

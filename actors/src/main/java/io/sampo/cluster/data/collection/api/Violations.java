@@ -92,10 +92,7 @@ public final class Violations {
     }
   }
 
-  /**
-   * Validates the name of an existing collection, which may predate the stricter rules for new
-   * names.
-   */
+  /** Validates an existing collection's name, which may predate the stricter naming rules. */
   public void collectionName(String path, String name) {
     collectionName(path, name, FORBIDDEN_IN_OLD);
   }

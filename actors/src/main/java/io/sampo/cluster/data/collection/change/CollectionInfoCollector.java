@@ -62,9 +62,7 @@ public record CollectionInfoCollector(
         .thenApply(_ -> shards.stream().map(CompletableFuture::join).toList());
   }
 
-  /**
-   * Returns the optimizer reports of the local replicas only; each replica has its own optimizer.
-   */
+  /** Returns the optimizer reports of local replicas only; each has its own optimizer. */
   CompletionStage<Optimizations> optimizations(CollectionEntry entry) {
     return CompletableFuture.supplyAsync(
         () -> {

@@ -63,16 +63,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Implements the collections API: reads use the local catalog, and changes go through the
- * coordinator.
- */
+/** The collections API: reads use the local catalog, and changes go through the coordinator. */
 public final class LocalCollections implements CollectionsApi {
   private static final Logger LOG = LoggerFactory.getLogger(LocalCollections.class);
 
-  /**
-   * Maximum shards per collection, as in the configuration. Each shard costs files, CPU and memory.
-   */
+  /** The per-collection limit, as in the configuration. Shards cost files, CPU and memory. */
   private static final int MAX_SHARDS = 1024;
 
   private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);
@@ -137,10 +132,7 @@ public final class LocalCollections implements CollectionsApi {
         : info.thenCombine(count(entry), CollectionInfo::withPoints);
   }
 
-  /**
-   * Counts points exactly. During resharding a point can be in two shards, so shard sizes cannot be
-   * summed.
-   */
+  /** Counts points exactly. Summing shard sizes could count a point twice during resharding. */
   private CompletionStage<Long> count(CollectionEntry entry) {
     return ScatterGather.over(
             dependencies.routes().of(entry.name()).readers(null), ReadOptions.DEFAULT)

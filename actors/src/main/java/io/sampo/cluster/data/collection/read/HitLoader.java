@@ -29,10 +29,7 @@ final class HitLoader {
 
   private static final int MAX_WINDOW = 4096;
 
-  /**
-   * Size of the first window. It also bounds responses from older peers, which ignore the byte
-   * limit.
-   */
+  /** The first window's size. It also bounds older peers, which ignore the byte limit. */
   private static final int FIRST_WINDOW = 1024;
 
   /** The factor by which a window shrinks if even its first hit was not loaded. */
@@ -41,9 +38,7 @@ final class HitLoader {
   private final List<Ranking> rankings;
   private final Supplier<Deadline> deadlines;
 
-  /**
-   * The cursor: the next hit is at {@link #position} in the ranking with index {@link #ranking}.
-   */
+  /** The cursor: the next hit is at {@link #position} in ranking number {@link #ranking}. */
   private int ranking;
 
   private int position;
@@ -62,11 +57,7 @@ final class HitLoader {
     this.deadlines = deadlines;
   }
 
-  /**
-   * Loads the first page of several rankings.
-   *
-   * @param deadlines called once per page
-   */
+  /** Loads the first page of several rankings. Calls {@code deadlines} once per page. */
   static CompletionStage<ResultPage<Slices>> pages(
       List<Ranking> rankings, Supplier<Deadline> deadlines) {
     return new HitLoader(rankings, deadlines).nextPage();

@@ -38,10 +38,7 @@ final class InputVectorResolver {
     this.deadline = deadline;
   }
 
-  /**
-   * Returns the query with point ids replaced by their vectors. Fails if a point or vector does not
-   * exist.
-   */
+  /** Replaces the query's point ids with their vectors. Fails if a point or vector is missing. */
   CompletionStage<QueryRequest> resolve(
       QueryRequest request, Map<LookupTarget, Set<PointId>> points) {
     if (points.isEmpty()) {

@@ -55,11 +55,7 @@ final class QueryBatch {
     this.reads = reads;
   }
 
-  /**
-   * Starts the batch and returns its first page.
-   *
-   * @param reads the executor that starts later waves
-   */
+  /** Starts the batch and returns its first page. Later waves start on {@code reads}. */
   static CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> run(
       QueryExecutor queries,
       CollectionRoutes target,
@@ -126,10 +122,7 @@ final class QueryBatch {
             });
   }
 
-  /**
-   * Runs further waves and appends their results to {@code rankings}, which holds {@code hits} hits
-   * so far.
-   */
+  /** Runs further waves and appends to {@code rankings}, which has {@code hits} hits so far. */
   private CompletionStage<List<Ranking>> rank(
       List<Ranking> rankings, long hits, Deadline deadline) {
     var share = deadline.loadingAtMost(HitLoader.PAGE_BYTES / Math.max(1, planned.size()));

@@ -158,9 +158,7 @@ public final class QueryExecutor {
             });
   }
 
-  /**
-   * Builds a filter that excludes the query's input points, except those from other collections.
-   */
+  /** Builds a filter that excludes the query's input points from the same collection. */
   private static Filter without(
       InputVectorResolver inputs, Map<QueryInputs.LookupTarget, Set<PointId>> points) {
     var own =

@@ -7,10 +7,7 @@ import java.util.List;
 
 /** Hits in their final order, some of which may still lack their payload and vectors. */
 record Ranking(List<ScoredPoint> hits, Source source) {
-  /**
-   * The shards and selection for loading missing content. Rankings that share an instance load
-   * together.
-   */
+  /** The shards and selection for loading content. Rankings that share one load together. */
   record Source(QueriedShards shards, ContentSelection selection) {}
 
   static Ranking ofRecords(List<PointRecord> points, Source source) {

@@ -18,15 +18,10 @@ import java.util.function.Supplier;
 public record ReshardingAwareReads(RoutingTable routes, PeerView peers, Scheduler scheduler) {
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /**
-   * Waits at most three seconds for missed metadata; the peer then responds based on its own
-   * catalog.
-   */
+  /** Limits the wait for missed metadata to three seconds; then the local catalog is used. */
   private static final int MAX_POLLS = 150;
 
-  /**
-   * Bounds the retries, so that consecutive reshardings cannot keep a slow read running forever.
-   */
+  /** Bounds retries, so that consecutive reshardings cannot keep a slow read running forever. */
   private static final int MAX_ATTEMPTS = 4;
 
   /**
@@ -38,10 +33,7 @@ public record ReshardingAwareReads(RoutingTable routes, PeerView peers, Schedule
     return read(collection, read, MAX_ATTEMPTS);
   }
 
-  /**
-   * Runs a paged read. Only the first page is retried; later pages fail if the hash ring has
-   * changed.
-   */
+  /** Runs a paged read. A hash ring change retries the first page but fails later ones. */
   public <T> CompletionStage<ResultPage<T>> pages(
       String collection, Supplier<CompletionStage<ResultPage<T>>> read) {
     return read(

@@ -13,9 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/**
- * Sends a read to several shards in parallel. Local shards are pinned as of the start of the read.
- */
+/** Sends a read to several shards in parallel. Local shards are pinned when the read starts. */
 public record ScatterGather(List<Source> sources) {
 
   /** Estimated heap for the request, task and futures of one shard's read. */
@@ -39,10 +37,7 @@ public record ScatterGather(List<Source> sources) {
             .toList());
   }
 
-  /**
-   * Scales the deadline's byte limit for a shard that is expected to hold {@code part} of {@code
-   * whole} points.
-   */
+  /** Scales the byte limit for a shard expected to hold {@code part} of {@code whole} points. */
   static Deadline share(Deadline deadline, int part, int whole) {
     long bytes = deadline.maxContentBytes();
     return bytes == Deadline.ALL_CONTENT || (long) SHARE_SLACK * part >= whole

@@ -21,10 +21,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Maps the shard keys and point ids of one collection to shards. Immutable, except for the routers
- * that it holds.
- */
+/** Maps a collection's shard keys and point ids to shards. Immutable, except for its routers. */
 public final class CollectionRoutes {
   private final CollectionEntry entry;
   private final Function<ReplicaId, ReplicaSet> sets;
@@ -33,11 +30,7 @@ public final class CollectionRoutes {
   private final Map<ShardKey, ShardKeyRing> byKey = new HashMap<>();
   private final Map<ShardId, ShardRouter> routers = new LinkedHashMap<>();
 
-  /**
-   * Builds the routes for a catalog entry.
-   *
-   * @param sets returns the current replica set of a shard
-   */
+  /** Builds the routes for a catalog entry; {@code sets} looks up current replica sets. */
   CollectionRoutes(
       CollectionEntry entry,
       Function<ShardId, ShardRouter> router,
@@ -166,10 +159,7 @@ public final class CollectionRoutes {
     return writing;
   }
 
-  /**
-   * Returns the write hash ring of a shard key; {@code key} is {@code null} with automatic
-   * sharding.
-   */
+  /** Returns a shard key's write hash ring. The key is null with automatic sharding. */
   public ShardKeyRing writer(@Nullable ShardKey key) {
     return writing.stream()
         .filter(ring -> Objects.equals(ring.key(), key))

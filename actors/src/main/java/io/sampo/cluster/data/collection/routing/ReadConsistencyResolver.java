@@ -22,10 +22,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Resolves the responses of several replicas for read consistency, keeping the results that enough
- * replicas agree on.
- */
+/** Implements read consistency by keeping the results that enough replicas agree on. */
 final class ReadConsistencyResolver {
   private ReadConsistencyResolver() {}
 
@@ -130,10 +127,7 @@ final class ReadConsistencyResolver {
         .toList();
   }
 
-  /**
-   * Orders the retained ids. If the first response does not hold exactly these, the order is
-   * decided by majority.
-   */
+  /** Orders the retained ids as in the first response if it has exactly these, else by majority. */
   private static <T> List<PointId> order(
       List<List<T>> responses, Function<T, PointId> id, Set<PointId> kept) {
     var first = responses.getFirst().stream().map(id).toList();

@@ -13,9 +13,7 @@ public record ReadQuorum(int responses, boolean majority) {
   /** The default: a single response. */
   public static final ReadQuorum ONE = new ReadQuorum(1, false);
 
-  /**
-   * Returns the requirement for a consistency level; {@code replicas} counts replicas in any state.
-   */
+  /** Returns the quorum for a consistency level; {@code replicas} counts all states. */
   public static ReadQuorum of(@Nullable Consistency consistency, int replicas) {
     return switch (consistency) {
       case null -> ONE;

@@ -15,10 +15,7 @@ import java.util.function.Supplier;
  * @param endNanos the latest start of an attempt, on the scheduler's clock
  */
 public record ReadRetries(Scheduler scheduler, long endNanos) {
-  /**
-   * The retry window: much longer than a failover takes to propagate, but short for a waiting
-   * client.
-   */
+  /** Much longer than a failover takes to propagate, but short for a waiting client. */
   private static final Duration RETRY_WINDOW = Duration.ofSeconds(2);
 
   /** Initial backoff. It doubles, because every retry repeats the work on healthy replicas. */
@@ -36,10 +33,7 @@ public record ReadRetries(Scheduler scheduler, long endNanos) {
     return nanos - endNanos < 0 ? new ReadRetries(scheduler, nanos) : this;
   }
 
-  /**
-   * Returns the first successful result or the last failure. An attempt may also throw its
-   * rejection.
-   */
+  /** Returns the first success or the last failure. An attempt may also throw its rejection. */
   public <A> CompletionStage<A> of(Supplier<CompletionStage<A>> attempt) {
     return of(attempt, attempt);
   }

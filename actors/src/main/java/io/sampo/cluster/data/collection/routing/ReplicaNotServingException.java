@@ -22,9 +22,7 @@ public final class ReplicaNotServingException extends RejectedException {
                 : "the replica is " + state.label()));
   }
 
-  /**
-   * Returns true if the failure only means that a replica is not serving, so a retry may succeed.
-   */
+  /** Returns true if the failure only means a replica is not serving, so a retry may succeed. */
   static boolean matches(Throwable why) {
     return why instanceof ReplicaNotServingException
         || (why instanceof RejectedException rejected

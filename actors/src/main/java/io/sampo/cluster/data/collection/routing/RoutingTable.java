@@ -44,10 +44,7 @@ public final class RoutingTable {
     return built;
   }
 
-  /**
-   * Returns a version that changes whenever resharding changes which shard serves reads for a
-   * point.
-   */
+  /** Returns a version that changes whenever resharding moves reads to another shard. */
   public long readVersion(String nameOrAlias) {
     return catalog.state().resolve(nameOrAlias).map(RoutingTable::readVersion).orElse(0L);
   }

@@ -25,10 +25,7 @@ public record ShardKeyRing(
         key, List.copyOf(shards), new HashRing(shards.size() == 1 ? List.of() : shards), Map.of());
   }
 
-  /**
-   * Builds a ring with ownership filters, for shards that also store other shards' points during
-   * resharding.
-   */
+  /** Builds a ring with ownership filters, which hide other shards' points during resharding. */
   static ShardKeyRing hiding(@Nullable ShardKey key, List<ShardId> shards) {
     var ring = new HashRing(shards);
     return new ShardKeyRing(

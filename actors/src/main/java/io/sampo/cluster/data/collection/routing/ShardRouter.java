@@ -69,10 +69,7 @@ public final class ShardRouter {
     return view(ReadOptions.DEFAULT);
   }
 
-  /**
-   * Returns a current view with the requested read consistency. Fails if too few replicas are
-   * available.
-   */
+  /** Returns a current view with the requested consistency. Fails if replicas are too few. */
   public ShardView view(ReadOptions options) {
     if (dependencies.peers().isRemoved()) {
       throw new RejectedException(REMOVED);

@@ -28,11 +28,7 @@ public sealed interface ShardWrite {
   /** A schema change, which every shard receives. */
   record Schema(UpdateOperation operation) implements ShardWrite {}
 
-  /**
-   * Points that resharding migrates to the shard, with their versions.
-   *
-   * @param resharding the number of the resharding operation
-   */
+  /** Points, with their versions, that the numbered resharding migrates to the shard. */
   record Moved(long resharding, List<PointState> points) implements ShardWrite {}
 
   /** Converts the write to the draft that a replica accepts. */

@@ -31,10 +31,7 @@ import org.jspecify.annotations.Nullable;
  * against the replica.
  */
 final class UpdateDrafts {
-  /**
-   * Timeout for resolving a filter on one shard. A slower update is rejected rather than partly
-   * applied.
-   */
+  /** Timeout for resolving a filter on a shard. Slower updates are rejected, not partly applied. */
   private static final Duration RESOLVE_LIMIT = Duration.ofSeconds(60);
 
   private UpdateDrafts() {}
@@ -113,10 +110,7 @@ final class UpdateDrafts {
     return new UpdateOperation.Upsert(taken);
   }
 
-  /**
-   * Skips existing points that do not match the filter. Missing points are retained, so that the
-   * update reports them.
-   */
+  /** Skips points that fail the filter. Keeps missing points, so that the update reports them. */
   private static UpdateOperation updateVectors(
       LocalView view, List<PointVectors> points, Filter filter) {
     var existing = existing(view, points.stream().map(PointVectors::id).toList());

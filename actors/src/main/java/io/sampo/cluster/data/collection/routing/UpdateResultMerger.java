@@ -10,10 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Merges the per-shard results of an update into one result. An update that reached no shard counts
- * as acknowledged.
- */
+/** Merges an update's per-shard results. One that reached no shard counts as acknowledged. */
 public final class UpdateResultMerger {
   private UpdateResultMerger() {}
 

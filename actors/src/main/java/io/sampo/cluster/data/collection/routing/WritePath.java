@@ -38,10 +38,7 @@ final class WritePath {
    */
   private static final Duration FORWARD_START_TIMEOUT = Duration.ofMillis(300);
 
-  /**
-   * How long a write waits for a leader, for example while restarted replicas verify that they are
-   * in sync.
-   */
+  /** How long a write waits for a leader, e.g. while restarted replicas check they are in sync. */
   private static final Duration LEADER_WAIT_TIMEOUT = Duration.ofSeconds(5);
 
   /** The time within which healthy peers learn of a committed catalog change. */
@@ -263,9 +260,7 @@ final class WritePath {
     return retryLater(orElse, this::attempt);
   }
 
-  /**
-   * Runs {@code attempt} after a pause, or fails with {@code orElse} once the wait has timed out.
-   */
+  /** Runs {@code attempt} after a pause, or fails with {@code orElse} after the timeout. */
   private CompletionStage<UpdateResult> retryLater(
       Rejection orElse, Supplier<CompletionStage<UpdateResult>> attempt) {
     var timeout = Objects.requireNonNullElse(options.timeout(), LEADER_WAIT_TIMEOUT);

@@ -16,10 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The entry point for internal writes: forwarded updates, resharding migration and local schema
- * repair.
- */
+/** The entry point for forwarded updates, resharding migration and local schema repair. */
 public final class LocalUpdates {
   private final RoutingTable routes;
   private final ReplicaRegistry replicas;
@@ -45,11 +42,7 @@ public final class LocalUpdates {
         .thenCompose(_ -> routes.router(id).write(write, options, hops, handover));
   }
 
-  /**
-   * Merges migrated points into all replicas of their new shard.
-   *
-   * @param resharding the number of the resharding operation
-   */
+  /** Merges points that the numbered resharding migrates into all replicas of their new shard. */
   public CompletionStage<Void> merge(ReplicaId id, long resharding, List<PointState> points) {
     return routes
         .router(id)

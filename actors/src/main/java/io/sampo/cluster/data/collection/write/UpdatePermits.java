@@ -21,11 +21,7 @@ public final class UpdatePermits {
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int free;
 
-  /**
-   * Creates a semaphore with all permits available.
-   *
-   * @param executor starts the updates that had to wait
-   */
+  /** Creates a semaphore with all permits free. Queued updates start on {@code executor}. */
   public UpdatePermits(int permits, Executor executor) {
     this.free = permits;
     this.executor = executor;

@@ -15,10 +15,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/**
- * Splits an update over the shards of a hash ring: points and ids go to their owner, and a filter
- * goes to every shard.
- */
+/** Splits an update over a hash ring: points and ids go to their owner, filters to all shards. */
 final class UpdateSplitter {
   private UpdateSplitter() {}
 

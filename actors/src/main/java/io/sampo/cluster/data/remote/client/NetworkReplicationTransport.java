@@ -15,11 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/**
- * Sends batches of replicated operations over the peer network.
- *
- * @param executor encodes large batches
- */
+/** Sends replicated operations over the peer network; {@code executor} encodes large batches. */
 record NetworkReplicationTransport(PeerNetwork network, Metadata metadata, Executor executor)
     implements ReplicationTransport {
   /** Batches up to this size are encoded on the sending thread. */

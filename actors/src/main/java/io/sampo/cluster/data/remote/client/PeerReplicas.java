@@ -44,10 +44,7 @@ public final class PeerReplicas implements RemoteReplicas, ShardTransport {
   private static final Duration MERGE_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration STATS_TIMEOUT = Duration.ofSeconds(2);
 
-  /**
-   * Added to each timeout, so that the other peer's timeout error arrives before the local one
-   * fires.
-   */
+  /** Added to each timeout, so that the peer's timeout error arrives before the local one. */
   private static final Duration NETWORK_MARGIN = Duration.ofMillis(500);
 
   private final PeerNetwork network;
@@ -140,9 +137,7 @@ public final class PeerReplicas implements RemoteReplicas, ShardTransport {
     return send(peer, ShardCodec.write(envelope, RequestEnvelope.class), limit, limits);
   }
 
-  /**
-   * Returns a peer's protocol version. For an unknown peer, sending the request reports the error.
-   */
+  /** Returns a peer's protocol version. An unknown peer fails later, when the request is sent. */
   private int protocolOf(PeerId peer) {
     return metadata
         .state()

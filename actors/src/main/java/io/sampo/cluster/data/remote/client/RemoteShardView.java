@@ -11,15 +11,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * A view of a shard on another peer. Unlike a local view it is no snapshot: each read sees the
- * current data.
- */
+/** A view of a remote shard. Unlike a local view, it is not a snapshot: reads see current data. */
 record RemoteShardView(Sender sender) implements ShardView {
-  /**
-   * The minimum timeout. The request is sent even with less time left, and the peer reports the
-   * timeout.
-   */
+  /** A request with less time left is still sent, and the peer reports the timeout. */
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
   /** Sends a read request to the shard's peer. */

@@ -45,10 +45,7 @@ public final class MessageSizes {
     return ENCODING_COPIES * bytes;
   }
 
-  /**
-   * Estimates the heap of a response of {@code encodedBytes} with at most {@code maxItems} decoded
-   * items.
-   */
+  /** Estimates the heap needed to decode a response with at most {@code maxItems} items. */
   public static long toDecode(int encodedBytes, int maxItems) {
     long items = Math.min(maxItems, encodedBytes / MIN_ENCODED_ITEM_BYTES);
     return 2L * encodedBytes + items * HeapSizes.RANKED_HIT_BYTES;

@@ -14,10 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/**
- * The little-endian wire format of replicated operations and their results. Operations are encoded
- * as in the WAL.
- */
+/** The little-endian wire format of replicated operations (as in the WAL) and their results. */
 public final class ReplicationCodec {
   private static final byte VERSION = 1;
   private static final int HEAD_BYTES = 1 + 16 + 4 + 8 + 8 + 1 + 4;

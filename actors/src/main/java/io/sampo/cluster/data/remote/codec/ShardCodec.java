@@ -53,9 +53,7 @@ public final class ShardCodec {
     return mapper;
   }
 
-  /**
-   * Lifts the length limits, because payload keys and the strings in a filter may have any length.
-   */
+  /** Lifts the length limits, because payload keys and filter strings may have any length. */
   private static CBORFactory factory() {
     return CBORFactory.builder()
         .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
@@ -80,9 +78,7 @@ public final class ShardCodec {
     return WriteCodec.matches(bytes) ? as.cast(WriteCodec.read(bytes)) : readCbor(bytes, as);
   }
 
-  /**
-   * Returns the type name of a CBOR request without decoding the rest; empty for other messages.
-   */
+  /** Returns a CBOR request's type name without decoding the rest; empty for other messages. */
   public static Optional<String> kindOfRequest(byte[] bytes) {
     if (SearchCodec.matches(bytes) || WriteCodec.matches(bytes)) {
       return Optional.empty();

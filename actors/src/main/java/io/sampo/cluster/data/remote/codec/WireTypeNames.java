@@ -161,11 +161,7 @@ public final class WireTypeNames {
 
   private WireTypeNames() {}
 
-  /**
-   * Returns the wire name of a record.
-   *
-   * @throws IllegalStateException if it has none
-   */
+  /** Returns a record's wire name, or throws {@link IllegalStateException} if it has none. */
   public static String of(Class<?> kind) {
     var name = NAMES.get(kind);
     if (name == null) {

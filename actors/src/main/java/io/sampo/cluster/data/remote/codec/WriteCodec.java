@@ -65,10 +65,7 @@ public final class WriteCodec {
     return isRequest(bytes) || isMoved(bytes) || (bytes.length > 0 && bytes[0] == UPDATED);
   }
 
-  /**
-   * Encodes an upsert, migrated points or a write response; returns {@code null} for any other
-   * value.
-   */
+  /** Encodes an upsert, migrated points or a write response; returns null for other values. */
   static byte @Nullable [] write(Object value) {
     return switch (value) {
       case RequestEnvelope request

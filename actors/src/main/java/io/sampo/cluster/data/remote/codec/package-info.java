@@ -1,7 +1,4 @@
-/**
- * Requests and responses of the peer protocol, and their wire formats. Must not know who sends or
- * handles them.
- */
+/** Messages and wire formats of the peer protocol, independent of senders and handlers. */
 @NullMarked
 package io.sampo.cluster.data.remote.codec;
 

@@ -89,9 +89,7 @@ public final class ReplicationServer {
         taken.thenCompose(all -> results(all, WriteProgress::applied)));
   }
 
-  /**
-   * Submits a batch, and polls up to {@code pollsLeft} times for a replica that is still opening.
-   */
+  /** Submits a batch, polling up to {@code pollsLeft} times while the replica is opening. */
   private CompletionStage<List<WriteProgress>> submit(
       ReplicationCodec.Batch batch, long pollsLeft) {
     var replica =

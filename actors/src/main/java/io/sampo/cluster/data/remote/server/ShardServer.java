@@ -33,9 +33,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Decodes the shard requests of other peers, dispatches them by family and encodes the responses.
- */
+/** Decodes other peers' shard requests, dispatches them by family and encodes the responses. */
 public final class ShardServer {
   private static final Logger LOG = LoggerFactory.getLogger(ShardServer.class);
 
