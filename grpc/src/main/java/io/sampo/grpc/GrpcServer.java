@@ -58,7 +58,7 @@ public final class GrpcServer {
   /** The connection limit. Each official client holds three connections open, even when idle. */
   private static final int MAX_CONNECTIONS = 16_384;
 
-  /** Leaves room for long JWTs. Pekko closes the whole connection if a header value is longer. */
+  /** Header value limit, with room for long JWTs. Pekko closes the connection above it. */
   private static final int MAX_HEADER_VALUE_BYTES = 64 << 10;
 
   private GrpcServer() {}

@@ -26,10 +26,10 @@ public record GrpcSettings(
     MemoryBudget memory,
     ClientSecurity entrance) {
 
-  /** Allows 256 concurrent calls on each of 64 connections. */
+  /** Default limit on concurrent unary calls: 256 on each of 64 connections. */
   public static final int DEFAULT_MAX_CALLS = 16_384;
 
-  /** Leaves ample room for an upsert with 32 MB of vectors. */
+  /** Default request size limit, with ample room for an upsert with 32 MB of vectors. */
   public static final int DEFAULT_MAX_MESSAGE_BYTES = 64 << 20;
 
   public GrpcSettings {

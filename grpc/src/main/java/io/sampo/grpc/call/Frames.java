@@ -35,10 +35,7 @@ final class Frames {
   /** The size of the compression flag and the length. */
   static final int HEADER_BYTES = 5;
 
-  /**
-   * Smaller responses are sent uncompressed, because gzip would dominate their CPU cost and save
-   * only a packet or two.
-   */
+  /** Smallest response to compress. Below it, gzip costs much CPU and saves a packet or two. */
   static final int COMPRESS_FROM_BYTES = 4096;
 
   /** The highest compression ratio that deflate can reach. */

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class MessageLayout {
   private static final int WIRE_TYPE_BITS = 3;
 
-  /** A cache with one entry per request type. */
   private static final Map<Descriptor, MessageLayout> LAYOUTS = new ConcurrentHashMap<>();
 
   /**
@@ -53,7 +52,7 @@ final class MessageLayout {
     return LAYOUTS.computeIfAbsent(type, _ -> build(type, new HashMap<>()));
   }
 
-  /** Returns {@code null} for an unknown number, or a wire type that the field cannot have. */
+  /** Returns the field with this protobuf wire tag, or {@code null} if there is none. */
   @Nullable Field field(int tag) {
     return tag >= 0 && tag < byTag.length ? byTag[tag] : null;
   }

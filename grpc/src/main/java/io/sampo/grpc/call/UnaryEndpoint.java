@@ -50,9 +50,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
    */
   private static final int MAX_DRAIN_FACTOR = 4;
 
-  /**
-   * Fails a call whose client stalls in the middle of the request, which frees its reserved memory.
-   */
+  /** How long a client may stall in mid-request before the call fails and frees its memory. */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
 
   private final GrpcMethod.Unary<Q, A> method;

@@ -6,10 +6,7 @@ import io.sampo.proto.Collections;
 import io.sampo.proto.Points;
 import io.sampo.storage.schema.Memory;
 
-/**
- * Validates collection and index requests before they are mapped. See {@link
- * PointRequestValidator}.
- */
+/** Checks collection and index requests against Qdrant's limits before they are mapped. */
 public final class CollectionRequestValidator {
 
   private CollectionRequestValidator() {}

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class MemorySettingMapper {
   private MemorySettingMapper() {}
 
-  /** Maps the number of a {@link Collections.Memory}; returns {@code null} if it is absent. */
+  /** Maps the protobuf enum number of a {@code memory} setting; {@code null} if not given. */
   static @Nullable Memory memory(boolean given, int number) {
     if (!given) {
       return null;

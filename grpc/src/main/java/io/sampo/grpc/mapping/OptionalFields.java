@@ -14,7 +14,7 @@ final class OptionalFields {
     }
   }
 
-  /** Like {@link #set}, but caps the value to fit a uint32 field. */
+  /** Calls the setter of a uint32 field with the value, capped to fit, unless it is null. */
   static void setInt(@Nullable Long value, Consumer<Integer> setter) {
     if (value != null) {
       setter.accept((int) Math.min(value, 0xFFFF_FFFFL));
@@ -26,7 +26,7 @@ final class OptionalFields {
     return given ? Integer.toUnsignedLong(value) : null;
   }
 
-  /** Reads an optional uint64 field; see {@link #saturated}. */
+  /** Reads an optional uint64 field, capped at {@code Long.MAX_VALUE}; {@code null} if absent. */
   static @Nullable Long number(boolean given, long value) {
     return given ? saturated(value) : null;
   }

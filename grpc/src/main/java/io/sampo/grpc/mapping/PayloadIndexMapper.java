@@ -132,7 +132,7 @@ public final class PayloadIndexMapper {
     return schema.params().within(nested(params));
   }
 
-  /** Returns the {@code nested} path, which the parameters of every index type may have. */
+  /** Returns the index's {@code nested} parameter, the path of an array of objects, or null. */
   private static @Nullable String nested(Collections.PayloadIndexParams params) {
     var typed = (Message) params.getAllFields().values().iterator().next();
     var field = typed.getDescriptorForType().findFieldByName("nested");

@@ -60,7 +60,6 @@ final class ApplyWorker {
     this.onFailure = setup.onFailure();
   }
 
-  /** Returns the shard's directory, which identifies the replica in log messages. */
   Path folder() {
     return folder;
   }
@@ -71,7 +70,9 @@ final class ApplyWorker {
         "{}: operation {} cannot be applied and is passed over", folder, taken.operation(), bug);
   }
 
-  /** Queues the operation, and completes the update once it is applied. */
+  /**
+   * Queues the logged operation for the engine, and completes {@code update} once it is applied.
+   */
   void apply(OperationLogged taken, PendingUpdate update) {
     enqueue(update.bytes(), () -> applyNow(taken, update));
   }
@@ -86,10 +87,7 @@ final class ApplyWorker {
     return tasks.size();
   }
 
-  /**
-   * Returns true if the backlog is below its limit. Otherwise runs {@code retry} once it has
-   * shrunk.
-   */
+  /** Returns true if the backlog has room; otherwise runs {@code retry} once it has shrunk. */
   synchronized boolean hasRoom(Runnable retry) {
     if (backlogBytes < MAX_BACKLOG_BYTES) {
       return true;
@@ -128,14 +126,14 @@ final class ApplyWorker {
     }
   }
 
-  /** Applies the operation on the calling thread, which must have exclusive use of the engine. */
+  /** Applies the operation on this thread, which must own the engine; returns any rejection. */
   Optional<Rejection> applyHere(OperationLogged taken) {
     return errors.contain(() -> engine.apply(taken.operation(), taken.stamp(), taken.update()));
   }
 
   /**
-   * Runs {@code work} on the calling thread against all points stored so far, including deferred
-   * ones.
+   * Runs {@code work} on this thread with a view of all stored points, even those that searches do
+   * not see until they are indexed.
    */
   <T> T resolveHere(Function<LocalView, T> work) {
     return errors.contain(() -> work.apply(engine.view().stored()));

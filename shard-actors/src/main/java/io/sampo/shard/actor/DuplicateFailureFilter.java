@@ -20,7 +20,7 @@ final class DuplicateFailureFilter extends BehaviorInterceptor<Object, Object> {
     super(Object.class);
   }
 
-  /** Wraps a behavior, which must include its supervisors. */
+  /** Wraps a persistent behavior, supervisors included, so that repeated failures are dropped. */
   @SuppressWarnings("unchecked") // the journal's responses are untyped
   static <T> Behavior<T> droppedFor(Behavior<T> persistent) {
     return Behaviors.intercept(DuplicateFailureFilter::new, (Behavior<Object>) persistent).narrow();

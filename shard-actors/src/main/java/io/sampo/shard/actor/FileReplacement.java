@@ -9,8 +9,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * A request to replace a replica's files with the frozen files of another shard.
+ * A request to replace a replica's files with a point-in-time copy of another shard's.
  *
+ * @param frozen the directory of that copy
  * @param wanted checked after the replica is closed; false cancels the request
  * @param done completes when the replica serves the new files, or fails if nothing was changed
  */
@@ -30,10 +31,7 @@ record FileReplacement(Path frozen, BooleanSupplier wanted, CompletableFuture<Vo
     }
   }
 
-  /**
-   * Completes the request when the reopened replica has reached its state. An earlier failure is
-   * kept.
-   */
+  /** Completes this request like {@code settled}, which tracks the reopening of the replica. */
   void end(CompletionStage<Void> settled) {
     settled.whenComplete(
         (_, failure) -> {

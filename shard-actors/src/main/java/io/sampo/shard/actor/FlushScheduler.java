@@ -38,7 +38,6 @@ final class FlushScheduler {
   private boolean flushing;
   private long bytesSinceFlush;
 
-  /** The FSM state stored with the last flush. */
   private ReplicaFsmState flushed;
 
   /**
@@ -54,18 +53,14 @@ final class FlushScheduler {
     this.flushed = ReplicaStateCodec.read(replica.engine().replicaState());
   }
 
-  /**
-   * Resets the cycle when the actor starts or restarts, ignoring any flush of its previous
-   * incarnation.
-   */
+  /** Forgets a flush that was running when the actor restarted, so that a new one can start. */
   void begin() {
     flushing = false;
   }
 
   /**
-   * Returns the newer of this state and the last flushed one. After a failed write the actor
-   * restarts from its initial state, but the WAL may have been truncated since; the flushed state
-   * is the one that precedes the remaining events.
+   * Returns the newer of {@code state} and the state stored with the last flush. After a failed
+   * write the actor restarts from its initial state, but the WAL may have been truncated since.
    */
   ReplicaFsmState newest(ReplicaFsmState state) {
     return state.lastOperation() < flushed.lastOperation() ? flushed : state;
@@ -116,7 +111,7 @@ final class FlushScheduler {
     return millis;
   }
 
-  /** Handles the end of a flush. After a successful one, truncates the WAL. */
+  /** Allows the next flush to start and, if this one succeeded, truncates the WAL. */
   void ended(Outcome outcome) {
     flushing = false;
     switch (outcome) {
@@ -133,7 +128,7 @@ final class FlushScheduler {
     flushBehind(state, flush -> flush.whenComplete((_, _) -> done.run()));
   }
 
-  /** Freezes the engine's files at this state, and stores the state with them. */
+  /** Takes a point-in-time copy of the engine's files in {@code folder}, with {@code state}. */
   CompletionStage<ShardSnapshotFiles> freeze(ReplicaFsmState state, Path folder) {
     var bytes = ReplicaStateCodec.write(state);
     var frozen = new CompletableFuture<CompletionStage<ShardSnapshotFiles>>();

@@ -32,10 +32,10 @@ final class HostedReplica {
   private int failures;
   private @Nullable Throwable failure;
 
-  /** True if its damaged data was deleted so that it can start empty. */
+  /** True if the replica's damaged data was deleted so that it can start empty. */
   private boolean cleared;
 
-  /** True if it was assigned to this peer again while it was being removed. */
+  /** True if the replica was assigned to this peer again while it was being removed. */
   private boolean again;
 
   /** The file replacement for which the replica is being stopped. */
@@ -93,11 +93,7 @@ final class HostedReplica {
     return before;
   }
 
-  /**
-   * Called after the removal.
-   *
-   * @return whether the replica was assigned again and must be recreated
-   */
+  /** Returns true if the removed replica was assigned here again and must be recreated. */
   boolean isReassigned() {
     wanted |= again;
     again = false;
@@ -124,10 +120,7 @@ final class HostedReplica {
     return cleared;
   }
 
-  /**
-   * Returns true if the replica may be empty although it has a WAL; see {@link
-   * ShardReplica#create}.
-   */
+  /** Returns true if the replica may start empty despite a WAL, as a transfer will refill it. */
   boolean mayRestartEmpty() {
     return !desired.state().isUpdateTruth() && desired.state() != ReplicaState.INITIALIZING;
   }
@@ -167,12 +160,12 @@ final class HostedReplica {
     return taken;
   }
 
-  /** Resets {@code settled}, so that later callers wait until the replica serves its new files. */
+  /** Makes later callers wait until the replica has been reopened on its new files. */
   void begin() {
     settled = new CompletableFuture<>();
   }
 
-  /** Resets a failed {@code settled}, so that later callers get the result of the next attempt. */
+  /** After a failed attempt to open the replica, makes later callers wait for the next one. */
   void retry() {
     if (settled.isCompletedExceptionally()) {
       settled = new CompletableFuture<>();
@@ -184,12 +177,12 @@ final class HostedReplica {
     return settled;
   }
 
-  /** Completes {@code settled}. Thread-safe. */
+  /** Signals that the replica has reached its desired state. Thread-safe. */
   void settle() {
     settled.complete(null);
   }
 
-  /** Fails {@code settled} because the replica cannot be opened. Thread-safe. */
+  /** Reports to waiting callers that the replica cannot be opened. Thread-safe. */
   void fail(Throwable why) {
     settled.completeExceptionally(why);
   }

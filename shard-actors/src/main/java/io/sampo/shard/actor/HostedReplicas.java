@@ -34,12 +34,11 @@ final class HostedReplicas {
     return replicas.remove(id);
   }
 
-  /** Returns a copy of the current replicas. */
   List<HostedReplica> all() {
     return List.copyOf(replicas.values());
   }
 
-  /** Returns the replicas whose ids are not given. */
+  /** Returns the hosted replicas other than those with the given ids. */
   List<HostedReplica> without(Collection<ReplicaId> ids) {
     return replicas.values().stream().filter(replica -> !ids.contains(replica.id())).toList();
   }
@@ -77,7 +76,7 @@ final class HostedReplicas {
             });
   }
 
-  /** Completes {@code outcome} when each given replica has reached its state or failed. */
+  /** Completes {@code outcome} when each replica is in its desired state or failed to open. */
   void whenSettledOrFailed(List<ReplicaId> ids, CompletableFuture<Void> outcome) {
     CompletableFuture.allOf(ids.stream().map(this::settled).toArray(CompletableFuture[]::new))
         .whenComplete((_, _) -> outcome.complete(null));

@@ -74,7 +74,8 @@ final class LocalReplica implements ReplicaHandle {
   /**
    * Callbacks and services of the node.
    *
-   * @param readable checked on every read
+   * @param onLacking called when a replica failed to log a write that others may have
+   * @param readable checked on every read; false makes the replica decline it
    */
   record Dependencies(
       Consumer<ReplicaId> onOpened,
@@ -124,11 +125,7 @@ final class LocalReplica implements ReplicaHandle {
     return active.minimalCompletionStage();
   }
 
-  /**
-   * Called when the actor has replayed its WAL.
-   *
-   * @param self sends a command to the actor
-   */
+  /** Opens the replica for requests after WAL replay; {@code self} sends to its actor. */
   void started(ReplicaFsmState replica, Consumer<ShardReplica.Command> self) {
     if (replica.state() != ReplicaState.INITIALIZING) {
       arrived.complete(null);
@@ -142,7 +139,7 @@ final class LocalReplica implements ReplicaHandle {
     dependencies.onOpened().accept(id);
   }
 
-  /** Records the last operation in the WAL. */
+  /** Records the sequence number of the last event in the WAL. */
   void logged(long operation) {
     lastOperation = operation;
   }
@@ -192,7 +189,7 @@ final class LocalReplica implements ReplicaHandle {
         : arrived.minimalCompletionStage();
   }
 
-  /** Returns a clock number for a starting actor, greater than all earlier ones. */
+  /** Returns a new, higher id for the logical clock with which a starting actor stamps writes. */
   int nextClock(int atLeast) {
     lastClock = Math.max(lastClock + 1, atLeast);
     return lastClock;

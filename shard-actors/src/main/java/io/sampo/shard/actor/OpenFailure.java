@@ -7,7 +7,7 @@ import java.util.Objects;
 
 /** Why a replica's files cannot be opened or its WAL cannot be replayed. */
 record OpenFailure(Throwable cause) {
-  /** A full disk says nothing about the replica's files. */
+  /** Returns true if the disk is full, which does not mean that the files are damaged. */
   boolean isDiskFull() {
     return cause instanceof StorageException e && e.failure() instanceof StorageFailure.DiskFull;
   }

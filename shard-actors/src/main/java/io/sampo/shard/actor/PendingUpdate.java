@@ -66,7 +66,7 @@ record PendingUpdate(
     return OWN_HEAP_BYTES + bytes + size(draft, OperationSize::objectBytes);
   }
 
-  /** Returns a lower estimate of the disk space that applying the update needs. */
+  /** Estimates, on the low side, the disk space that applying the update needs. */
   long appliedBytes() {
     return bytes + size(draft, OperationSize::repeatedBytes);
   }

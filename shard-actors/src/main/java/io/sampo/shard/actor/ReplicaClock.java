@@ -12,16 +12,14 @@ import java.time.InstantSource;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Assigns stamps to the operations that originate at one replica. Each incarnation of the replica
- * has its own clock number. Confined to the replica's actor.
+ * Assigns stamps (origin, counter and hybrid logical timestamp) to the operations that originate at
+ * one replica. Each run of the replica has its own clock number. Confined to the replica's actor.
  */
 final class ReplicaClock {
-  /** The epoch of clock numbers, 2026-01-01. */
+  /** The time from which the ids of logical clocks are counted, 2026-01-01. */
   private static final long CLOCKS_BEGIN_MILLIS = 1_767_225_600_000L;
 
-  /**
-   * Time per clock number. No process restarts faster, and the numbers last for seventeen years.
-   */
+  /** Clock ids grow by one per this interval: faster than any restart, and enough for 17 years. */
   private static final long CLOCK_STEP_MILLIS = 256;
 
   private final PeerId self;
@@ -31,9 +29,9 @@ final class ReplicaClock {
   private Clock clock;
 
   /**
-   * Creates a clock that has not started.
+   * Creates a clock.
    *
-   * @param next maps a minimum to a number that this replica has not used in this process
+   * @param next returns an unused clock id that is at least its argument
    */
   ReplicaClock(PeerId self, InstantSource time, IntUnaryOperator next) {
     this.self = self;
@@ -43,8 +41,8 @@ final class ReplicaClock {
   }
 
   /**
-   * Starts with a number that no earlier incarnation has used. The number is derived from the time,
-   * because an incarnation that crashed may have left no trace in the WAL.
+   * Picks a clock id that no earlier run of the replica has used. The id is derived from the time,
+   * because a run that crashed may have left no trace in the WAL.
    */
   void begin(ReplicaFsmState state) {
     long now = time.millis() - CLOCKS_BEGIN_MILLIS;
@@ -53,7 +51,7 @@ final class ReplicaClock {
     clock = new Clock(self, next.applyAsInt(Math.max(used + 1, byTime)));
   }
 
-  /** Converts a resolved update to an FSM command, stamping it if it is new. */
+  /** Wraps an update in an append command, with a new timestamp unless a peer assigned one. */
   ReplicaCommand.Append take(ReplicaFsmState state, UpdateInput draft) {
     long now = shardTime.forWrites(state.latestHlt(), time.millis());
     return switch (draft) {

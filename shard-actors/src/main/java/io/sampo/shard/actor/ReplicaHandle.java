@@ -42,7 +42,7 @@ public interface ReplicaHandle {
   /** Returns a view regardless of the replica's state, for replication and diagnostics. */
   LocalView data();
 
-  /** Returns the reason if the replica was set aside and rejects all requests. */
+  /** Returns why the replica could not be opened and so rejects all requests, or empty. */
   default Optional<String> damage() {
     return Optional.empty();
   }
@@ -116,23 +116,20 @@ public interface ReplicaHandle {
   CompletionStage<WalDelta> missing(VersionVector known, long maxBytes);
 
   /**
-   * Returns all point changes after the given WAL entry, including repairs. Reports them as
-   * unavailable if the replica's state has changed since, because it may have been refilled.
+   * Returns the operations logged after sequence number {@code operation}, including repairs, up to
+   * about {@code maxBytes}. Reports a truncated WAL if the replica's state has changed since.
    */
   CompletionStage<WalDelta> loggedAfter(long operation, long maxBytes);
 
   /** Completes when all operations logged so far are applied. */
   CompletionStage<Void> settled();
 
-  /**
-   * Freezes the files with all operations logged so far; see {@link
-   * io.sampo.storage.shard.ShardEngine#freeze}.
-   */
+  /** Takes a point-in-time copy of the shard's files in {@code folder}, with all logged writes. */
   CompletionStage<ShardSnapshotFiles> freeze(Path folder);
 
   /**
-   * Logs that this replica has merged the points of a replica with the given version vector; see
-   * {@link WalDelta}.
+   * Logs that this replica has merged all points of another one, and so has every operation in that
+   * replica's version vector and has seen its latest timestamp.
    */
   CompletionStage<Void> adopt(VersionVector versionVector, long latestHlt);
 
@@ -140,7 +137,7 @@ public interface ReplicaHandle {
   void markCaughtUp();
 
   /**
-   * Marks the replica as caught up, based on a check that began in the given epoch.
+   * Marks the replica as caught up, based on a check that began in the given leadership epoch.
    *
    * @return false, without effect, if the replica was marked stale since
    */

@@ -43,7 +43,7 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     /**
      * Sets the complete list of replicas that this peer must host.
      *
-     * @param outcome completes when each one has reached its state or has been set aside
+     * @param outcome completes when each one has reached its desired state or has failed to open
      */
     record SetDesired(List<DesiredReplica> replicas, CompletableFuture<Void> outcome)
         implements Command {}
@@ -55,8 +55,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
     record Await(List<ReplicaId> replicas, CompletableFuture<Void> settled) implements Command {}
 
     /**
-     * Replaces a replica's files with the frozen files of another shard. Meanwhile updates wait and
-     * reads see the old data.
+     * Replaces a replica's files with the copy of another shard in the directory {@code frozen}.
+     * Meanwhile updates wait and reads see the old data.
      *
      * @param wanted checked after the replica is closed; if false, it keeps its own files
      * @param done completes when the replica serves the new files, or fails if nothing was changed
@@ -238,8 +238,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   }
 
   /**
-   * Has the replica reject all requests with that reason. Damaged files are removed only when the
-   * replica is being recovered from another replica or a snapshot.
+   * Takes the replica out of service: it rejects all requests with {@code why}. Its damaged files
+   * are removed only when it is being recovered from another replica or a snapshot.
    */
   private void setAside(HostedReplica replica, String why) {
     var desired = replica.desired();
@@ -291,8 +291,8 @@ public final class ReplicaHost extends AbstractBehavior<ReplicaHost.Command> {
   }
 
   /**
-   * Sets the replica aside, and retries if the cause may be transient. A replica that hit a full
-   * disk while serving keeps serving reads instead.
+   * Takes a replica that failed to open out of service, and retries if the cause may be transient.
+   * One that hit a full disk while serving keeps serving reads instead.
    */
   private void cannotOpen(HostedReplica replica, Throwable cause) {
     var id = replica.id();

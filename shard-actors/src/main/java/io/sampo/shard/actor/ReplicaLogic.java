@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 final class ReplicaLogic {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaLogic.class);
 
-  /** What the caller does after a command. */
+  /** The effect that the replica's actor must carry out after a command. */
   sealed interface Step {
     Step NONE = new None();
 
@@ -44,16 +44,16 @@ final class ReplicaLogic {
     /** Persists the events in one write, and passes the state after them to the callback. */
     record Persist(List<ReplicaEvent> events, Consumer<ReplicaFsmState> then) implements Step {}
 
-    /** Handles no further commands, and calls {@link ReplicaLogic#failPending}. */
+    /** Stops the actor, which must then fail the updates in progress. */
     record Stop() implements Step {}
   }
 
-  /** What runs the handlers: an actor, or a simulation. */
+  /** The mailbox and timers of the replica, provided by an actor or a simulation. */
   interface Shell {
     /** Puts the command into the replica's mailbox. Thread-safe. */
     void tell(Command command);
 
-    /** Tells the command again and again, with that delay. */
+    /** Sends the command to the replica's mailbox periodically, {@code delay} apart. */
     void repeat(Command command, Duration delay);
   }
 
@@ -95,12 +95,12 @@ final class ReplicaLogic {
     return ReplicaStateCodec.read(replica.engine().replicaState());
   }
 
-  /** See {@link FlushScheduler#newest}. */
+  /** Returns the newer of {@code state} and the state stored with the last flush. */
   ReplicaFsmState newest(ReplicaFsmState state) {
     return flushes.newest(state);
   }
 
-  /** The state after the event. Before {@link #begin} it also applies the event to the engine. */
+  /** Returns the state after the event. During WAL replay, also applies it to the engine. */
   ReplicaFsmState evolve(ReplicaFsmState state, ReplicaEvent event) {
     if (!live && event instanceof OperationLogged taken) {
       replay(taken);
@@ -108,7 +108,7 @@ final class ReplicaLogic {
     return ReplicaMachine.evolve(newest(state), event);
   }
 
-  /** The outcome is the same as the first time: applied, rejected, or skipped. */
+  /** Re-applies an operation from the WAL. One that hits a bug is skipped, as it was originally. */
   private void replay(OperationLogged taken) {
     try {
       worker.applyHere(taken);
@@ -130,7 +130,7 @@ final class ReplicaLogic {
     shell.tell(new Command.Drain());
   }
 
-  /** Whether {@link #begin} was called. */
+  /** Returns true once the WAL has been replayed and the replica is serving. */
   boolean isLive() {
     return live;
   }

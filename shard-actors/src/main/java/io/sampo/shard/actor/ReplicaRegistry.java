@@ -47,7 +47,7 @@ public final class ReplicaRegistry {
     return backlog;
   }
 
-  /** Returns the replica if this peer has opened it or set it aside. */
+  /** Returns the local replica, even one that is damaged and rejects all requests. */
   public Optional<ReplicaHandle> find(ReplicaId id) {
     ReplicaHandle damaged = leftOut.get(id);
     return Optional.ofNullable(damaged == null ? replicas.get(id) : damaged);
@@ -71,7 +71,7 @@ public final class ReplicaRegistry {
     lacking.add(listener);
   }
 
-  /** Sets the condition that is checked on every read of a replica. By default all reads pass. */
+  /** Sets a condition that a replica must meet to serve a read. By default all replicas do. */
   public void readableIf(Predicate<ReplicaId> condition) {
     readable = condition;
   }
@@ -98,7 +98,7 @@ public final class ReplicaRegistry {
     return open != null && open.hasServed();
   }
 
-  /** A replica that was set aside is found again only once its WAL is replayed. */
+  /** Announces that the replica has replayed its WAL, and clears its mark as damaged. */
   void opened(ReplicaId id) {
     leftOut.remove(id);
     notifyOpened(id);

@@ -51,7 +51,7 @@ public final class ReplicaStateCodec {
     return buffer.array();
   }
 
-  /** Returns true if the state stored in a shard copy can be decoded and adopted. */
+  /** Returns true if the FSM state stored in a shard snapshot is usable for a restore. */
   public static boolean isValid(byte[] bytes) {
     try {
       adopted(new byte[0], bytes);
@@ -61,9 +61,7 @@ public final class ReplicaStateCodec {
     }
   }
 
-  /**
-   * Returns the encoded state of the first replica after it has adopted the points of the second.
-   */
+  /** Computes the encoded FSM state of a replica whose points are replaced by {@code other}'s. */
   static byte[] adopted(byte[] own, byte[] other) {
     return write(read(own).adopting(read(other)));
   }

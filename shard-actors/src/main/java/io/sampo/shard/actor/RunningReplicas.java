@@ -32,6 +32,8 @@ final class RunningReplicas {
   private final Map<ReplicaId, Running> running = new HashMap<>();
 
   /**
+   * Creates an empty set of actors.
+   *
    * @param ended creates the host's message for an actor that has stopped, for any reason
    * @param replayFailed creates the host's message for an actor that cannot replay its WAL
    */
@@ -89,7 +91,7 @@ final class RunningReplicas {
     become(hosted, hosted.desired().state());
   }
 
-  /** Sends the replica its committed state, and settles it once the state is logged. */
+  /** Tells the replica its state as committed by Raft, and notifies waiters once it is logged. */
   void become(HostedReplica hosted, ReplicaState state) {
     var done = new CompletableFuture<ReplicaState>();
     done.thenRun(hosted::settle);

@@ -45,17 +45,17 @@ final class ShardReplica
     /** Signals that updates are waiting in the queue. */
     record Drain() implements Command {}
 
-    /** The cluster metadata have this state; {@code done} completes once it is in the WAL. */
+    /** Changes to the state committed by Raft; {@code done} completes once that is in the WAL. */
     record Become(ReplicaState state, CompletableFuture<ReplicaState> done) implements Command {}
 
-    /** Returns the state after all earlier commands. */
+    /** Requests the replica's FSM state after all earlier commands. */
     record GetState(CompletableFuture<ReplicaFsmState> response) implements Command {}
 
     /** Logs that points of another replica were merged; {@code done} completes afterwards. */
     record Adopt(VersionVector versionVector, long latestHlt, CompletableFuture<Void> done)
         implements Command {}
 
-    /** Freezes the engine's files once all earlier operations are applied. */
+    /** Copies the engine's files to {@code folder} once all earlier operations are applied. */
     record Freeze(Path folder, CompletableFuture<CompletionStage<ShardSnapshotFiles>> frozen)
         implements Command {}
 
@@ -65,7 +65,7 @@ final class ShardReplica
     /** Stops at once; the next start replays the operations that are not flushed. */
     record Abandon() implements Command {}
 
-    /** From the replica itself: a conditional update was resolved to points. */
+    /** Sent to itself when the target points of an update by filter have been determined. */
     record Resolved(UpdateBatcher.Resolution resolution) implements Command {}
 
     /** From the replica itself: the flush interval or size has been reached. */
@@ -74,11 +74,11 @@ final class ShardReplica
     /** From the replica itself: the engine has finished a flush. */
     record FlushEnded(FlushScheduler.Outcome outcome) implements Command {}
 
-    /** From the replica itself: its segments were removed, so it continues the WAL empty. */
+    /** Sent to itself if the segments are gone: continues empty at this WAL sequence number. */
     record RestartEmpty(long operation) implements Command {}
   }
 
-  /** The backoff grows to seconds, because a full disk is not freed in milliseconds. */
+  /** First delay before the actor restarts after a failed WAL write. */
   private static final Duration MIN_BACKOFF = Duration.ofMillis(200);
 
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
@@ -178,7 +178,7 @@ final class ShardReplica
         .build();
   }
 
-  /** The supervisor retries after a timeout, and for a replica that has been serving. */
+  /** Reports a failed first WAL replay to the host. Timeouts are left to the supervisor's retry. */
   private void onRecoveryFailed(Throwable why) {
     if (!logic.isLive() && !(why instanceof RecoveryTimedOut || why instanceof TimeoutException)) {
       onReplayFailed.accept(Failures.cause(why));
@@ -186,8 +186,8 @@ final class ShardReplica
   }
 
   /**
-   * The WAL and the segments number the same events. If they disagree, one of them was removed or
-   * replaced, and continuing would lose changes or truncate operations that are not flushed.
+   * Starts serving if the WAL and the segments end at the same sequence number. Otherwise one of
+   * them was removed or replaced, and continuing would lose changes.
    */
   private void onRecovered(ReplicaFsmState replayed) {
     var state = logic.newest(replayed);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UpdateBatcher {
 
-  /** The result of resolving a conditional update: an operation or an error. */
+  /** The concrete operation ({@code to}) for an update by filter, or the error ({@code why}). */
   record Resolution(PendingUpdate update, @Nullable UpdateOperation to, @Nullable Throwable why) {}
 
   private final LocalReplica replica;
@@ -31,8 +31,11 @@ final class UpdateBatcher {
   private @Nullable PendingUpdate resolving;
 
   /**
+   * Creates a batcher.
+   *
    * @param wake makes the actor poll again; called from any thread
-   * @param onResolution called on the worker's thread
+   * @param onResolution receives the concrete operation for an update by filter, on the worker's
+   *     thread
    */
   UpdateBatcher(
       LocalReplica replica, DiskSpace space, Runnable wake, Consumer<Resolution> onResolution) {
@@ -43,7 +46,6 @@ final class UpdateBatcher {
     this.onResolution = onResolution;
   }
 
-  /** Resets the state when the actor starts or restarts. */
   void begin() {
     resolving = null;
   }
@@ -90,10 +92,7 @@ final class UpdateBatcher {
         });
   }
 
-  /**
-   * Returns the updates to log after a resolution: the resolved one or, if it failed, the next
-   * ones.
-   */
+  /** Returns the update whose target points are now known or, if that failed, the next ones. */
   List<PendingUpdate> resolved(Resolution resolution) {
     if (resolution.update().applied().isDone()) {
       return next(); // an earlier incarnation of the actor failed it

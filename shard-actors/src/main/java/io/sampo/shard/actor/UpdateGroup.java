@@ -20,7 +20,6 @@ import java.util.List;
 final class UpdateGroup {
   private final List<OperationLogged> events = new ArrayList<>();
 
-  /** The update of each event. */
   private final List<PendingUpdate> updates = new ArrayList<>();
 
   /** Duplicates: updates that the replica already has. */
@@ -73,7 +72,7 @@ final class UpdateGroup {
     return last.lastOperation();
   }
 
-  /** Sends the operations that originate here to the other replicas. */
+  /** Sends the operations that originate at this replica to the shard's other replicas. */
   void send(ReplicaId replica, Replicator copying) {
     var fresh = new ArrayList<OperationLogged>();
     var askers = new ArrayList<PendingUpdate>();

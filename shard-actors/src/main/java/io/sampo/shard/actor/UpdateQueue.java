@@ -12,13 +12,13 @@ import java.util.List;
  * bounds fails immediately.
  */
 final class UpdateQueue {
-  /** Far more than well-behaved clients, which wait for their responses, keep in flight. */
+  /** Queue capacity: far more than clients that wait for their responses keep in flight. */
   static final int MAX_UPDATES = 10_000;
 
-  /** Room for eight requests of the default maximum size. */
+  /** Queue capacity in bytes: room for eight requests of the default maximum size. */
   static final long MAX_BYTES = 256L << 20;
 
-  /** Keeps a group well below the journal's maximum write size. */
+  /** Size limit of one group commit, well below the journal's maximum write size. */
   static final long MAX_GROUP_BYTES = 16L << 20;
 
   static final int MAX_GROUP_UPDATES = 512;
@@ -51,10 +51,7 @@ final class UpdateQueue {
     return first;
   }
 
-  /**
-   * Takes the next group: a single conditional update, or as many resolved ones as the limits
-   * allow.
-   */
+  /** Takes the next group commit: one update by filter, or as many other updates as fit. */
   synchronized List<PendingUpdate> takeGroup() {
     var group = new ArrayList<PendingUpdate>();
     long groupBytes = 0;

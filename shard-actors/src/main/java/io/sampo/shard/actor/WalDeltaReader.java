@@ -11,10 +11,7 @@ import java.util.List;
 
 /** Reads from a replica's WAL the operations that another replica is missing. Blocks. */
 record WalDeltaReader(OperationHistory history) {
-  /**
-   * Returns the operations that {@code replica} has and {@code known} lacks; at least one, if any
-   * exist.
-   */
+  /** Reads the WAL operations missing from {@code known}: up to {@code maxBytes}, at least one. */
   WalDelta missing(
       String persistenceId, ReplicaFsmState replica, VersionVector known, long maxBytes) {
     if (known.covers(replica.versionVector())) {
@@ -41,7 +38,7 @@ record WalDeltaReader(OperationHistory history) {
     return new WalDelta.Operations(found.operations, found.full);
   }
 
-  /** See {@link ReplicaHandle#loggedAfter}. */
+  /** Reads the operations after sequence number {@code operation}, up to about {@code maxBytes}. */
   WalDelta loggedAfter(
       String persistenceId, ReplicaFsmState replica, long operation, long maxBytes) {
     var found = new Collector(maxBytes);

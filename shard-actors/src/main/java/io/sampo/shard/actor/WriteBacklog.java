@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * this replica Dead: it is acknowledged late instead, which slows down the other peer's clients.
  */
 public final class WriteBacklog {
-  /** Outlasts a burst of uploads, and stays below the usual timeouts of clients. */
+  /** How long a write waits for backlog space: longer than a burst, below client timeouts. */
   static final Duration MAX_CLIENT_WAIT = Duration.ofSeconds(10);
 
-  /** Half the time after which the sender of a write declares this replica Dead. */
+  /** Longest delay of an ack for backpressure: half of the sender's replication timeout. */
   static final Duration MAX_ACKNOWLEDGEMENT_DELAY = Duration.ofSeconds(30);
 
-  /** A larger backlog would only delay the visibility of acknowledged writes. */
+  /** Upper bound of the backlog limit. More would only delay the visibility of writes. */
   private static final long MAX_LIMIT_BYTES = 256L << 20;
 
   private static final CompletionStage<Void> ROOM = CompletableFuture.completedFuture(null);
@@ -72,7 +72,7 @@ public final class WriteBacklog {
                             "writes arrive faster than this node applies them; retry later"))));
   }
 
-  /** Completes like {@code logged}, but not before there is room or the delay is used up. */
+  /** Delays the ack of a replicated write until the backlog has room, for at most 30 s. */
   CompletionStage<Long> acknowledge(UUID collection, CompletionStage<Long> logged) {
     var room = room(collection);
     return room == null
@@ -87,7 +87,7 @@ public final class WriteBacklog {
     return totalBytes > budget.limitBytes();
   }
 
-  /** Counts bytes that are on the heap already, until {@code applied} completes in any way. */
+  /** Adds an update's heap bytes to the backlog until {@code applied} completes or fails. */
   void hold(UUID collection, long bytes, CompletionStage<?> applied) {
     reservation.force(bytes);
     synchronized (this) {
@@ -126,8 +126,8 @@ public final class WriteBacklog {
   }
 
   /**
-   * One collection may use half of the limit. A collection without a backlog is admitted up to
-   * twice the limit, so that slow ones rarely block it.
+   * Returns true if the collection's writes must wait. One collection may use half of the limit;
+   * one without a backlog is admitted up to twice the limit, so that slow ones rarely block it.
    */
   private boolean isFull(UUID collection) {
     long own = bytesByCollection.getOrDefault(collection, 0L);

@@ -106,8 +106,8 @@ public final class ReplicaSetRules {
   }
 
   /**
-   * Returns true if the replica is the shard's only Active one or, if none is Active, may hold the
-   * only data.
+   * Returns true if that peer's replica is the shard's only Active one or, if none is Active, may
+   * hold the only data.
    */
   public static boolean isLastSource(ReplicaSet set, PeerId peer) {
     var active =
@@ -130,7 +130,7 @@ public final class ReplicaSetRules {
     return able(set).size() >= needed(set);
   }
 
-  /** Returns true if enough in-sync replicas logged a write; see {@link #canReachFactor}. */
+  /** Returns true if enough in-sync replicas logged a write for the write consistency factor. */
   public static boolean reachedFactor(ReplicaSet now, List<WriteOutcome> outcomes) {
     return outcomes.stream()
             .filter(outcome -> isTaken(outcome) && isInSync(now, outcome.peer()))
@@ -207,8 +207,8 @@ public final class ReplicaSetRules {
   }
 
   /**
-   * Returns true if this failure requires deactivation. A replica that rejects a write because it
-   * is being rebuilt will get it from its transfer source.
+   * Returns true if the replica that failed a write must be marked Dead. One that rejects it while
+   * being rebuilt need not: it will get the write from its transfer source.
    */
   private static boolean counts(ReplicaSet set, Failed failed) {
     var state = set.states().get(failed.peer());

@@ -13,18 +13,22 @@ import java.time.Duration;
  * and across restarts, and their timestamps follow the clock again.
  */
 public final class ShardWallClock {
-  /** About 8.7 years: longer than a shard stays idle, and a timestamp has room for 500 of them. */
+  /**
+   * The unit by which the clock is moved past timestamps from the future. About 8.7 years: longer
+   * than a shard stays idle, and a timestamp has room for 500 of them.
+   */
   static final long ERA_MILLIS = 1L << 38;
 
-  /** A timestamp that is ahead by less than this causes no shift; the clock catches up with it. */
+  /** How far a timestamp may be ahead of the wall clock before an offset is added to the clock. */
   static final Duration TOLERANCE = Duration.ofMinutes(10);
 
   /**
-   * Minimum time between shifts, so that two peers with disagreeing clocks cannot use up the eras.
+   * Minimum time between increases of the clock offset, so that two peers with disagreeing clocks
+   * cannot exhaust the timestamp range.
    */
   static final Duration MIN_ERA_AGE = Duration.ofMinutes(1);
 
-  /** How long writes stamped in the previous era may still be in flight. */
+  /** How long writes stamped before the clock offset increased may still be in flight. */
   static final Duration SETTLING = Duration.ofMinutes(10);
 
   private static final int COUNTER_BITS = 16;
@@ -34,7 +38,7 @@ public final class ShardWallClock {
   private long settledShiftMillis;
   private long raisedAtMillis;
 
-  /** Returns the shift of a shard with that latest timestamp; 0 for nearly all shards. */
+  /** Returns the offset that lifts the clock above a timestamp from the future; normally 0. */
   public static long shiftMillis(long latestHlt, long nowMillis) {
     long aheadMillis = (latestHlt >> COUNTER_BITS) - nowMillis - TOLERANCE.toMillis();
     if (aheadMillis <= 0) {
@@ -44,13 +48,15 @@ public final class ShardWallClock {
     return nowMillis + shift <= MAX_MILLIS ? shift : 0;
   }
 
-  /** Returns the physical time for a new timestamp. */
+  /**
+   * Returns the wall time for a new timestamp, moved past {@code latestHlt} if that is far ahead.
+   */
   public long forWrites(long latestHlt, long nowMillis) {
     follow(latestHlt, nowMillis);
     return nowMillis + shiftMillis;
   }
 
-  /** Returns the physical time by which tombstones age. It follows a new shift with a delay. */
+  /** Returns the time by which tombstones expire. It follows a forward clock jump with a delay. */
   public long forTombstones(long latestHlt, long nowMillis) {
     follow(latestHlt, nowMillis);
     if (nowMillis - raisedAtMillis >= SETTLING.toMillis()) {

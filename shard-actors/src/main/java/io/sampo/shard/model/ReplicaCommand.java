@@ -15,6 +15,6 @@ public sealed interface ReplicaCommand {
   /** Changes to the state that was committed through Raft. */
   record SetState(ReplicaState state) implements ReplicaCommand {}
 
-  /** Records that the points of a replica with this version vector were merged. */
+  /** Records that all points of another replica, which had this version vector, were merged in. */
   record Adopt(VersionVector versionVector, long latestHlt) implements ReplicaCommand {}
 }

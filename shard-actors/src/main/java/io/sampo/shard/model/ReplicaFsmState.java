@@ -19,8 +19,8 @@ public record ReplicaFsmState(
       new ReplicaFsmState(ReplicaState.INITIALIZING, VersionVector.NONE, 0, 0, WalCheckpoints.NONE);
 
   /**
-   * Returns the state after this replica's points are replaced by another's. It then has that
-   * replica's operations, but none of them in its own WAL.
+   * Returns the state after this replica's points are replaced by those of {@code other}. It then
+   * has that replica's operations, but none of them in its own WAL.
    */
   public ReplicaFsmState adopting(ReplicaFsmState other) {
     return new ReplicaFsmState(
@@ -36,7 +36,7 @@ public record ReplicaFsmState(
     return new ReplicaFsmState(next, versionVector, latestHlt, operation, coverage);
   }
 
-  /** Returns the state after an event that advances the version vector. */
+  /** Returns the state after event number {@code operation}, with version vector {@code now}. */
   public ReplicaFsmState after(
       long operation, VersionVector now, long hlt, WalCheckpoints covered) {
     return new ReplicaFsmState(

@@ -13,13 +13,13 @@ public enum ReplicaState {
   PARTIAL_SNAPSHOT("PartialSnapshot", 6),
   MANUAL_RECOVERY("ManualRecovery", 7),
   LISTENER("Listener", 8),
-  /** A complete replica of a new shard that receives migrating points. It serves no reads. */
+  /** An in-sync replica of a new shard that receives migrating points. It serves no reads. */
   RESHARDING("Resharding", 9),
-  /** A complete replica that receives the points of a shard being removed. It serves reads. */
+  /** An in-sync replica that receives the points of a shard being removed. It serves reads. */
   RESHARDING_SCALE_DOWN("ReshardingScaleDown", 10),
   ACTIVE_READ("ActiveRead", 11);
 
-  /** Whether a replica accepts a write that is delivered to it. */
+  /** When a replica accepts a write: always, or only if the write is marked as forced. */
   public enum Acceptance {
     ALWAYS,
     FORCED_BY_CALLER,
@@ -69,7 +69,7 @@ public enum ReplicaState {
     };
   }
 
-  /** Which delivered writes the replica accepts. */
+  /** Returns whether a replica in this state accepts all writes or only forced ones. */
   public Acceptance accepts() {
     return switch (this) {
       case ACTIVE,
@@ -101,7 +101,7 @@ public enum ReplicaState {
     };
   }
 
-  /** Whether the replica is complete: it holds every acknowledged write of its shard. */
+  /** Whether the replica is in sync: it holds every acknowledged write of its shard. */
   public boolean isActive() {
     return switch (this) {
       case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN -> true;
@@ -118,8 +118,8 @@ public enum ReplicaState {
   }
 
   /**
-   * Whether the states are equal, or both complete. A resharding switches replicas between the
-   * complete states without repairing them, so a failure seen in one still counts in another.
+   * Whether the states are equal, or both in sync. Resharding switches replicas between in-sync
+   * states without repairing them, so a failure seen in one still counts in another.
    */
   public boolean isEquivalentTo(ReplicaState other) {
     return this == other || (isActive() && other.isActive());
@@ -139,7 +139,7 @@ public enum ReplicaState {
     return isActive();
   }
 
-  /** Whether the state lets the replica's peer report ready. */
+  /** Whether a peer with a replica in this state may pass its readiness probe. */
   public boolean isHealthy() {
     return switch (this) {
       case ACTIVE, MANUAL_RECOVERY, LISTENER, RESHARDING, RESHARDING_SCALE_DOWN -> true;

@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An immutable set of one clock's ticks: a contiguous prefix from 1, plus later ranges.
+ * An immutable set of ticks, the sequence numbers that one writer gave its operations: a contiguous
+ * prefix from 1, plus later ranges.
  *
  * @param upTo the last tick before the first gap, or 0
  * @param beyond ranges after the first gap, ascending and not adjacent to each other or to {@code

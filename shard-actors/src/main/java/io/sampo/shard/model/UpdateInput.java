@@ -21,11 +21,11 @@ public sealed interface UpdateInput {
       implements UpdateInput {}
 
   /**
-   * An update that another replica has stamped. It is accepted in every state, because operations
-   * commute.
+   * An update replicated from the peer that timestamped it. Replicas accept it in every state,
+   * because operations commute.
    */
   record Copied(Stamp stamp, UpdateOperation update) implements UpdateInput {}
 
-  /** An update that is not replicated. It is accepted in every state. */
+  /** An update for this replica only, such as a repair. It is accepted in every replica state. */
   record Local(UpdateOperation update) implements UpdateInput {}
 }

@@ -29,12 +29,12 @@ public record VersionVector(Map<Clock, TickSet> clocks) {
     clocks = Map.copyOf(clocks);
   }
 
-  /** Returns true if the operation is included. A local operation has no tick and never is. */
+  /** Returns true if the operation with this stamp is included; never for unreplicated ones. */
   public boolean has(Stamp stamp) {
     return !stamp.isLocal() && of(Clock.of(stamp)).has(stamp.tick());
   }
 
-  /** Returns the received ticks of a clock. */
+  /** Returns the sequence numbers of the operations received from one writer's clock. */
   public TickSet of(Clock clock) {
     return clocks.getOrDefault(clock, TickSet.NONE);
   }
@@ -70,7 +70,7 @@ public record VersionVector(Map<Clock, TickSet> clocks) {
         .allMatch(entry -> of(entry.getKey()).covers(entry.getValue()));
   }
 
-  /** Returns the peer's highest clock number, or 0 if it has none. */
+  /** Returns the highest id among the peer's logical clocks (one per restart), or 0 if none. */
   public int lastClock(PeerId peer) {
     return clocks.keySet().stream()
         .filter(clock -> clock.peer().equals(peer))

@@ -12,10 +12,10 @@ import java.util.List;
  * @param merged operations that arrived as merged points and so are not in this WAL
  */
 public record WalCheckpoints(List<Checkpoint> marks, VersionVector merged) {
-  /** Events between the newest checkpoints. Reading this many extra events is cheap. */
+  /** WAL events between the newest checkpoints. Reading this many extra events is cheap. */
   private static final long STEP = 256;
 
-  /** The distance between two checkpoints is at most their age divided by this. */
+  /** Thins out old checkpoints: their distance is at most their age in events divided by this. */
   private static final long PER_AGE = 8;
 
   public static final WalCheckpoints NONE =
@@ -49,7 +49,7 @@ public record WalCheckpoints(List<Checkpoint> marks, VersionVector merged) {
     return new WalCheckpoints(kept, merged);
   }
 
-  /** Returns the index after merging the points of a replica with the given version vector. */
+  /** Returns a copy that records operations received as merged points, which the WAL lacks. */
   public WalCheckpoints merged(VersionVector more) {
     return new WalCheckpoints(marks, merged.with(more));
   }

@@ -20,6 +20,6 @@ public sealed interface WriteOutcome {
   /** The write failed, and the replica may or may not have logged it. */
   record Failed(PeerId peer, Rejection why) implements WriteOutcome {}
 
-  /** The peer knows that the replica that led the write has been deactivated. */
+  /** The peer rejected the write because it knows that the write's leader was deactivated. */
   record Outdated(PeerId peer, Rejection why) implements WriteOutcome {}
 }

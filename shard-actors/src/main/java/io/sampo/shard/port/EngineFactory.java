@@ -20,8 +20,8 @@ public interface EngineFactory {
   ShardEngine open(Path folder, CollectionConfig config);
 
   /**
-   * Replaces the files of a closed shard with the frozen files of another; the next {@link #open}
-   * uses them.
+   * Replaces the files of the closed shard in {@code folder} with the copy of another shard in
+   * {@code frozen}.
    *
    * @param replicaState computes the FSM state to store from this shard's state and the other's
    */

@@ -8,10 +8,7 @@ import java.util.function.Predicate;
  * lagging replicas can catch up from it. Thread-safe; calls block.
  */
 public interface OperationHistory {
-  /**
-   * Returns the oldest event from which the WAL is complete, or the next sequence number if it is
-   * empty.
-   */
+  /** Returns the sequence number from which the WAL has no gaps, or the next one if it is empty. */
   long firstRetained(String persistenceId);
 
   /**

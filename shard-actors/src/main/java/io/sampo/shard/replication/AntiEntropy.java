@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class AntiEntropy {
   private static final Logger LOG = LoggerFactory.getLogger(AntiEntropy.class);
 
-  /** Longer than a write is usually in flight. A slower write only causes a needless catch-up. */
+  /** Check interval: longer than most writes take. A slower one only causes a needless catch-up. */
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
@@ -46,6 +46,8 @@ public final class AntiEntropy {
   private record Seen(VersionVector versionVector, boolean settled) {}
 
   /**
+   * Creates the checker.
+   *
    * @param found called for each replica that is found to miss operations
    */
   public AntiEntropy(

@@ -36,10 +36,6 @@ public final class CatchUp {
   private final ReplicaClient client;
   private final KeyedQueue<SourceAndReplica> turns = new KeyedQueue<>();
 
-  /**
-   * A source and replica pair. Catch-ups of one pair are serialized, because concurrent ones would
-   * fetch the same operations.
-   */
   private record SourceAndReplica(PeerId source, ReplicaId replica) {}
 
   public CatchUp(ReplicaRegistry replicas, ReplicaSets sets, ReplicaClient client) {
@@ -69,7 +65,7 @@ public final class CatchUp {
     record LogFailed(Rejection why) implements Result {}
   }
 
-  /** Catches up from the source, after any running catch-up from it has finished. */
+  /** Fetches missing operations from the source's WAL, after any running catch-up from it. */
   public CompletionStage<Result> from(PeerId source, ReplicaId id) {
     return turns.take(new SourceAndReplica(source, id), () -> portion(source, id, 0));
   }

@@ -35,7 +35,7 @@ public final class CaughtUpCheck {
 
   private static final Duration LATER_PAUSE = Duration.ofSeconds(1);
 
-  /** Timeout for out-of-sync replicas, which must not delay serving for long. */
+  /** Timeout for fetching operations from an out-of-sync replica, which delays local reads. */
   private static final Duration OUT_OF_SYNC_TIMEOUT = Duration.ofSeconds(2);
 
   private final ReplicaRegistry replicas;
@@ -72,7 +72,7 @@ public final class CaughtUpCheck {
     this.executor = executor;
   }
 
-  /** Starts checking every replica that opens. */
+  /** Makes every replica that opens catch up with its peers before it serves reads. */
   public void start() {
     replicas.onOpened(this::confirm);
     replicas.onMissedWrite(this::onMissedWrite);
@@ -114,7 +114,7 @@ public final class CaughtUpCheck {
     confirm(id, nanoTime.getAsLong());
   }
 
-  /** Starts a check. If one is already running, only its timeout restarts. */
+  /** Starts catching up a replica that is stale since {@code doubtedNanos}, unless under way. */
   private void confirm(ReplicaId id, long doubtedNanos) {
     if (replicas.find(id).filter(replica -> !replica.isCaughtUp()).isPresent()
         && staleSince.put(id, doubtedNanos) == null) {
@@ -171,8 +171,8 @@ public final class CaughtUpCheck {
   }
 
   /**
-   * Interprets the response of a replica that this peer believes to be out of sync. If this peer's
-   * metadata is stale, the roles may be reversed by now.
+   * Classifies a catch-up from a replica that this peer believes to be out of sync. If this peer's
+   * metadata is stale, the local replica may be the one that is out of sync.
    */
   private CatchUpResponse incomplete(CatchUp.Result result) {
     return switch (result) {
@@ -224,7 +224,7 @@ public final class CaughtUpCheck {
     return peers.hasQuorum() ? Connectivity.MAJORITY : Connectivity.NO_QUORUM;
   }
 
-  /** Acts on the responses. They are discarded if the replica was marked stale again meanwhile. */
+  /** Decides from the peers' catch-up responses whether the replica serves, retries or is Dead. */
   private void conclude(ReplicaId id, int epoch, List<CatchUpResponse> said) {
     var local = replicas.find(id);
     var since = staleSince.get(id);
@@ -271,10 +271,7 @@ public final class CaughtUpCheck {
     }
   }
 
-  /**
-   * Repeats the check periodically while this peer receives no metadata updates. The replica keeps
-   * serving meanwhile.
-   */
+  /** Catches up again, while still serving, as long as this peer receives no metadata updates. */
   private void recheck(ReplicaId id) {
     if (replicas.find(id).filter(ReplicaHandle::isCaughtUp).isPresent()
         && staleSince.putIfAbsent(id, nanoTime.getAsLong() - CaughtUpRule.STARTUP_TIMEOUT.toNanos())

@@ -10,12 +10,12 @@ import java.util.List;
  * Pure.
  */
 final class CaughtUpRule {
-  /** How long to wait for a peer that is starting, for example after a power failure. */
+  /** How long a replica delays serving reads to catch up from a peer that is still starting. */
   static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * How long to wait for a peer that does not respond. It may be alive, because connections take
-   * time right after a start.
+   * How long a replica delays serving reads to catch up from a peer that does not respond. That
+   * peer may be alive, because connections take time right after a start.
    */
   static final Duration UNREACHABLE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -41,18 +41,15 @@ final class CaughtUpRule {
 
   /** This peer's connectivity to the rest of the cluster. */
   enum Connectivity {
-    /** It receives committed metadata changes. */
+    /** This peer receives committed metadata changes. */
     FOLLOWS_LOG,
-    /**
-     * It reaches a majority but receives no metadata changes, so its replica may have been
-     * deactivated.
-     */
+    /** This peer reaches a majority but gets no metadata, so its replica may be Dead unnoticed. */
     MAJORITY,
-    /** It reaches fewer peers than a quorum. */
+    /** This peer reaches fewer peers than a quorum. */
     NO_QUORUM
   }
 
-  /** The action to take for the replica. */
+  /** The next action for a replica that must catch up before it serves reads. */
   enum Verdict {
     SERVE,
     ASK_AGAIN,
@@ -84,8 +81,10 @@ final class CaughtUpRule {
   }
 
   /**
-   * Adjusts the responses for a replica that is known to miss operations. It stays behind even if
-   * the peers that have them become unreachable.
+   * Adjusts catch-up responses so that a replica known to miss operations does not serve merely
+   * because the peers that have them became unreachable.
+   *
+   * @param upToDate whether this peer has a quorum and current metadata
    */
   static List<CatchUpResponse> whileBehind(List<CatchUpResponse> responses, boolean upToDate) {
     boolean silent =

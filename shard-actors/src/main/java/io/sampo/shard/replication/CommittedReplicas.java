@@ -19,10 +19,7 @@ public interface CommittedReplicas {
   /** Returns the shard's metadata, or empty if it does not exist. */
   Optional<CommittedShard> shard(ReplicaId id);
 
-  /**
-   * Returns a test for points that belong to other shards, both before and after any running
-   * resharding.
-   */
+  /** Returns a test for ids that the shard does not own, before or after a running resharding. */
   Predicate<PointId> foreign(ReplicaId id);
 
   /** Returns the peers that have a replica of this collection awaiting recovery. */

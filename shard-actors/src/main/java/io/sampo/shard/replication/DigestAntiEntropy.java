@@ -39,9 +39,7 @@ public final class DigestAntiEntropy {
   /** Delay before a difference is checked again, so that in-flight writes can arrive. */
   private static final Duration SETTLING = Duration.ofSeconds(2);
 
-  /**
-   * A comparison reads every point, so it is followed by a pause of this many times its duration.
-   */
+  /** After comparing digests, which reads every point, pauses for this many times as long. */
   private static final int REST = 20;
 
   private static final Duration DIGEST_TIMEOUT = Duration.ofMinutes(10);
@@ -53,12 +51,10 @@ public final class DigestAntiEntropy {
   private final Map<ReplicaId, DigestSchedule> schedules = new HashMap<>();
 
   /**
-   * The last repaired difference of each pair. If that repair did not help, repeating it would only
-   * fill the WALs.
+   * The last repaired difference per pair of replicas; a repair that did not help is not repeated.
    */
   private final Map<Pair, DigestDifference> joined = new HashMap<>();
 
-  /** The earliest start of the next comparison. */
   private long restsUntilNanos;
 
   private record Pair(ReplicaId replica, PeerId other) {}
@@ -149,9 +145,7 @@ public final class DigestAntiEntropy {
     return dependencies.nanoTime().getAsLong();
   }
 
-  /**
-   * Returns the other Active replicas if this peer is responsible for comparing, otherwise none.
-   */
+  /** Returns the other Active replicas if this peer has the lowest id of them all, else none. */
   private List<PeerId> others(ReplicaId id) {
     var set = dependencies.sets().of(id);
     var complete =
@@ -282,7 +276,6 @@ public final class DigestAntiEntropy {
       return join(fresh).thenRun(() -> joined.put(pair, found));
     }
 
-    /** Returns both version vectors, after the logged operations are applied. */
     private CompletionStage<VersionVectorPair> logged() {
       return dependencies
           .client()

@@ -30,7 +30,7 @@ record DigestDifference(Map<Integer, Long> gaps) {
     return new DigestDifference(gaps);
   }
 
-  /** Returns this discrepancy without the buckets that are unchanged since the earlier one. */
+  /** Returns the differing buckets that are new or have changed since {@code earlier}. */
   DigestDifference since(DigestDifference earlier) {
     var changed = new HashMap<>(gaps);
     changed.entrySet().removeAll(earlier.gaps.entrySet());

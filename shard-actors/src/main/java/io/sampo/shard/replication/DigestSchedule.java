@@ -9,13 +9,12 @@ import org.jspecify.annotations.Nullable;
  * writes postpone the comparison, because it competes with them for CPU. Not thread-safe.
  */
 final class DigestSchedule {
-  /** Maximum postponement, so that a difference is found within a minute. */
+  /** How long ongoing writes may postpone a digest comparison. */
   static final Duration MAX_DELAY = Duration.ofSeconds(30);
 
-  /** Interval for unchanged replicas, to detect silent corruption. */
+  /** Interval between digest comparisons of unchanged replicas, to detect silent corruption. */
   static final Duration UNCHANGED = Duration.ofDays(1);
 
-  /** The replica's version vector at the last check. */
   private @Nullable VersionVector seen;
 
   /** The version vector at the last comparison, if all replicas were equal. */
@@ -42,7 +41,7 @@ final class DigestSchedule {
     return isQuiet || nowNanos - settledNanos >= MAX_DELAY.toNanos();
   }
 
-  /** Records a comparison of the state seen at the last check. */
+  /** Records that a digest comparison has finished, and whether all replicas were equal. */
   void compared(boolean wasEqual, long nowNanos) {
     equal = wasEqual ? seen : null;
     comparedNanos = nowNanos;

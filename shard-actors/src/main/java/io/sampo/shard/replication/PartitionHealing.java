@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * and has the others fetch its own, before consensus decides which replica is in sync. Thread-safe.
  */
 public final class PartitionHealing {
-  /** Several attempts, because the first may use a connection that has since closed. */
+  /** Attempts per catch-up request; the first may use a connection that has since closed. */
   private static final int MAX_ATTEMPTS = 5;
 
   private static final Duration PAUSE = Duration.ofMillis(300);
@@ -36,7 +36,7 @@ public final class PartitionHealing {
   private enum QuorumState {
     /** The peer has just started, and its replicas are checked before they serve anyway. */
     NOT_YET,
-    /** No quorum is reachable, although some replicas may still serve reads. */
+    /** This peer cannot reach a quorum, although some replicas may still serve reads. */
     ALONE,
     MAJORITY
   }

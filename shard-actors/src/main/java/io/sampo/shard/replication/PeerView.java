@@ -30,7 +30,7 @@ public interface PeerView {
   /** Returns the current time on this peer's clock. */
   Instant now();
 
-  /** The time for timestamps: that of the local clock, bounded by the clocks of other peers. */
+  /** Limits a local clock reading by the clocks of other peers, for use in write timestamps. */
   default Instant bounded(Instant local) {
     return local;
   }

@@ -28,9 +28,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies all points of another replica with their stamps. The points are merged by last-write-wins,
- * so concurrent writes are not lost. The copy runs in steps of a few seconds and keeps its position
- * between them. Thread-safe.
+ * Copies all points of another replica with their timestamps. The points are merged by
+ * last-write-wins, so concurrent writes are not lost. Each call copies for about ten seconds, and
+ * the next one resumes there. Thread-safe.
  */
 public final class PointCopy {
   /** Points per page: about a megabyte with typical vectors. */
@@ -46,7 +46,7 @@ public final class PointCopy {
   private final Executor executor;
   private final Map<SourceAndReplica, Progress> progress = new ConcurrentHashMap<>();
 
-  /** The last completed transfer of each source and replica pair. */
+  /** The id of the last completed transfer of each source and replica pair. */
   private final Map<SourceAndReplica, Long> done = new ConcurrentHashMap<>();
 
   /**
@@ -65,6 +65,8 @@ public final class PointCopy {
       long transfer, ReplicaClient.ReplicaVersion holding, @Nullable PointId after) {}
 
   /**
+   * Creates the copier.
+   *
    * @param executor runs reads of local points
    */
   public PointCopy(
@@ -93,8 +95,8 @@ public final class PointCopy {
   }
 
   /**
-   * Runs one step of merging the source's points into an in-sync local replica, before the source
-   * is emptied. Points of other shards are skipped.
+   * Merges the next pages of the source's points into an in-sync local replica, before the source
+   * is emptied, and returns true when done. Points of other shards are skipped.
    *
    * @param transfer the index of a metadata change at which the source is out of sync; with older
    *     metadata, this peer might skip points that now belong to this shard
@@ -179,10 +181,7 @@ public final class PointCopy {
       return done;
     }
 
-    /**
-     * Applies an operation locally, unless the transfer has ended and the replica may be in sync by
-     * other means.
-     */
+    /** Applies an operation to the local replica only. Fails if the transfer has ended. */
     private CompletionStage<Long> apply(UpdateOperation operation) {
       if (!complete && !sets.isFilledBy(id, transfer)) {
         return reject("transfer " + transfer + " is over");
@@ -205,7 +204,7 @@ public final class PointCopy {
           .thenApply(ReplicaClient.Page::points);
     }
 
-    /** Merges a page while the source reads the next one. */
+    /** Merges a page of points and fetches more until time is up; returns true after the last. */
     private CompletionStage<Boolean> take(Progress before, List<PointState> points) {
       if (points.isEmpty()) {
         return end(before);

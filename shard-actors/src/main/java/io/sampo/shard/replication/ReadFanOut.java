@@ -10,10 +10,10 @@ import java.time.Duration;
  * @param hedgeDelay time without a response after which one more replica is queried
  */
 public record ReadFanOut(int more, Duration hedgeDelay) {
-  /** A slower replica may be paused, and a hedged request is cheap. */
+  /** Default wait before a read is also sent to another replica, in case the first is paused. */
   private static final Duration USUAL_HEDGE_DELAY = Duration.ofMillis(100);
 
-  /** More replicas than any shard has; callers add to it, which must not overflow. */
+  /** Cap on extra replicas per read: more than any shard has, yet safe from overflow. */
   private static final int MAX_MORE = Short.MAX_VALUE;
 
   /** The default for collections without read fan-out settings. */

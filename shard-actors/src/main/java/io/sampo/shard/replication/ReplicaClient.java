@@ -44,8 +44,8 @@ public interface ReplicaClient {
       PeerId peer, ReplicaId replica, VersionVector known, long maxBytes, Duration limit);
 
   /**
-   * A replica's version vector and latest timestamp. Pages requested afterwards include all these
-   * operations.
+   * A replica's version vector and latest timestamp. Points read from it afterwards reflect all
+   * these operations.
    */
   record ReplicaVersion(VersionVector versionVector, long latestHlt) {}
 
@@ -60,16 +60,16 @@ public interface ReplicaClient {
   CompletionStage<Boolean> requestCatchUp(PeerId peer, ReplicaId replica, Duration limit);
 
   /**
-   * Makes that peer's in-sync replica run one step of merging this peer's points.
+   * Asks that peer's in-sync replica to merge the next pages of this peer's points. Call it until
+   * it returns true.
    *
-   * @param number an id that is the same in all steps and larger in the next merge
-   * @return whether the merge is complete
+   * @param number an id that is the same in all calls of one merge and larger in the next merge
    */
   CompletionStage<Boolean> join(PeerId peer, ReplicaId replica, long number, Duration limit);
 
   /**
-   * Makes that peer's in-sync replica delete points that belong to other shards, on all replicas of
-   * the shard.
+   * Asks that peer to delete the shard's points that belong to other shards after a resharding, on
+   * all replicas.
    *
    * @return whether none is left
    */
@@ -83,7 +83,7 @@ public interface ReplicaClient {
   }
 
   /**
-   * Requests a page of points.
+   * Requests up to {@code most} points of that peer's replica, in id order.
    *
    * @param after the last id of the previous page, or {@code null} for the first
    */

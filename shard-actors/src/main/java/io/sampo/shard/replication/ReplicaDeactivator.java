@@ -52,7 +52,7 @@ public final class ReplicaDeactivator {
 
   private record Target(ReplicaId replica, PeerId peer) {}
 
-  /** The number of proposals so far, and the earliest time of the next one. */
+  /** Retry state of marking a replica Dead: proposals so far, and the earliest next one. */
   private record Attempts(int count, long nextNanos, boolean running) {}
 
   public ReplicaDeactivator(
@@ -132,8 +132,8 @@ public final class ReplicaDeactivator {
   }
 
   /**
-   * Completes when the deactivation of every locally disabled replica is committed. Fails with a
-   * {@code TimeoutException} without a quorum.
+   * Completes when Raft has marked Dead every replica of the shard that this peer stopped using.
+   * Fails with a {@code TimeoutException} without a quorum.
    */
   public CompletionStage<Void> pending(ReplicaId replica) {
     return CompletableFuture.allOf(
@@ -193,8 +193,8 @@ public final class ReplicaDeactivator {
   }
 
   /**
-   * Skips the backoff of a pending deactivation. Called when that peer is back, because it cannot
-   * serve until the deactivation is committed or dropped.
+   * Retries marking that peer's replica Dead at once, without backoff. Called when the peer is
+   * back, because it cannot serve until the change is committed or dropped.
    */
   public void hurry(ReplicaId replica, PeerId peer) {
     var state = sets.disabled().getOrDefault(replica, Map.of()).get(peer);

@@ -53,7 +53,7 @@ public final class ReplicaSets {
     return of(id).states().keySet().stream().anyMatch(peer -> !peer.equals(self));
   }
 
-  /** Returns the read fan-out of the shard. */
+  /** Returns how many extra replicas a read of the shard queries, and after what delay. */
   public ReadFanOut spread(ReplicaId id) {
     return known(id).spread();
   }
@@ -78,7 +78,7 @@ public final class ReplicaSets {
     return committed.shard(id).filter(CommittedShard::movesPoints).isPresent();
   }
 
-  /** See {@link CommittedReplicas#foreign}. */
+  /** Returns a test for ids that the shard does not own, before or after a running resharding. */
   Predicate<PointId> foreign(ReplicaId id) {
     return committed.foreign(id);
   }
@@ -114,10 +114,10 @@ public final class ReplicaSets {
   }
 
   /**
-   * Builds a cache entry, under the map's lock for that shard. Writers of {@link #disabled}
-   * invalidate the entry afterwards, so no stale entry survives.
+   * Builds the cache entry of a shard, under the map's lock, so that no stale entry survives.
    *
-   * @param index read before the metadata, so that the entry is rebuilt if the metadata is newer
+   * @param index the metadata version, read before the metadata so that a newer one forces a
+   *     rebuild
    */
   private CachedSet make(long index, ReplicaId id) {
     var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
@@ -138,7 +138,7 @@ public final class ReplicaSets {
   }
 
   /**
-   * Disables a replica locally, unless it is the last healthy one.
+   * Stops this peer from using that peer's replica, unless it is the last healthy one.
    *
    * @return whether it is now disabled
    */

@@ -12,7 +12,7 @@ import java.time.Duration;
  * writes.
  */
 public record TombstoneRetention(ReplicaSets sets, PeerView peers) implements TombstonePolicy {
-  /** Many times longer than a write takes to reach its last replica. */
+  /** How long tombstones are kept: many times longer than a write takes to reach all replicas. */
   private static final Duration UNDER_WAY = Duration.ofMinutes(10);
 
   /** The low bits of a hybrid logical timestamp, which hold the counter. */

@@ -45,9 +45,9 @@ public final class WriteCoordinator {
   }
 
   /**
-   * Replicates the update to all replicas. The local replica must be allowed to lead.
+   * Writes the update to all replicas, led by the local one, which must be in sync.
    *
-   * @param mayBegin checked when the update gets its timestamp
+   * @param mayBegin checked when the update gets its timestamp; false fails it on all replicas
    */
   public CompletionStage<UpdateResult> write(
       ReplicaId id,
@@ -218,7 +218,7 @@ public final class WriteCoordinator {
     }
 
     /**
-     * Computes the response.
+     * Computes the client's response after deactivating the replicas that missed the write.
      *
      * @param needsAll whether every serving replica must have the write, regardless of the write
      *     consistency factor
