@@ -38,9 +38,6 @@ public record RestSettings(
     String metricsPrefix,
     ClientSecurity entrance) {
 
-  /** 32 MiB, as in Qdrant. */
-  public static final int DEFAULT_MAX_BODY_BYTES = 32 << 20;
-
   /**
    * Far more than the thread pools can run at once, but too few for waiting requests to fill the
    * heap.
@@ -57,96 +54,32 @@ public record RestSettings(
     require(keepAlive.isPositive(), "keepAlive must be positive");
   }
 
-  /** Returns settings with the default limits. */
+  /** Returns settings with the default concurrency limit and idle timeout. */
   public static RestSettings of(
       String host,
       int port,
+      long maxBodyBytes,
       MemoryBudget memory,
+      boolean cors,
       Identity identity,
       BooleanSupplier serving,
-      LongSupplier nanoClock) {
+      LongSupplier nanoClock,
+      String metricsPrefix,
+      ClientSecurity entrance) {
+    int maxArrayBytes = (int) Math.min(maxBodyBytes, Integer.MAX_VALUE - 8);
     return new RestSettings(
         host,
         port,
-        DEFAULT_MAX_BODY_BYTES,
+        maxArrayBytes,
         DEFAULT_MAX_REQUESTS,
         memory,
         DEFAULT_KEEP_ALIVE,
-        true,
-        identity,
-        serving,
-        nanoClock,
-        "",
-        ClientSecurity.OPEN);
-  }
-
-  /** Returns a copy with another body limit, capped at the maximum array size. */
-  public RestSettings withMaxBodyBytes(long wanted) {
-    int bytes = (int) Math.min(wanted, Integer.MAX_VALUE - 8);
-    return new RestSettings(
-        host,
-        port,
-        bytes,
-        maxRequests,
-        memory,
-        keepAlive,
         cors,
         identity,
         serving,
         nanoClock,
         metricsPrefix,
         entrance);
-  }
-
-  /** Returns a copy with CORS enabled or disabled. */
-  public RestSettings withCors(boolean enabled) {
-    return new RestSettings(
-        host,
-        port,
-        maxBodyBytes,
-        maxRequests,
-        memory,
-        keepAlive,
-        enabled,
-        identity,
-        serving,
-        nanoClock,
-        metricsPrefix,
-        entrance);
-  }
-
-  /** Returns a copy with another metric name prefix. */
-  public RestSettings withMetricsPrefix(String prefix) {
-    return new RestSettings(
-        host,
-        port,
-        maxBodyBytes,
-        maxRequests,
-        memory,
-        keepAlive,
-        cors,
-        identity,
-        serving,
-        nanoClock,
-        prefix,
-        entrance);
-  }
-
-  /** Returns a copy with other TLS, authentication and audit settings. */
-  public RestSettings withEntrance(ClientSecurity wanted) {
-    return new RestSettings(
-        host,
-        port,
-        maxBodyBytes,
-        maxRequests,
-        memory,
-        keepAlive,
-        cors,
-        identity,
-        serving,
-        nanoClock,
-        metricsPrefix,
-        wanted);
   }
 
   private static void require(boolean condition, String why) {

@@ -57,14 +57,16 @@ class RestAccessTest {
 
   private static final RestSettings SETTINGS =
       RestSettings.of(
-              "127.0.0.1",
-              0,
-              MemoryBudget.unlimited(),
-              new Identity("t", "1", "a"),
-              () -> true,
-              System::nanoTime)
-          .withEntrance(
-              ClientSecurity.of(ApiKeys.of(List.of("full", "next"), Optional.of("reader"), false)));
+          "127.0.0.1",
+          0,
+          32 << 20,
+          MemoryBudget.unlimited(),
+          true,
+          new Identity("t", "1", "a"),
+          () -> true,
+          System::nanoTime,
+          "",
+          ClientSecurity.of(ApiKeys.of(List.of("full", "next"), Optional.of("reader"), false)));
 
   private static ActorSystem<Void> system = start();
   private static int port;

@@ -456,15 +456,17 @@ class RestServerTest {
         RestSettings.of(
             "127.0.0.1",
             0,
+            32 << 20,
             MemoryBudget.unlimited(),
+            true,
             new Identity("t", "1", "a"),
             () -> true,
-            System::nanoTime);
+            System::nanoTime,
+            "my_",
+            ClientSecurity.OPEN);
     var binding =
         RestServer.startMetrics(
-                system,
-                settings.withMetricsPrefix("my_"),
-                TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES))
+                system, settings, TelemetryFixture.telemetry(CLUSTER, RESPONSES, RESPONSES))
             .toCompletableFuture()
             .join();
     var base = "http://127.0.0.1:" + binding.localAddress().getPort();

@@ -205,28 +205,31 @@ final class Wiring {
       BooleanSupplier serving)
       throws StartFailure {
     return RestSettings.of(
-            service.host(),
-            service.httpPort(),
-            memory,
-            new Identity(TITLE, Version.WIRE, Version.commit()),
-            serving,
-            System::nanoTime)
-        .withMaxBodyBytes(service.maxRequestBytes())
-        .withCors(service.cors())
-        .withEntrance(entrance(service, existence, audit, true))
-        .withMetricsPrefix(service.metricsPrefix());
+        service.host(),
+        service.httpPort(),
+        service.maxRequestBytes(),
+        memory,
+        service.cors(),
+        new Identity(TITLE, Version.WIRE, Version.commit()),
+        serving,
+        System::nanoTime,
+        service.metricsPrefix(),
+        entrance(service, existence, audit, true));
   }
 
   /** Returns the settings of the metrics-only server. */
   static RestSettings metrics(ServiceSettings service, MemoryBudget memory, int port) {
     return RestSettings.of(
-            service.host(),
-            port,
-            memory,
-            new Identity(TITLE, Version.WIRE, Version.commit()),
-            () -> true,
-            System::nanoTime)
-        .withMetricsPrefix(service.metricsPrefix());
+        service.host(),
+        port,
+        service.maxRequestBytes(),
+        memory,
+        true,
+        new Identity(TITLE, Version.WIRE, Version.commit()),
+        () -> true,
+        System::nanoTime,
+        service.metricsPrefix(),
+        ClientSecurity.OPEN);
   }
 
   /** Creates the node's telemetry. */

@@ -113,17 +113,15 @@ final class DataPlane {
   private LocalEngines engines(IdleCpuExecutor idle, ReshardingMergeThrottle moving) {
     return new LocalEngines(
         EngineSettings.of(
-                idle.watching(executors.reads()),
-                settings.readThreads(),
-                executors.flushes(),
-                executors.background(),
-                settings.buildThreads() > settings.backgroundThreads()
-                    ? idle
-                    : executors.background(),
-                settings.buildThreads(),
-                settings.clock(),
-                moving::pausesMerges)
-            .within(settings.memory()),
+            idle.watching(executors.reads()),
+            settings.readThreads(),
+            executors.flushes(),
+            executors.background(),
+            settings.buildThreads() > settings.backgroundThreads() ? idle : executors.background(),
+            settings.buildThreads(),
+            settings.clock(),
+            moving::pausesMerges,
+            settings.memory()),
         copies);
   }
 

@@ -60,11 +60,6 @@ public final class Rotation {
     return bits ^ (bits >>> 31);
   }
 
-  /** Returns the dimension before rotation. */
-  public int dimension() {
-    return dimension;
-  }
-
   /** Returns the padded dimension after rotation. */
   public int size() {
     return size;

@@ -50,51 +50,6 @@ public record EngineSettings(
     }
   }
 
-  /** Creates settings without a memory limit. */
-  public EngineSettings(
-      Disk disk,
-      Executor search,
-      int searchParallelism,
-      Executor flush,
-      Executor background,
-      Executor helpers,
-      int buildThreads,
-      long vectorChunkBytes,
-      long sealBytes,
-      InstantSource clock,
-      BooleanSupplier mergesPaused) {
-    this(
-        disk,
-        search,
-        searchParallelism,
-        flush,
-        background,
-        helpers,
-        buildThreads,
-        vectorChunkBytes,
-        sealBytes,
-        clock,
-        mergesPaused,
-        MemoryBudget.unlimited());
-  }
-
-  /** Returns a copy with the given memory budget. */
-  public EngineSettings within(MemoryBudget budget) {
-    return new EngineSettings(
-        disk,
-        search,
-        searchParallelism,
-        flush,
-        background,
-        helpers,
-        buildThreads,
-        vectorChunkBytes,
-        sealBytes,
-        clock,
-        mergesPaused,
-        budget);
-  }
-
   /** Returns settings with default sizes on the local disk. */
   public static EngineSettings of(
       Executor search,
@@ -104,7 +59,8 @@ public record EngineSettings(
       Executor helpers,
       int buildThreads,
       InstantSource clock,
-      BooleanSupplier mergesPaused) {
+      BooleanSupplier mergesPaused,
+      MemoryBudget memory) {
     return new EngineSettings(
         LocalDisk.INSTANCE,
         search,
@@ -116,6 +72,7 @@ public record EngineSettings(
         DEFAULT_VECTOR_CHUNK_BYTES,
         DEFAULT_SEAL_BYTES,
         clock,
-        mergesPaused);
+        mergesPaused,
+        memory);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.engine.SegmentedShard;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -93,7 +94,8 @@ class ConcurrencyTest {
             4096,
             40_000,
             InstantSource.system(),
-            () -> false);
+            () -> false,
+            MemoryBudget.unlimited());
     var done = new AtomicBoolean();
     try (var engine = SegmentedShard.open(folder, config, settings)) {
       engine.apply(1, stamp(1), everything(1));

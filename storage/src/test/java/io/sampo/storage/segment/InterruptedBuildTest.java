@@ -7,6 +7,7 @@ import io.sampo.storage.engine.Folders;
 import io.sampo.storage.engine.ScriptedDisk;
 import io.sampo.storage.engine.SegmentedShard;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Point;
@@ -156,7 +157,8 @@ class InterruptedBuildTest {
         4096,
         1 << 20,
         InstantSource.fixed(EngineHarness.NOW),
-        holdsRewrites);
+        holdsRewrites,
+        MemoryBudget.unlimited());
   }
 
   @Test

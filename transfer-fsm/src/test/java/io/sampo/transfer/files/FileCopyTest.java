@@ -9,6 +9,7 @@ import io.sampo.storage.engine.SegmentedShard;
 import io.sampo.storage.engine.ShardDownload.Chunk;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
@@ -83,7 +84,8 @@ class FileCopyTest {
           4096,
           512,
           () -> Instant.EPOCH,
-          () -> false);
+          () -> false,
+          MemoryBudget.unlimited());
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final ReplicaId SHARD = new ReplicaId(new UUID(0, 1), new ShardId(0));

@@ -140,22 +140,21 @@ public record LocalApis(
             () -> dependencies.uuids().get().getLeastSignificantBits(),
             dependencies.reads(),
             dependencies.searchTimeout());
-    var limited =
-        dependencies.updatesAtOnce().isPresent()
-            ? new ConcurrencyLimitedPoints(
-                points,
-                new UpdatePermits(dependencies.updatesAtOnce().getAsInt(), dependencies.begins()))
-            : points;
+    var permits =
+        dependencies.updatesAtOnce().stream()
+            .mapToObj(limit -> new UpdatePermits(limit, dependencies.begins()))
+            .findFirst();
     return new LocalApis(
         collections,
         new StrictModePoints(
-            limited,
+            points,
             new StrictModePoints.Dependencies(
                 dependencies.catalog(),
                 new RateLimits(dependencies.nanoTime()),
                 new CollectionSizeCache(infos::sizes),
                 new VisibilityWait(routes, SystemScheduler.INSTANCE),
                 dependencies.upkeep(),
+                permits,
                 dependencies.nanoTime())),
         points,
         updates,

@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.collection.api.PageItems;
 import io.sampo.cluster.data.collection.api.PointsApi;
 import io.sampo.cluster.data.collection.api.ResultPage;
+import io.sampo.cluster.data.collection.write.UpdatePermits;
 import io.sampo.cluster.data.collection.write.VisibilityWait;
 import io.sampo.cluster.data.strict.DataSize;
 import io.sampo.cluster.data.strict.RateLimits;
@@ -43,8 +44,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A points API decorator that enforces strict mode, rate limits and node quotas. It also reports
- * slow reads that filter on unindexed fields as issues.
+ * A points API decorator that enforces strict mode, rate and concurrency limits, and quotas. It
+ * reports slow reads that filter on unindexed fields as issues.
  */
 final class StrictModePoints implements PointsApi {
   private static final CompletionStage<Boolean> ADMITTED = CompletableFuture.completedStage(true);
@@ -60,6 +61,7 @@ final class StrictModePoints implements PointsApi {
       CollectionSizeCache sizes,
       VisibilityWait visibility,
       QuotasAndIssues upkeep,
+      Optional<UpdatePermits> permits,
       LongSupplier nanoTime) {}
 
   StrictModePoints(PointsApi points, Dependencies dependencies) {
@@ -179,7 +181,10 @@ final class StrictModePoints implements PointsApi {
       String collection,
       List<UpdateRequest> requests,
       WriteOptions options,
-      Supplier<CompletionStage<List<UpdateResult>>> write) {
+      Supplier<CompletionStage<List<UpdateResult>>> update) {
+    var permits = dependencies.permits();
+    Supplier<CompletionStage<List<UpdateResult>>> write =
+        permits.isEmpty() ? update : () -> permits.get().run(update);
     var entry = dependencies.catalog().state().resolve(collection);
     if (entry.isEmpty()) {
       return write.get();

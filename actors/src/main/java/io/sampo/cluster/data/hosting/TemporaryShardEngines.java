@@ -21,8 +21,8 @@ public record TemporaryShardEngines(Executor reads, InstantSource clock, MemoryB
     return SegmentedShard.open(
         folder,
         config,
-        EngineSettings.of(reads, 1, Runnable::run, _ -> {}, Runnable::run, 1, clock, () -> false)
-            .within(memory));
+        EngineSettings.of(
+            reads, 1, Runnable::run, _ -> {}, Runnable::run, 1, clock, () -> false, memory));
   }
 
   @Override
