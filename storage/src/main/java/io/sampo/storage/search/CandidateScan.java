@@ -14,7 +14,7 @@ import org.roaringbitmap.RoaringBitmap;
  * vectors of a graph, which are a quarter of the original size.
  */
 final class CandidateScan implements Searcher {
-  /** Rows per block. Their codes are fetched together so that cache misses overlap. */
+  /** Rows per block. Their vectors are fetched together so that cache misses overlap. */
   private static final int BLOCK = 16;
 
   private static final int PART = 4_096;

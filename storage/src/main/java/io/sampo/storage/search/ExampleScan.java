@@ -6,7 +6,7 @@ import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import org.jspecify.annotations.Nullable;
 
-/** Compares every row that passes the filter with all examples. */
+/** Scores every row that passes the filter against all example vectors of a query. */
 final class ExampleScan implements Searcher {
   private static final int CHECK_EVERY = 1 << 8;
   private static final long PART_NANOS = 250_000;
@@ -21,11 +21,6 @@ final class ExampleScan implements Searcher {
   private final FilterPlan plan;
   private final int @Nullable [] candidates;
 
-  /**
-   * Creates the scan for one segment.
-   *
-   * @param segment index of the view, recorded in hits
-   */
   ExampleScan(ExampleTopKQuery query, SegmentView view, int segment, int slot, FilterPlan plan) {
     this.query = query;
     this.view = view;

@@ -106,7 +106,7 @@ record ExampleTopKQuery(
     return walk.costNanos() < scan.costNanos() ? walk : scan;
   }
 
-  /** Creates a collector for the hits of a single segment, which has index 0 in it. */
+  /** Creates a top-k collector for the hits of this one segment. */
   TopHits newHits(SegmentView view) {
     return new TopHits(List.of(view), limit(), largerIdFirst(), minScore());
   }

@@ -13,7 +13,7 @@ import java.util.Objects;
 
 /** How a graph search scores rows: by original vectors, quantized vectors or MaxSim. */
 public sealed interface GraphScoring {
-  /** Returns the estimated single-thread cost of a search with this ef. */
+  /** Returns the estimated single-thread nanoseconds of a graph search with this ef. */
   long costNanos(NearestQuery query, GraphIndex graph, int ef);
 
   /**

@@ -11,7 +11,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** Searches the graph index of one segment, on one thread. */
 public final class GraphSearch implements Searcher {
-  /** Maximum number of entry points for a search within one payload group. */
+  /** Maximum entry points for a graph search confined to the rows of one payload value. */
   private static final int MAX_ENTRY_POINTS = 64;
 
   private final NearestQuery query;
@@ -27,7 +27,7 @@ public final class GraphSearch implements Searcher {
    *
    * @param wanted the result limit
    * @param skips true to traverse non-matching rows without scoring them (ACORN)
-   * @param group the payload group that the search is confined to, or {@code null}
+   * @param group the rows of one payload value that confine the search, or {@code null}
    */
   record WalkParams(
       SearchEf breadth,
@@ -133,7 +133,7 @@ public final class GraphSearch implements Searcher {
         accepted, group == null ? null : spread(group), way.skips() && !isWhole);
   }
 
-  /** Picks evenly spaced entry points in a group, as the graph's own may all be outside it. */
+  /** Picks evenly spaced graph entry points among the rows in {@code group}. */
   private static int[] spread(RoaringBitmap group) {
     int count = Math.min(MAX_ENTRY_POINTS, group.getCardinality());
     var rows = new int[count];

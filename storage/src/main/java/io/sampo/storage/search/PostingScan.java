@@ -31,11 +31,6 @@ final class PostingScan implements Searcher {
   private final float[] factors;
   private final long count;
 
-  /**
-   * Creates the scan for one segment.
-   *
-   * @param segment index of the view, recorded in hits
-   */
   PostingScan(
       NearestQuery query, SegmentView view, int segment, SparseVectorSlot slot, FilterPlan plan) {
     this.query = query;

@@ -10,8 +10,8 @@ import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * An exact scan with the same results as {@link RowScan}, which skips rows whose {@link
- * PruningCodes} prove that they cannot beat the current worst hit.
+ * An exact scan that skips rows whose score upper bound, computed from compact {@link
+ * PruningCodes}, cannot beat the current worst hit.
  */
 final class PrunedExactScan implements Searcher {
   private static final int BLOCK = 64;
@@ -27,11 +27,6 @@ final class PrunedExactScan implements Searcher {
   private final DenseVectorSlot dense;
   private final PruningCodes outlines;
 
-  /**
-   * Creates the scan for one segment.
-   *
-   * @param segment index of the view, recorded in hits
-   */
   PrunedExactScan(
       NearestQuery query,
       SegmentView view,

@@ -24,7 +24,7 @@ final class QuantizedMultivectorScan implements Searcher {
   /** Rows to score exactly first, which raises the pruning threshold for the rest. */
   private static final int FIRST_PASS_ROWS = 32;
 
-  /** Cost of estimating one block of 32 vectors and processing the results. */
+  /** Nanoseconds to estimate the scores of one block of 32 binary-quantized vectors. */
   private static final long BLOCK_NANOS = 280;
 
   private static final long PART_NANOS = 250_000;

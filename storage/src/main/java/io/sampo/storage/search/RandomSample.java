@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Samples matching points in a pseudo-random order given by a seed. Evaluates the filter only for
- * rows that would enter the sample. Not thread-safe.
+ * Samples matching points in a pseudo-random order given by a seed. Tests the filter only on rows
+ * that would enter the sample. Not thread-safe.
  */
 final class RandomSample {
   private static final int CHECK_EVERY = 1 << 12;

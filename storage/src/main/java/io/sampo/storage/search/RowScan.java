@@ -32,16 +32,11 @@ public final class RowScan implements Searcher {
   private final DenseVectors store;
   private final @Nullable RoaringBitmap selected;
 
-  /** The selected rows as an array, built lazily. */
+  /** The filter's candidate rows as an array, built lazily. */
   private volatile int @Nullable [] candidates;
 
   private final Kernels kernels;
 
-  /**
-   * Creates the scan for one segment.
-   *
-   * @param segment index of the view, recorded in hits
-   */
   RowScan(
       NearestQuery query,
       SegmentView view,
@@ -60,7 +55,6 @@ public final class RowScan implements Searcher {
     selected = rows != null && rows.getLongCardinality() <= SELECTIVE * view.bound() ? rows : null;
   }
 
-  /** Returns the selected rows as an array. Racing threads compute the same result. */
   private int[] candidates(RoaringBitmap selected) {
     var known = candidates;
     if (known == null) {

@@ -11,8 +11,8 @@ package io.sampo.storage.search;
  */
 record SearchEf(int ef, int unscaledEf, double share) {
   /**
-   * The widest graph search; wider ones scan. A walk keeps its candidates in a sorted array, so its
-   * cost grows with the square of the width, and it does not check the timeout.
+   * Largest ef for a graph search; above it, the segment is scanned. The search's cost grows with
+   * the square of ef, and it does not check the request timeout.
    */
   static final int MAX_EF = 1 << 15;
 
@@ -34,7 +34,7 @@ record SearchEf(int ef, int unscaledEf, double share) {
     return (int) Math.min(width, Integer.MAX_VALUE);
   }
 
-  /** Widens ef for a filter that accepts only the fraction {@code accepted} of the rows. */
+  /** Divides ef by the filter's selectivity {@code accepted}, capped at {@code linked} nodes. */
   SearchEf among(double accepted, int linked) {
     return new SearchEf(
         (int) Math.min(ef / accepted, linked),
@@ -47,8 +47,8 @@ record SearchEf(int ef, int unscaledEf, double share) {
   }
 
   /**
-   * Returns true if ef was scaled down but the segment holds significantly more top hits than its
-   * share predicts, so it should be searched again with the full ef.
+   * Returns true if ef was scaled down but this segment supplied significantly more of the top hits
+   * ({@code here} of {@code all}) than expected, so it must be searched again with the full ef.
    */
   boolean isTooNarrow(int here, int all) {
     double expected = all * share;

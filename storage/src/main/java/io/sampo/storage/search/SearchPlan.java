@@ -30,7 +30,7 @@ public final class SearchPlan {
 
   private static final float ERROR_MARGIN = 2.5f;
 
-  /** Minimum number of rows for which computing 1-bit codes pays off. */
+  /** Minimum number of rows for which binary quantization pays off. */
   private static final int MIN_ROWS_FOR_CODES = 500;
 
   /** Default of ACORN's {@code max_selectivity}. */
@@ -287,7 +287,7 @@ public final class SearchPlan {
     return limit + Math.max(2, limit / 8);
   }
 
-  /** Returns the cheapest scan of a dense vector slot. */
+  /** Returns the cheapest scan, exact or quantized, of a dense vector field. */
   private Searcher scan(RowScan rows, DenseVectorSlot dense, Cardinality matching) {
     var graph = dense.graph();
     if (!SignCodes.supports(query.distance())
@@ -328,7 +328,7 @@ public final class SearchPlan {
         graph == null || graph.settings().group() != 0 ? STRICT_ERROR_MARGIN : ERROR_MARGIN);
   }
 
-  /** Returns the cheapest scan of a multivector slot. */
+  /** Returns the cheapest scan, exact or quantized, of a multivector field. */
   private Searcher scan(ScorerScan rows, MultivectorSlot multi) {
     if (!SignCodes.supports(query.distance()) || multi.first(view.bound()) < MIN_ROWS_FOR_CODES) {
       return rows;

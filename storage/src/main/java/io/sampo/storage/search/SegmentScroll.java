@@ -21,7 +21,7 @@ final class SegmentScroll {
    */
   private static final double SELECTIVE = 0.1;
 
-  /** Minimum page size in the cost comparison, as a walk may first have to sort the segment. */
+  /** Minimum page size assumed when costing an id-order scan, which may have to sort first. */
   private static final int USUAL_PAGE = 256;
 
   private final Deadline deadline;
@@ -68,8 +68,8 @@ final class SegmentScroll {
   }
 
   /**
-   * Returns true if examining all candidates for each page is cheaper than a walk, which visits
-   * {@code rows / candidates} rows per match.
+   * Returns true if examining all filter candidates for each page is cheaper than an id-order scan,
+   * which visits {@code rows / candidates} rows per match.
    */
   private static boolean areFew(long candidates, int rows, int limit) {
     return candidates <= SELECTIVE * rows

@@ -23,8 +23,8 @@ public final class DeferredPoints {
   private long count;
 
   /**
-   * Returns, per vector slot, the unindexed bytes above which new rows are deferred, or {@link
-   * Long#MAX_VALUE} if the slot needs no graph.
+   * Returns, per vector field, the unindexed bytes above which new rows are hidden from clients, or
+   * {@link Long#MAX_VALUE} if the field needs no graph.
    */
   public static long[] limits(VectorIndexPolicy indexing, Layout layout) {
     var isOn =
@@ -44,7 +44,7 @@ public final class DeferredPoints {
   }
 
   /**
-   * Records an added row.
+   * Updates which rows clients see after {@code row} is appended.
    *
    * @param old the live row that it replaces, or {@code null}
    */

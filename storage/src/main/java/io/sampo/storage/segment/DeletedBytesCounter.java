@@ -8,7 +8,7 @@ final class DeletedBytesCounter {
   private int followed;
   private long bytes;
 
-  /** Returns the size of all rows deleted so far, including payloads and vectors. */
+  /** Returns the bytes of all rows deleted so far, including payloads and vectors. */
   synchronized long of(Segment segment) {
     var log = segment.deleted();
     for (int written = log.written(); followed < written; followed++) {

@@ -57,7 +57,7 @@ public final class DeletedRows {
     deletedBy.grow(rows);
   }
 
-  /** Returns the operation that deleted the row, or 0 if the row is live. */
+  /** Returns the number of the operation that deleted the row, or 0 if the row is live. */
   public long deletedBy(int row) {
     return deletedBy.get(row);
   }
@@ -68,7 +68,7 @@ public final class DeletedRows {
     return end == 0 || end > operation;
   }
 
-  /** Deletes a live row, effective for views at or after {@code operation}. */
+  /** Marks a row deleted for readers at or after the operation number {@code operation}. */
   public void end(int row, long operation) {
     deletedBy.set(row, operation);
     batch.putLong(row);
@@ -90,13 +90,13 @@ public final class DeletedRows {
     return written;
   }
 
-  /** Returns the row of the log record at {@code index}. */
+  /** Returns the row deleted by entry {@code index} of the deletion log. */
   public int deletedRow(int index) {
     var at = (long) index * RECORD;
     return (int) log.chunk((int) (at / CHUNK)).get(LONG, at % CHUNK);
   }
 
-  /** Returns the deleting operation of the log record at {@code index}. */
+  /** Returns the operation number in entry {@code index} of the deletion log. */
   public long deletingOperation(int index) {
     var at = (long) index * RECORD;
     return log.chunk((int) (at / CHUNK)).get(LONG, at % CHUNK + Long.BYTES);

@@ -54,7 +54,7 @@ public final class DenseVectorSlot extends GraphIndexedSlot {
     return rows;
   }
 
-  /** Returns the 1-bit codes that speed up scans while the segment has no graph. */
+  /** Returns the binary-quantized vectors that speed up scans until a graph is built. */
   public LazyBinaryCodes codes() {
     return codes;
   }

@@ -4,7 +4,7 @@ import io.sampo.storage.index.graph.GraphIndex;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A vector slot that gets graph indexes once its segment is sealed. */
+/** A segment's storage for a dense or multivector field, which gets a graph once sealed. */
 public abstract sealed class GraphIndexedSlot extends VectorSlot
     permits DenseVectorSlot, MultivectorSlot {
   public final VectorSlotGraphs graphs;
@@ -19,7 +19,7 @@ public abstract sealed class GraphIndexedSlot extends VectorSlot
     return graphs.main();
   }
 
-  /** Returns the additional graph that links rows within payload groups, or {@code null}. */
+  /** Returns the per-payload-value graph (Qdrant's {@code payload_m}), or {@code null}. */
   public final @Nullable GraphIndex groups() {
     return graphs.groups();
   }

@@ -18,9 +18,7 @@ final class HashRangeCache {
   /** Maximum rows to hash per read, about 1 ms of work. The next read continues. */
   static final int ROWS_PER_CALL = 1 << 14;
 
-  /**
-   * Cache size: the shard's ranges before and after resharding, and those of the receiving shard.
-   */
+  /** Room for a shard's hash ranges before and after resharding, and the target shard's. */
   private static final int MAX_ENTRIES = 3;
 
   private final IntFunction<PointId> ids;

@@ -68,7 +68,7 @@ public final class IdTable {
     return older.get(row) - 1;
   }
 
-  /** Adds a row that is already in the row file. Returns the row that it supersedes, or -1. */
+  /** Indexes an appended row by its id. Returns the id's previous row, or -1. */
   public int put(int row) {
     if (used >= size(places) / 3 * 2) {
       places = twice(places);

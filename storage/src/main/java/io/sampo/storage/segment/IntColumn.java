@@ -26,7 +26,7 @@ public final class IntColumn {
     chunks[row >>> SHIFT].setAtIndex(ValueLayout.JAVA_INT, row & MASK, value);
   }
 
-  /** Makes rows below {@code rows} readable. */
+  /** Grows the column to hold at least {@code rows} values. */
   public void grow(int rows) {
     var needed = (rows + CHUNK - 1) >>> SHIFT;
     if (needed <= chunkCount) {

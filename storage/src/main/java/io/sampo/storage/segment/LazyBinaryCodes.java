@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In-memory 1-bit codes for a segment without a graph. Computed lazily, at about a microsecond per
- * vector, and extended as the segment grows. Thread-safe.
+ * In-memory binary-quantized vectors (1-bit codes) for a segment without a graph. Computed lazily,
+ * at about a microsecond per vector, and extended as the segment grows. Thread-safe.
  */
 public final class LazyBinaryCodes {
 
@@ -35,7 +35,7 @@ public final class LazyBinaryCodes {
   private record Known(SignCodeTable table, int count) {}
 
   /**
-   * Creates an empty set of codes.
+   * Creates the cache, empty.
    *
    * @param vectors returns the preprocessed vector at an index
    */
@@ -45,7 +45,7 @@ public final class LazyBinaryCodes {
     this.vectors = vectors;
   }
 
-  /** Returns codes for at least the first {@code bound} vectors; {@code bound} must be positive. */
+  /** Returns at least the first {@code bound} (1 or more) vectors, binary-quantized. */
   public SignCodeTable upTo(int bound) {
     var codes = known;
     return codes != null && codes.count() >= bound
@@ -54,10 +54,10 @@ public final class LazyBinaryCodes {
   }
 
   /**
-   * Encodes more vectors within a time budget. Returns true if all below {@code bound} have codes.
+   * Quantizes more vectors within a time budget. Returns true if the first {@code bound} are done.
    *
    * @param worthNanos the budget, assuming JIT-compiled code
-   * @param deadline the search's deadline, of which encoding uses a small fraction
+   * @param deadline the search's deadline, of which this uses a small fraction
    */
   public boolean catchUp(int bound, long worthNanos, Deadline deadline) {
     var codes = known;
@@ -104,10 +104,7 @@ public final class LazyBinaryCodes {
     return Arena.ofAuto().allocate(SignCodeTable.bytes(rows, space.size()), Long.BYTES);
   }
 
-  /**
-   * Returns a table with capacity for {@code bound} codes, copying if needed. The old one stays
-   * valid.
-   */
+  /** Returns the table, or a larger copy if it cannot hold {@code bound} vectors. */
   private static SignCodeTable room(Known old, int bound) {
     var table = old.table();
     if (SignCodeTable.bytes(bound, table.space().size()) <= table.memory().byteSize()) {

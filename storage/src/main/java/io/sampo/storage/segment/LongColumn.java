@@ -26,7 +26,7 @@ final class LongColumn {
     chunks[row >>> SHIFT].setAtIndex(ValueLayout.JAVA_LONG, row & MASK, value);
   }
 
-  /** Makes rows below {@code rows} readable. */
+  /** Grows the column to hold at least {@code rows} values. */
   void grow(int rows) {
     var needed = (rows + CHUNK - 1) >>> SHIFT;
     if (needed <= chunkCount) {

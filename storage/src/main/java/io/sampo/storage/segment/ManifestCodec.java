@@ -35,7 +35,7 @@ public final class ManifestCodec {
   /** The format without a WAL offset, which is written whenever the offset is 0. */
   private static final long FORMAT_WITHOUT_SHIFT = 2;
 
-  /** The first format, which has neither tombstones nor per-field stamps. */
+  /** The first format, which has neither tombstones nor per-field write timestamps. */
   private static final long OLDEST_FORMAT = 1;
 
   private static final String BEFORE_CHECKSUM = "{\"crc32c\":\"";
@@ -177,7 +177,7 @@ public final class ManifestCodec {
     }
   }
 
-  /** Reads a manifest that was written elsewhere, and enforces the {@link ManifestRules}. */
+  /** Decodes an untrusted manifest from another node and checks its {@link ManifestRules}. */
   public static Manifest decodeCopy(Path file, byte[] content) {
     var manifest = decode(file, content);
     try {
@@ -260,7 +260,7 @@ public final class ManifestCodec {
     return fields;
   }
 
-  /** A JSON object whose members must be there, of the right type. */
+  /** A JSON object whose getters throw on a missing or mistyped member. */
   private record Members(Map<?, ?> values) {
     static Members of(@Nullable Object value) {
       if (value instanceof Map<?, ?> map) {

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The rules for a manifest that was written elsewhere, as far as they can be checked without the
- * files that it lists. A violation is an {@link IllegalArgumentException}.
+ * Validates a manifest from a snapshot or another node, without reading the files that it lists. A
+ * violation throws {@link IllegalArgumentException}.
  */
 public final class ManifestRules {
-  /** One path element, valid on every file system and in every locale. */
+  /** A file name without directories, valid on every file system and in every locale. */
   private static final Pattern FILE_NAME = Pattern.compile("[a-z][a-z0-9-]{0,63}");
 
-  /** Leaves room for all later operations of the shard. */
+  /** Highest operation number accepted, low enough that later ones cannot overflow. */
   private static final long MAX_OPERATION = Long.MAX_VALUE / 2;
 
   private ManifestRules() {}
@@ -68,7 +68,7 @@ public final class ManifestRules {
     }
   }
 
-  /** Returns true if both have the same file layout. Sparse vectors do, whatever their settings. */
+  /** Returns true if both vector definitions have the same file layout, as all sparse ones do. */
   public static boolean isStoredAlike(NewVector one, NewVector other) {
     return one instanceof NewVector.Sparse ? other instanceof NewVector.Sparse : one.equals(other);
   }

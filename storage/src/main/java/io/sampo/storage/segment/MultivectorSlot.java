@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * on the points' {@linkplain MeanVector mean vectors}.
  */
 public final class MultivectorSlot extends GraphIndexedSlot {
-  /** Mean vectors per write. */
+  /** Number of mean vectors buffered per file write. */
   private static final int BATCH = 64;
 
   private final VariableLengthRows store;
@@ -52,12 +52,12 @@ public final class MultivectorSlot extends GraphIndexedSlot {
     return new MultivectorSlot(field, files.variableRows(place, field, growing));
   }
 
-  /** Returns the index of the row's first vector among all vectors of the slot. */
+  /** Returns the index of the row's first vector in the concatenation of all multivectors. */
   public int first(int row) {
     return (int) (store.begin(row) / strideBytes);
   }
 
-  /** Returns the 1-bit codes of all rows below {@code bound}. At least one vector must exist. */
+  /** Returns the first {@code bound} rows' vectors, binary-quantized. At least one must exist. */
   public SignCodeTable codes(int bound) {
     return codes.upTo(first(bound));
   }

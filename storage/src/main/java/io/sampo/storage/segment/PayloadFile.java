@@ -35,7 +35,7 @@ public record PayloadFile(AppendFile file) {
             : AppendFile.openSealed(disk, path, CHUNK, extent));
   }
 
-  /** Returns the record length that {@link RowFile} stores: payload plus stamps, without header. */
+  /** Returns the bytes of a payload plus its per-field write timestamps ({@code cells}). */
   static int length(Payload payload, byte[] cells) {
     return payload.isEmpty() && cells.length == 0 ? 0 : payload.cbor().length + cells.length;
   }
@@ -46,9 +46,9 @@ public record PayloadFile(AppendFile file) {
   }
 
   /**
-   * Appends a record to a write batch.
+   * Appends a payload record to a write batch.
    *
-   * @param cells the encoded per-field stamps, or an empty array
+   * @param cells the encoded per-field write timestamps, or an empty array
    */
   static void put(WriteBuffer batch, Payload payload, byte[] cells) {
     var length = length(payload, cells);

@@ -22,7 +22,7 @@ public final class PayloadGroups {
 
   private PayloadGroups() {}
 
-  /** Returns the tenant field, or else the first indexed field that supports exact match. */
+  /** Returns the field to group rows by: the tenant field, else the first exact-match index. */
   private static Map.@Nullable Entry<JsonPath, FieldSchema> field(
       Map<JsonPath, FieldSchema> schemas) {
     Map.Entry<JsonPath, FieldSchema> first = null;
@@ -46,7 +46,7 @@ public final class PayloadGroups {
         };
   }
 
-  /** Returns a hash that identifies the grouping field, or 0 if there is none. */
+  /** Returns a hash of the payload field that {@code payload_m} graphs group by, or 0. */
   static int key(Map<JsonPath, FieldSchema> schemas) {
     var field = field(schemas);
     return field == null ? 0 : key(field.getKey(), field.getValue());
@@ -57,7 +57,8 @@ public final class PayloadGroups {
   }
 
   /**
-   * Returns the groups large enough for a graph, or none if any row has several values.
+   * Groups rows by payload value and returns the groups large enough for their own graph; none if
+   * any row has several values.
    *
    * @param rows the rows that have the vector
    */
@@ -104,10 +105,10 @@ public final class PayloadGroups {
   }
 
   /**
-   * Returns the group that a filter confines a search to, or {@code null} if there is no such group
-   * with a graph.
+   * Returns the rows of the one payload value that a filter requires, or {@code null} if there is
+   * no such value with its own graph.
    *
-   * @param key hash of the field by which the graph was grouped
+   * @param key hash of the payload field by which the graph was grouped
    */
   public static @Nullable RoaringBitmap of(Filter filter, SegmentView view, int key) {
     for (var condition : filter.must() == null ? List.<Condition>of() : filter.must()) {

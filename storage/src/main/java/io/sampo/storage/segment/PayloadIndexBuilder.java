@@ -57,7 +57,7 @@ public final class PayloadIndexBuilder {
                     : Payload.EMPTY);
   }
 
-  /** Creates and drops indexes to match {@code schemas}. Matching indexes stay, loaded or not. */
+  /** Creates and drops a segment's payload indexes so that they match {@code schemas}. */
   public static void adjust(
       Segment segment, Map<JsonPath, FieldSchema> schemas, UsageCounter tally) {
     var present = segment.indexes().schemas();

@@ -13,7 +13,7 @@ import java.util.Map;
 public final class PointStates {
   private PointStates() {}
 
-  /** Reads the write stamps of a row. */
+  /** Reads a row's last-writer-wins timestamps. */
   public static PointStamps stamps(
       Segment segment, int row, VectorSchema schema, UsageCounter tally) {
     var alive = !segment.layout().tombstones();
@@ -24,7 +24,7 @@ public final class PointStates {
         : new PointStamps(existence, alive, null, Map.of(), Map.of());
   }
 
-  /** Reads the full state of a row: stamps, payload and vectors. */
+  /** Reads the full state of a row: write timestamps, payload and vectors. */
   public static PointState read(Segment segment, int row, VectorSchema schema, UsageCounter tally) {
     var content = segment.content(row, tally);
     var alive = !segment.layout().tombstones();
@@ -58,9 +58,9 @@ public final class PointStates {
   }
 
   /**
-   * Merges two states, taking the later write of each register.
+   * Merges two versions of a point, taking the later write of each payload key and vector.
    *
-   * @param stamps the merged stamps of both states
+   * @param stamps the already merged write timestamps of both
    */
   public static PointState joined(PointState known, PointState incoming, PointStamps stamps) {
     var vectors = new LinkedHashMap<>(known.vectors());

@@ -32,9 +32,9 @@ public record RowFieldStamps(PointStamps stamps, Map<String, VectorValue> vector
   private static final byte[] NONE = {};
 
   /**
-   * Encodes the per-field stamps. Returns an empty array if the row's own stamp covers all fields.
+   * Encodes per-field write timestamps; the result is empty if all equal the row's own.
    *
-   * @param hidden the vectors of a deleted point, which has no vector slots
+   * @param hidden the vectors of a deleted point, which are stored here instead of in vector files
    */
   public static byte[] encode(
       PointStamps stamps, Map<String, VectorValue> hidden, VectorSchema schema) {
@@ -97,7 +97,7 @@ public record RowFieldStamps(PointStamps stamps, Map<String, VectorValue> vector
     return new Stamp(new PeerId(in.getLong()), in.getInt(), in.getLong(), in.getLong());
   }
 
-  /** Decodes the output of {@link #encode} for a row with the given existence stamp. */
+  /** Reverses {@link #encode}; {@code existence} stamps the point's last upsert or delete. */
   public static RowFieldStamps decode(
       Stamp existence, boolean alive, byte[] cells, VectorSchema schema) {
     if (cells.length == 0) {

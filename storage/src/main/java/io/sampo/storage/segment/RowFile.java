@@ -61,7 +61,7 @@ public final class RowFile {
     return (1 + slots + 63) / 64;
   }
 
-  /** Returns the record size for a segment with this many vector slots. */
+  /** Returns the bytes per row record in a segment with {@code slots} vector fields. */
   public static int strideBytes(int slots) {
     return FLAGS + flagWords(slots) * Long.BYTES;
   }
@@ -80,10 +80,10 @@ public final class RowFile {
   }
 
   /**
-   * Appends one record to a write batch.
+   * Appends one row record to a write batch.
    *
-   * @param payloadLength includes the per-field stamps, if any
-   * @param flags the flag words, sized for this file
+   * @param payloadLength includes the per-field write timestamps, present if {@code hasCells}
+   * @param flags bit set that marks a UUID id and the vectors that the row has
    */
   void put(
       WriteBuffer batch,
@@ -177,7 +177,7 @@ public final class RowFile {
     return chunk(row).get(INT, at(row) + 56) < 0;
   }
 
-  /** Returns the hybrid logical time of the row's stamp. */
+  /** Returns the hybrid logical clock time of the row's last upsert or delete. */
   public long hlt(int row) {
     return chunk(row).get(LONG, at(row) + 24);
   }

@@ -11,7 +11,7 @@ public interface RowScorer {
   float score(int row);
 
   /**
-   * Creates a scorer for the rows of a vector slot.
+   * Creates a scorer for the vector field at index {@code slot} of the segment.
    *
    * @param value the validated query, already IDF-weighted if the field requires it
    */

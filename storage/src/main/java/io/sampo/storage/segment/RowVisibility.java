@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Tracks which rows of a segment are visible to clients; see {@link DeferredPoints}. Writer thread
- * only.
+ * Tracks which rows of a segment are hidden from clients until indexed, and which superseded rows
+ * stay visible in their place. Writer thread only.
  */
 public final class RowVisibility {
   private long[] maxBytes = {};
@@ -13,20 +13,18 @@ public final class RowVisibility {
   private int deferred;
   private final RoaringBitmap former = new RoaringBitmap();
 
-  /** Cached copy for views, cleared on every change. */
+  /** Cached copy of the superseded but visible rows for readers; cleared on every change. */
   private @Nullable RoaringBitmap published;
 
   /** Number of superseded rows that are still visible, published to other threads. */
   private volatile int formerCount;
 
-  /** Sets, per slot, the vector bytes above which new rows are deferred. */
+  /** Sets, per vector field, the bytes above which new rows are hidden until indexed. */
   public void limit(long[] bytes) {
     maxBytes = bytes.clone();
   }
 
-  /**
-   * Starts deferring if a batch of {@code rows} exceeds a limit. Its vectors are already written.
-   */
+  /** Starts hiding new rows if the {@code rows} just written exceed the unindexed size limit. */
   void adding(Segment segment, int rows) {
     if (bound < Integer.MAX_VALUE) {
       return;
@@ -40,12 +38,12 @@ public final class RowVisibility {
     }
   }
 
-  /** Returns the first deferred row. */
+  /** Returns the first row that is hidden until indexed, or {@code Integer.MAX_VALUE}. */
   public int bound() {
     return bound;
   }
 
-  /** Returns the number of live deferred rows. */
+  /** Returns the number of live rows that are hidden from clients until indexed. */
   public int deferred() {
     return deferred;
   }
@@ -60,7 +58,7 @@ public final class RowVisibility {
     formerChanged();
   }
 
-  /** Reverts {@link #show}. */
+  /** Hides a superseded row from clients again. */
   void hide(int row) {
     former.remove(row);
     formerChanged();
@@ -84,7 +82,7 @@ public final class RowVisibility {
     return formerCount;
   }
 
-  /** Stops deferring rows. */
+  /** Makes all rows that were hidden until indexed visible, and stops hiding new ones. */
   void release() {
     maxBytes = new long[0];
     bound = Integer.MAX_VALUE;

@@ -15,11 +15,7 @@ public final class RowsById {
   private final boolean sorted;
   private volatile Sorted known = new Sorted(0, null);
 
-  /**
-   * Creates the order for a row file.
-   *
-   * @param sorted true if the file is already sorted by id
-   */
+  /** Creates the id ordering of a row file; {@code sorted} means it is already in id order. */
   RowsById(RowFile rows, boolean sorted) {
     this.rows = rows;
     this.sorted = sorted;
@@ -41,7 +37,7 @@ public final class RowsById {
     }
   }
 
-  /** Returns a sorted order that covers at least the rows below {@code bound}. */
+  /** Returns at least the first {@code bound} rows, sorted by point id. */
   public Sorted upTo(int bound) {
     if (sorted) {
       return new Sorted(bound, null);

@@ -8,7 +8,7 @@ public final class SearchCost {
   private static final double SEQUENTIAL_BYTE_NANOS = 0.06;
   private static final double RANDOM_BYTE_NANOS = 0.1;
 
-  /** Cost of scoring one sparse vector by random access. */
+  /** Nanoseconds to score one sparse vector by random access. */
   public static final long SPARSE_ROW = 150;
 
   /** Cost of the cache miss when a graph search visits a row. */
@@ -16,7 +16,7 @@ public final class SearchCost {
 
   private SearchCost() {}
 
-  /** Returns the cost of scoring {@code count} rows exactly. */
+  /** Estimates the nanoseconds to score {@code count} rows, sequentially if {@code inOrder}. */
   public static long rows(long count, long strideBytes, boolean inOrder) {
     return (long)
         (count
@@ -25,18 +25,18 @@ public final class SearchCost {
                 : 40 + strideBytes * RANDOM_BYTE_NANOS));
   }
 
-  /** Returns the cost of estimating rows one by one from quantized codes, and rescoring a few. */
+  /** Estimates the nanoseconds to score {@code count} quantized rows and rescore a few. */
   public static long estimates(long count, long bytes) {
     return (long) (count * (40 + bytes * 0.15)) + 15_000;
   }
 
-  /** Returns the cost of estimating 32-row blocks from 1-bit codes, and rescoring a few rows. */
+  /** Estimates the nanoseconds to scan binary-quantized 32-row blocks and rescore a few rows. */
   public static long codes(long blocks, long strideBytes) {
     return (long)
         (blocks * (30 + strideBytes * 0.08) + 20_000 + 100 * strideBytes * RANDOM_BYTE_NANOS);
   }
 
-  /** Returns the cost of pruning rows by distance bounds and scoring the remainder exactly. */
+  /** Estimates the nanoseconds to prune rows by distance bounds and score the rest exactly. */
   public static long outlines(long count, int limit, long bytes, long strideBytes) {
     long left = Math.min(count, 40L * limit);
     return (long) (count * (10 + bytes * 0.17) + left * (40 + strideBytes * 0.15));

@@ -265,7 +265,7 @@ public final class Segment {
     return sealed;
   }
 
-  /** Returns the state of which rows are visible to clients. Writer thread only. */
+  /** Returns the tracker of rows hidden from clients until indexed. Writer thread only. */
   public RowVisibility seen() {
     return seen;
   }
@@ -315,7 +315,7 @@ public final class Segment {
     return content(row, tally).payload();
   }
 
-  /** Returns a copy of the row's vector, which must exist. */
+  /** Returns a copy of the row's vector in the field at index {@code slot}. It must exist. */
   public VectorValue vector(int slot, int row, UsageCounter tally) {
     tally.vectorsRead(vectors.get(slot).memory(row).byteSize());
     return vectors.get(slot).get(row);

@@ -60,7 +60,7 @@ public final class SegmentAppender {
     return pending.isEmpty();
   }
 
-  /** Sets a vector, in stored representation, of the row that the next {@link #add} completes. */
+  /** Sets the pending row's vector for field index {@code slot}; {@code kept} is normalized. */
   public void vector(int slot, VectorValue kept) {
     vectors[slot].put(kept);
     RowFile.setVector(flags, slot);
@@ -79,9 +79,9 @@ public final class SegmentAppender {
   }
 
   /**
-   * Completes the current row.
+   * Buffers a row with the vectors set since the previous one.
    *
-   * @param cells the encoded per-field stamps; empty if the row's stamp covers all fields
+   * @param cells the encoded per-field write timestamps; empty if {@code stamp} covers all fields
    */
   public void add(PointId id, long operation, Stamp stamp, Payload payload, byte[] cells) {
     var offset = segment.payloads().file().lengthBytes() + payloads.position();

@@ -49,7 +49,7 @@ public record SegmentFiles(Map<String, FileExtent> extents) {
     return "graph-" + field.number();
   }
 
-  /** Returns the name of the per-group graph file that complements the main graph. */
+  /** Returns the file name of the per-payload-value graph (Qdrant's {@code payload_m}). */
   public static String groups(VectorField field) {
     return "groups-" + field.number();
   }
@@ -140,12 +140,12 @@ public record SegmentFiles(Map<String, FileExtent> extents) {
       return new Layout(slots, false);
     }
 
-    /** Returns true if the layout has a slot for each of the fields. */
+    /** Returns true if the segment stores all of these vector fields. */
     public boolean holds(List<VectorField> vectors) {
       return vectors.stream().allMatch(field -> slot(field) >= 0);
     }
 
-    /** Returns the slot of a vector field, or -1. */
+    /** Returns the field's index among the segment's vector fields, or -1 if it is absent. */
     public int slot(VectorField field) {
       for (int i = 0; i < slots.size(); i++) {
         if (slots.get(i).number() == field.number()) {

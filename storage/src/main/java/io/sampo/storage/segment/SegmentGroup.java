@@ -43,7 +43,7 @@ public final class SegmentGroup {
       return segment.rows().id(row);
     }
 
-    /** Returns the operation that appended the row. */
+    /** Returns the number of the operation that appended the row. */
     long began() {
       return segment.rows().operation(row);
     }
@@ -59,7 +59,6 @@ public final class SegmentGroup {
     return deferral;
   }
 
-  /** Adds existing segments, oldest first and the appendable one last. */
   public void restore(List<Segment> segments) {
     for (var segment : segments) {
       if (segment.isSealed()) {
@@ -148,7 +147,7 @@ public final class SegmentGroup {
     return null;
   }
 
-  /** Deletes a live row. */
+  /** Marks a live row as deleted by the operation with this number. */
   public void end(Location location, long operation) {
     location.segment().deleted().end(location.row(), operation);
     deferral.ended(location);
@@ -206,7 +205,7 @@ public final class SegmentGroup {
     return isAlive;
   }
 
-  /** Writes the deletion logs. This is the last step of an operation. */
+  /** Appends each segment's buffered deletions to its log, as the last step of an operation. */
   public void writeDeletions() {
     for (var segment : sealed) {
       segment.deleted().write();

@@ -26,7 +26,7 @@ public record SegmentView(
     @Nullable RoaringBitmap former)
     implements SegmentRows {
 
-  /** Returns true if the row, which must be below the bound, is visible. */
+  /** Returns true if the row, which must be below {@code bound()}, is visible in this view. */
   public boolean isAlive(int row) {
     return segment.deleted().isAlive(row, operation) || (former != null && former.contains(row));
   }
@@ -37,7 +37,7 @@ public record SegmentView(
     return row >= 0 && isAlive(row) ? row : -1;
   }
 
-  /** Returns the segment's slot for a vector field, or -1. */
+  /** Returns the field's index among the segment's vector fields, or -1 if it is absent. */
   public int slot(VectorField field) {
     return segment.layout().slot(field);
   }

@@ -34,7 +34,7 @@ public final class SparseVectorSlot extends VectorSlot {
   private volatile Reservation memory = Reservation.UNLIMITED;
   private long reservedBytes;
 
-  /** The in-memory index; {@code null} once its memory was denied or released. */
+  /** The in-memory inverted index; {@code null} once its memory was denied or released. */
   private volatile @Nullable GrowingIndex growing = new GrowingIndex();
 
   /** Number of rows in the in-memory index. The volatile write publishes their postings. */
@@ -68,7 +68,7 @@ public final class SparseVectorSlot extends VectorSlot {
     return ended;
   }
 
-  /** Returns an index covering at least the rows below {@code bound} and the wanted dimensions. */
+  /** Returns an inverted index of at least {@code bound} rows and the {@code wanted} dimensions. */
   public InvertedIndex upTo(int bound, int[] wanted, Deadline deadline) {
     var written = file;
     if (written != null) {

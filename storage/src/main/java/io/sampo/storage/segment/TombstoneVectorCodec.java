@@ -68,7 +68,7 @@ final class TombstoneVectorCodec {
     };
   }
 
-  /** A stored count, checked against the remaining bytes before an array is sized by it. */
+  /** Returns {@code count}, or throws if that many elements exceed the bytes left in {@code in}. */
   static int fitting(int count, int elementBytes, ByteBuffer in) {
     if (count < 0 || count > in.remaining() / elementBytes) {
       throw new IllegalArgumentException("the cells of a row are truncated");

@@ -34,7 +34,7 @@ public final class UsageMeter {
     return new UsageMeter(sums, request);
   }
 
-  /** Returns the totals published so far. */
+  /** Returns the I/O and CPU usage totals that threads have reported so far. */
   public ShardStats.Usage usage() {
     return new ShardStats.Usage(
         of(Counter.VECTOR_IO_READ).sum(),
@@ -50,7 +50,7 @@ public final class UsageMeter {
     return Objects.requireNonNull(sums.get(counter));
   }
 
-  /** Creates a counter for one thread. */
+  /** Creates a single-thread byte counter that adds to this meter when closed. */
   public UsageCounter tally() {
     return new UsageCounter(this);
   }

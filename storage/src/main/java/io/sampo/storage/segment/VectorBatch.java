@@ -34,7 +34,7 @@ abstract class VectorBatch {
     return rows;
   }
 
-  /** Sets the current row's vector, given in stored representation. */
+  /** Sets the current row's vector, already normalized and rounded for storage. */
   final void put(VectorValue kept) {
     begin();
     slot.encode(kept, content);
@@ -89,15 +89,15 @@ abstract class VectorBatch {
     afterClear();
   }
 
-  /** Called before writing the vector of row {@link #rows}. */
+  /** Pads the buffer as needed before the current row's vector is written. */
   abstract void beforeVector();
 
-  /** Called after each row, with or without a vector. */
+  /** Records the end of a row, whether or not it has a vector. */
   abstract void afterRow();
 
   /** Appends the buffered bytes to the files. */
   abstract void append();
 
-  /** Called after the batch is cleared. */
+  /** Resets the subclass's own buffers after the batch is cleared. */
   abstract void afterClear();
 }

@@ -50,12 +50,12 @@ public record VectorField(int number, String name, NewVector definition) {
     return definition instanceof NewVector.Dense && !isMulti();
   }
 
-  /** Returns true if queries are weighted by {@code IdfWeighting}. */
+  /** Returns true for a sparse field with the IDF modifier. */
   public boolean hasInverseFrequency() {
     return definition instanceof NewVector.Sparse(var modifier, var _) && modifier == Modifier.IDF;
   }
 
-  /** Returns this field with the collection's current modifier, which a PATCH can change. */
+  /** Returns this field with the collection's current IDF modifier, which a PATCH can change. */
   VectorField withModifierOf(CollectionParams params) {
     var configured = params.sparseVectors().get(name);
     return configured != null && definition instanceof NewVector.Sparse(var _, var datatype)

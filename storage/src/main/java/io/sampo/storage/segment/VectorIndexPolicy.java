@@ -14,23 +14,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Derives vector index settings from a collection's configuration.
  *
- * @param maxCodedBytes size limit of a graph with inline codes, which is built in memory
- * @param payloads the payload indexes of the segment in question, if any
+ * @param maxCodedBytes size limit of a graph with inline quantized vectors, as it is built in
+ *     memory
+ * @param payloads the segment's payload indexes, if any
  */
 public record VectorIndexPolicy(
     CollectionConfig config, long maxCodedBytes, FieldIndexes payloads) {
   private static final long KILO = 1024;
 
-  /**
-   * Minimum dimension for inline codes. Below it, 1-bit codes are too imprecise and save little.
-   */
+  /** Minimum dimension for inlining binary-quantized vectors; below it they are too imprecise. */
   private static final int CODED_SIZE = 64;
 
   public VectorIndexPolicy(CollectionConfig config, long maxCodedBytes) {
     this(config, maxCodedBytes, FieldIndexes.empty());
   }
 
-  /** Returns this policy for a specific segment. */
+  /** Returns a copy of this policy that uses the segment's payload indexes. */
   public VectorIndexPolicy of(Segment segment) {
     return new VectorIndexPolicy(config, maxCodedBytes, segment.indexes());
   }
@@ -62,7 +61,7 @@ public record VectorIndexPolicy(
         : groups(field, vectorBytes);
   }
 
-  /** Returns the settings of the per-group graph that complements the main one, or {@code null}. */
+  /** Returns the settings of the additional {@code payload_m} graph, or {@code null} if none. */
   @Nullable GraphSettings groupsBeside(VectorField field, long vectorBytes) {
     return orZero(hnsw(field).m()) > 0 ? groups(field, vectorBytes) : null;
   }

@@ -56,7 +56,7 @@ public record VectorSchema(List<VectorField> fields, int nextNumber) {
     return new VectorSchema(more, nextNumber + 1);
   }
 
-  /** Applies {@link VectorField#withModifierOf} to every field. */
+  /** Returns a copy whose sparse fields have the collection's current IDF modifiers. */
   public VectorSchema withModifiersOf(CollectionParams params) {
     return new VectorSchema(
         fields.stream().map(field -> field.withModifierOf(params)).toList(), nextNumber);

@@ -30,7 +30,7 @@ public abstract sealed class VectorSlot permits GraphIndexedSlot, SparseVectorSl
     this.field = field;
   }
 
-  /** Creates the slot of an empty segment. */
+  /** Creates empty storage for a vector field of a new segment. */
   static VectorSlot create(SegmentIo place, VectorField field) {
     return switch (field.definition()) {
       case NewVector.Dense(var _, var _, var multivector, var _) ->
@@ -39,7 +39,7 @@ public abstract sealed class VectorSlot permits GraphIndexedSlot, SparseVectorSl
     };
   }
 
-  /** Opens a slot from its files, without its index; for appending if {@code growing}. */
+  /** Opens a vector field's files without its index; for appending if {@code growing}. */
   static VectorSlot open(SegmentIo place, VectorField field, SegmentFiles files, boolean growing) {
     return switch (field.definition()) {
       case NewVector.Dense(var _, var _, var multivector, var _) ->
@@ -54,7 +54,7 @@ public abstract sealed class VectorSlot permits GraphIndexedSlot, SparseVectorSl
     return field;
   }
 
-  /** Records appended vectors, and the first appended row that lacks one. */
+  /** Counts appended vectors; {@code missing} is the first row without one, or the maximum int. */
   final void added(int vectors, int missing) {
     count.addAndGet(vectors);
     firstMissing = Math.min(firstMissing, missing);
@@ -81,7 +81,7 @@ public abstract sealed class VectorSlot permits GraphIndexedSlot, SparseVectorSl
   /** Encodes a vector in the on-disk format. */
   abstract void encode(VectorValue kept, WriteBuffer out);
 
-  /** Creates a write buffer for this slot. */
+  /** Creates a write buffer for this field's vectors. */
   abstract VectorBatch newBatch();
 
   /** Returns the size of all vectors, including those of deleted rows. */
@@ -100,7 +100,7 @@ public abstract sealed class VectorSlot permits GraphIndexedSlot, SparseVectorSl
     return null;
   }
 
-  /** Returns all graphs: the main one and the per-group one, if present. */
+  /** Returns the graphs that exist: the main one and the per-payload-value one. */
   public List<GraphIndex> graphs() {
     return List.of();
   }

@@ -16,8 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The graph indexes of one dense vector slot, built once the segment is sealed. Set by one thread,
- * read by any.
+ * The graph indexes of one dense vector field of a sealed segment. Set by one thread, read by any.
  */
 public final class VectorSlotGraphs {
   private final VectorField field;
@@ -28,12 +27,12 @@ public final class VectorSlotGraphs {
     this.field = field;
   }
 
-  /** Returns the graph of all rows, or the per-group graph if {@code m} is 0, or {@code null}. */
+  /** Returns the graph of all rows (the {@code payload_m} graph if {@code m} is 0), or null. */
   @Nullable GraphIndex main() {
     return main;
   }
 
-  /** Returns the per-group graph that complements the main graph, or {@code null}. */
+  /** Returns the additional per-payload-value ({@code payload_m}) graph, or {@code null}. */
   @Nullable GraphIndex groups() {
     return groups;
   }
@@ -120,7 +119,7 @@ public final class VectorSlotGraphs {
         : new BuildWorkers(workers.executor(), most.intValue(), workers.cancelled());
   }
 
-  /** Returns true if the graphs are unreliable or do not match the current settings. */
+  /** Returns true if the graphs need a rebuild: their recall is poor or the settings changed. */
   boolean areOutdated(VectorIndexPolicy indexing, long bytes) {
     var built = main;
     if (built == null) {
