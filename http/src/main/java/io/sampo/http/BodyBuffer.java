@@ -22,10 +22,10 @@ final class BodyBuffer {
   private byte[] bytes;
   private int size;
 
-  /** Set if the budget had no room. The rest is then dropped, so the client sees the error. */
+  /** The error if the memory budget ran out. The rest of the body is then read and dropped. */
   private @Nullable RejectedException rejection;
 
-  /** A buffer that starts with {@code reservedBytes}, which {@code memory} already holds. */
+  /** Creates a buffer with capacity {@code reservedBytes}, which {@code memory} already covers. */
   BodyBuffer(int reservedBytes, int maxBytes, Reservation memory) {
     this.bytes = new byte[reservedBytes];
     this.maxBytes = maxBytes;

@@ -14,14 +14,14 @@ import org.apache.pekko.stream.javadsl.Sink;
 
 /** Reads request bodies into arrays, or drops them, within the size limit and the memory budget. */
 final class BodyCollector {
-  /** A larger body that is not needed is not read to its end; its connection is closed instead. */
+  /** Largest unneeded body that is drained. For a larger one, the connection is closed instead. */
   private static final long MAX_DISCARDED_BYTES = 256L << 20;
 
   private final int maxBytes;
   private final Duration idleTimeout;
   private final Materializer materializer;
 
-  /** Pekko buffers each HTTP chunk whole before it reveals its size, and one may be the body. */
+  /** Memory to reserve for a chunked body, because Pekko buffers each HTTP chunk whole. */
   private final long chunkAllowanceBytes;
 
   BodyCollector(RestSettings settings, Materializer materializer) {
@@ -44,12 +44,12 @@ final class BodyCollector {
     return memory.growAsync(2 * length + chunkAllowance(request));
   }
 
-  /** The memory that Pekko may need for a body that is streamed and not collected. */
+  /** Returns the bytes to reserve for Pekko's chunk buffer; 0 unless the body is chunked. */
   long chunkAllowance(HttpRequest request) {
     return request.entity().isChunked() ? chunkAllowanceBytes : 0;
   }
 
-  /** The decoded body of a request that was {@linkplain #admit admitted}. */
+  /** Reads and decompresses the whole body, once memory has been reserved for it. */
   CompletionStage<byte[]> collect(HttpRequest request, Reservation memory) {
     var raw =
         request.entity() instanceof HttpEntity.Strict strict

@@ -33,7 +33,7 @@ final class JsonStream {
   /** The size of a chunk on the wire. The first one of a page needs no reservation. */
   private static final int CHUNK_BYTES = 128 << 10;
 
-  /** The text of a typical page, reserved before the status is sent. */
+  /** Memory for the JSON of a typical page, reserved before the HTTP status is sent. */
   private static final long HEADROOM_BYTES = 3 << 20;
 
   private final Reservation memory;

@@ -192,7 +192,7 @@ final class RequestHandler {
             });
   }
 
-  /** Completes a request with a response that does not depend on its body. */
+  /** Sends an early response, such as an authentication error, and discards the request body. */
   private CompletionStage<HttpResponse> done(
       HttpRequest request, Optional<String> route, HttpResponse response, long start) {
     return done(request, route, null, response, start);
@@ -300,7 +300,7 @@ final class RequestHandler {
                     system.executionContext()));
   }
 
-  /** Runs {@code work} when the request has been admitted, or else drops its body and fails. */
+  /** Runs {@code work} once memory is reserved ({@code admitted}), or drops the body and fails. */
   private CompletionStage<RestResponse> once(
       CompletableFuture<Void> admitted,
       AuthenticatedRequest call,
@@ -333,7 +333,7 @@ final class RequestHandler {
     return settings.memory().open(MemoryBudget.Use.REQUEST);
   }
 
-  /** Wraps the response so that the request's reservation is closed once it has been sent. */
+  /** Wraps the response so that the request's memory is released once it has been sent. */
   private static HttpResponse releasing(HttpResponse response, Reservation memory) {
     var entity = response.entity();
     if (entity.isChunked()) {

@@ -33,7 +33,7 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
   /** Smaller responses are not worth compressing. */
   private static final int MIN_COMPRESSED_BYTES = 1 << 10;
 
-  /** Compressing copies the text twice, so a longer result is compressed chunk by chunk. */
+  /** Largest response that is compressed in one buffer; larger ones are compressed as a stream. */
   private static final int MAX_COMPRESSED_AT_ONCE_BYTES = 4 << 20;
 
   private static final double NANOS_PER_SECOND = 1e9;
@@ -71,7 +71,7 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
     };
   }
 
-  /** A result of one page is sent like any other, and a longer one is streamed. */
+  /** Builds a JSON response from a paged result, streamed if it has more than one page. */
   private HttpResponse paged(HttpRequest request, JsonPage result, Reservation memory, long start) {
     var begin =
         JsonPage.of(
@@ -101,7 +101,7 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
     return encoding.isEmpty() ? response : encoded(response, encoding.get());
   }
 
-  /** HTTP/1.0 has no chunks, so a streamed response ends by closing the connection. */
+  /** Adapts a chunked response for HTTP/1.0 clients: it ends by closing the connection. */
   static HttpResponse framedFor(HttpRequest request, HttpResponse response) {
     var entity = response.entity();
     return entity.isChunked() && request.protocol().equals(HttpProtocols.HTTP_1_0)
@@ -110,7 +110,7 @@ record ResponseBuilder(LongSupplier nanoClock, @Nullable UsageAccount usage) {
         : response;
   }
 
-  /** Writes the part of the envelope that follows the result. */
+  /** Writes the status, time and usage fields that follow the result, and closes the object. */
   private void end(long start, JsonGenerator out) throws IOException {
     out.writeStringField("status", "ok");
     out.writeNumberField("time", seconds(start));

@@ -38,13 +38,10 @@ public record RestSettings(
     String metricsPrefix,
     ClientSecurity entrance) {
 
-  /**
-   * Far more than the thread pools can run at once, but too few for waiting requests to fill the
-   * heap.
-   */
+  /** Default limit on concurrent requests, so that waiting ones cannot fill the heap. */
   public static final int DEFAULT_MAX_REQUESTS = 1024;
 
-  /** Longer than common clients keep idle connections in their pools. */
+  /** Default idle connection timeout, longer than common clients keep connections pooled. */
   public static final Duration DEFAULT_KEEP_ALIVE = Duration.ofMinutes(2);
 
   public RestSettings {

@@ -40,7 +40,7 @@ public final class PointRequestValidator {
     return violations;
   }
 
-  /** Validates the collection name and an optional filter. */
+  /** Validates the collection name and, if {@code given}, the filter in the field {@code path}. */
   public static void filtered(String collection, String path, boolean given, Common.Filter filter) {
     var v = of(collection);
     if (given) {
@@ -49,7 +49,7 @@ public final class PointRequestValidator {
     enforce(v);
   }
 
-  /** Validates the collection name and the filter of a points selector. */
+  /** Validates the collection name and the filter of the points selector in field {@code path}. */
   public static void selected(String collection, String path, Points.PointsSelector selector) {
     filtered(
         collection,
@@ -266,7 +266,7 @@ public final class PointRequestValidator {
     }
   }
 
-  /** Rejects a read timeout of zero. */
+  /** Records a violation for the field {@code path} if the request sets a timeout of zero. */
   static void readTimeout(Violations v, String path, boolean given, long seconds) {
     if (given) {
       v.atLeast(path, seconds, 1);

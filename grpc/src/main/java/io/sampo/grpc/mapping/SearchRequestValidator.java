@@ -6,8 +6,8 @@ import io.sampo.proto.Common;
 import io.sampo.proto.Points;
 
 /**
- * Validates group, facet and distance matrix requests, and the legacy recommend and discover
- * requests. See {@link PointRequestValidator}.
+ * Checks group, facet, distance matrix and legacy recommend and discover requests against Qdrant's
+ * limits before they are mapped.
  */
 public final class SearchRequestValidator {
   private SearchRequestValidator() {}

@@ -73,7 +73,7 @@ public final class VectorConfigMapper {
     };
   }
 
-  /** Maps the number of a datatype; returns {@code null} for the default. */
+  /** Maps the protobuf enum number of a vector datatype; {@code null} for the default. */
   static @Nullable Datatype datatype(int number) {
     return switch (number) {
       case Collections.Datatype.Default_VALUE -> null;

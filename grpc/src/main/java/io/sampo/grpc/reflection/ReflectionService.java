@@ -63,7 +63,7 @@ public final class ReflectionService {
     return ServerReflectionResponse.newBuilder().setListServicesResponse(list);
   }
 
-  /** Returns an empty list for every known type, because the API has no extensions. */
+  /** Answers a request for a type's protobuf extension numbers; the API has none. */
   private ServerReflectionResponse.Builder extensions(String type) {
     return files.containing(type).isEmpty()
         ? notFound(type)

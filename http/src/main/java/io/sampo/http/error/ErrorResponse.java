@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public record ErrorResponse(int status, String text, OptionalLong retryAfterSeconds) {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorResponse.class);
 
-  /** An error may quote the request, and must not grow with it. */
+  /** Length limit of an error message, which may quote the request. */
   private static final int MAX_TEXT_BYTES = 8 * 1024;
 
   public ErrorResponse {

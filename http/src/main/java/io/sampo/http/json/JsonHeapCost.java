@@ -15,29 +15,29 @@ public final class JsonHeapCost {
   public static final int LITERAL = 16;
   static final int STRING = 64;
 
-  /** Per byte of a string that is plain ASCII. */
+  /** Estimated heap bytes per byte of an ASCII string. */
   static final int ASCII_BYTE = 4;
 
-  /** Per byte of any other string, which is decoded through two buffers of chars. */
+  /** Estimated heap bytes per byte of a string with escapes or non-ASCII characters. */
   static final int UTF8_BYTE = 6;
 
-  /** Per component of a vector: as parsed, normalised and logged. */
+  /** Estimated heap bytes per vector component: parsed, normalized and in the WAL record. */
   static final int FLOAT = 3 * Float.BYTES;
 
-  /** Per byte of an encoded payload. */
+  /** Estimated heap bytes per byte of a payload's JSON. */
   public static final int PAYLOAD_BYTE = 3;
 
-  /** Per point of an upload, or per entry of one of its columns. */
+  /** Estimated heap overhead in bytes per uploaded point, or per entry of a columnar batch. */
   public static final int POINT = 160;
 
-  /** Per character of a text that is split into tokens, if every short word is distinct. */
+  /** Estimated heap bytes per character of a tokenized text, if every short word is distinct. */
   private static final int TOKENIZED_CHAR = 16;
 
   private static final List<String> TOKENIZED_MEMBERS = List.of("text", "text_any", "phrase");
 
   private JsonHeapCost() {}
 
-  /** The tokens of a full-text condition or of a document for a model; 0 for other objects. */
+  /** Estimates the heap for tokenizing a full-text condition or a document; 0 for other objects. */
   static long tokens(Map<String, Json> members) {
     if (members.get("match") instanceof Json.Obj(var match)) {
       return tokenized(match);

@@ -70,7 +70,7 @@ public final class ValidationPath {
     return found.violations;
   }
 
-  /** Returns the error to respond with although the body passed validation. */
+  /** Returns the first non-validation error found while reading, such as a failed inference. */
   public Optional<Rejection> rejection() {
     return Optional.ofNullable(found.rejection);
   }

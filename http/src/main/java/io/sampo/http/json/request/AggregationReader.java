@@ -21,7 +21,7 @@ public final class AggregationReader {
 
   private AggregationReader() {}
 
-  /** Reads a facet request. */
+  /** Reads a facet request; validation errors go to {@code at}. */
   public static FacetRequest facet(Json json, ValidationPath at) {
     var fields = JsonFields.of(json, "FacetRequest");
     var place = at.member("facet_request");
@@ -91,7 +91,7 @@ public final class AggregationReader {
         });
   }
 
-  /** Reads a distance matrix request. */
+  /** Reads a distance matrix request; validation errors go to {@code at}. */
   public static MatrixRequest matrix(Json json, ValidationPath at) {
     var fields = JsonFields.of(json, "SearchMatrixRequest");
     var place = at.member("search_request");

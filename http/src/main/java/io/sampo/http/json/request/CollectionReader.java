@@ -63,7 +63,7 @@ public final class CollectionReader {
         idTracker(fields));
   }
 
-  /** Reads a request to update a collection. */
+  /** Reads a request to update a collection; validation errors go to {@code at}. */
   public static CollectionDiff diff(Json json, ValidationPath at) {
     var fields = withOldNames(JsonFields.of(json, "UpdateCollection"));
     return new CollectionDiff(
@@ -85,7 +85,7 @@ public final class CollectionReader {
         fields.values("metadata"));
   }
 
-  /** Reads a named vector to add to an existing collection. */
+  /** Reads a named vector to add to an existing collection; validation errors go to {@code at}. */
   public static NewVector newVector(Json json, ValidationPath at) {
     return VectorConfigReader.added(json, at);
   }
@@ -256,7 +256,7 @@ public final class CollectionReader {
             "max_resident_memory_percent", JsonValues::count, at, RequestLimits.PERCENT));
   }
 
-  /** Reads a map from vector name to limit. */
+  /** Reads strict mode limits by vector name; {@code member} is the JSON field of each limit. */
   private static Map<String, Long> limits(Json json, String member, ValidationPath at) {
     var limits = new LinkedHashMap<String, Long>();
     int index = 0;

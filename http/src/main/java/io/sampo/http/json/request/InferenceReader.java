@@ -32,7 +32,7 @@ final class InferenceReader {
     return vector;
   }
 
-  /** Reads an inference object in a point. */
+  /** Reads an inference object in a point; validation errors go to {@code at}. */
   static VectorValue point(Json json, ValidationPath at) {
     return vector(JsonFields.of(json, "Document"), at, Use.POINT);
   }

@@ -23,7 +23,7 @@ import java.util.Objects;
 public final class LegacySearchReader {
   private LegacySearchReader() {}
 
-  /** Reads a nearest-neighbor search. */
+  /** Reads a nearest-neighbor search; validation errors go to {@code at}. */
   public static QueryRequest search(Json json, ValidationPath at) {
     var fields = JsonFields.of(json, "SearchRequest");
     var place = at.member("search_request");
@@ -35,7 +35,7 @@ public final class LegacySearchReader {
     return QueryReader.searches(json, at, LegacySearchReader::search);
   }
 
-  /** Reads a recommendation request. */
+  /** Reads a recommendation request; validation errors go to {@code at}. */
   public static QueryRequest recommend(Json json, ValidationPath at) {
     var fields = JsonFields.of(json, "RecommendRequest");
     var place = at.member("recommend_request");
@@ -43,7 +43,12 @@ public final class LegacySearchReader {
     return request(fields, place, query, QueryReader.using(fields));
   }
 
-  /** Reads the positive and negative examples and the strategy. */
+  /**
+   * Reads the examples and strategy of a recommendation.
+   *
+   * @param place receives validation errors of the examples
+   * @param at receives the error for a missing positive example
+   */
   static Query recommendation(JsonFields fields, ValidationPath place, ValidationPath at) {
     var positive = QueryVariantReader.inputs(fields, "positive", place);
     var negative = QueryVariantReader.inputs(fields, "negative", place);

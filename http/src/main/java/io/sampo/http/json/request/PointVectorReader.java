@@ -71,7 +71,7 @@ final class PointVectorReader {
     };
   }
 
-  /** Reads a dense vector or a multivector. */
+  /** Reads a dense vector or a multivector; validation errors go to {@code at}. */
   VectorValue array(ValidationPath at) {
     in.beginArray();
     if (!in.nextElement()) {

@@ -23,7 +23,7 @@ public final class RecoveryReader {
   /** The location of a snapshot and the options for recovering from it. */
   public record Request(SnapshotSource.Location source, RestoreOptions recovery) {}
 
-  /** Reads the body of {@code PUT …/snapshots/recover}. */
+  /** Reads the body of {@code PUT …/snapshots/recover}; validation errors go to {@code at}. */
   public static Request recover(Json json, ValidationPath at) {
     var fields = JsonFields.of(json, "SnapshotRecover");
     var location = fields.required("location", RecoveryReader::location);

@@ -81,7 +81,7 @@ public final class UpdateReader {
     return new UpdateRequest.ClearPayload(points(fields, ValidationPath.root()), shardKey(fields));
   }
 
-  /** Reads a request to merge fields into payloads. */
+  /** Reads a request to merge fields into payloads; validation errors go to {@code at}. */
   public static UpdateRequest setPayload(JsonReader in, ValidationPath at) {
     var fields = JsonFields.of(in.value(), "SetPayload");
     var payload = payload(fields);
@@ -89,7 +89,7 @@ public final class UpdateReader {
     return new UpdateRequest.SetPayload(payload, points(fields, at), key, shardKey(fields));
   }
 
-  /** Reads a request to replace payloads. */
+  /** Reads a request to replace payloads; validation errors go to {@code at}. */
   public static UpdateRequest overwritePayload(JsonReader in, ValidationPath at) {
     var fields = JsonFields.of(in.value(), "SetPayload");
     var payload = payload(fields);
@@ -97,14 +97,14 @@ public final class UpdateReader {
     return new UpdateRequest.OverwritePayload(payload, points(fields, at), shardKey(fields));
   }
 
-  /** Reads a request to delete payload keys. */
+  /** Reads a request to delete payload keys; validation errors go to {@code at}. */
   public static UpdateRequest deletePayload(JsonReader in, ValidationPath at) {
     var fields = JsonFields.of(in.value(), "DeletePayload");
     var keys = fields.required("keys", list -> JsonValues.list(list, PathParser::path));
     return new UpdateRequest.DeletePayload(keys, points(fields, at), shardKey(fields));
   }
 
-  /** Reads a request to delete named vectors. */
+  /** Reads a request to delete named vectors; validation errors go to {@code at}. */
   public static UpdateRequest deleteVectors(JsonReader in, ValidationPath at) {
     var fields = JsonFields.of(in.value(), "DeleteVectors").alias("vector", "vectors");
     var names = fields.required("vector", list -> JsonValues.list(list, JsonValues::text));
@@ -119,7 +119,7 @@ public final class UpdateReader {
     return new UpdateRequest.DeleteVectors(ids, filter, names, shardKey(fields));
   }
 
-  /** Reads a batch of update operations, in order. */
+  /** Reads a batch of update operations, in order; validation errors go to {@code at}. */
   public static List<UpdateRequest> batch(JsonReader in, ValidationPath at) {
     if (in.peek() != JsonReader.Kind.OBJECT) {
       throw in.value().typeMismatch("struct UpdateOperations");

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * they are read. One instance reads one request.
  */
 final class UpsertReader {
-  /** A longer payload takes the slow path, which charges its memory before it allocates. */
+  /** Largest payload JSON that is parsed without charging its memory in advance. */
   private static final int MAX_FAST_PAYLOAD_BYTES = 256 << 10;
 
   private final JsonReader in;
@@ -111,7 +111,7 @@ final class UpsertReader {
     in.beginObject();
   }
 
-  /** Reads a field that upserts and vector updates have in common. */
+  /** Reads the field {@code shard_key} or {@code update_filter}, and skips any other. */
   private void common(String name) {
     switch (name) {
       case "shard_key" -> {

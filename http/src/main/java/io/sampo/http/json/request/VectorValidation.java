@@ -38,7 +38,7 @@ final class VectorValidation {
     return new VectorValue.Multi(flat, dimension);
   }
 
-  /** Validates a sparse vector. Its indices are unsigned. */
+  /** Reports to {@code at} if indices repeat or their count differs from {@code values}. */
   static void sparse(int[] indices, int values, ValidationPath at) {
     if (indices.length != values) {
       at.member("values").reportCustom("must be the same length as indices");
