@@ -63,8 +63,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The metadata plane in distributed mode: networked Raft, heartbeats, membership, and the control
- * cluster that hosts the coordinator.
+ * A node's metadata services in distributed mode: networked Raft, heartbeats, membership, and the
+ * Pekko cluster that hosts the coordinator.
  */
 final class ClusterMetadataPlane implements MetadataPlane {
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
@@ -93,7 +93,7 @@ final class ClusterMetadataPlane implements MetadataPlane {
   private volatile boolean removed;
 
   /**
-   * Starts all components around a running Raft group.
+   * Starts heartbeats, membership and the coordinator's Pekko cluster on a running Raft group.
    *
    * @param joins the executor for join requests, which block for seconds
    */

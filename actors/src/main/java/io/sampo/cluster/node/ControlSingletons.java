@@ -24,7 +24,7 @@ import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 
 /**
- * The actors that the control cluster places on its members: the coordinator and the balancer as
+ * The actors that the Pekko cluster places on its members: the coordinator and the balancer as
  * singletons, and the collection supervisors as sharded entities.
  *
  * @param balance runs one step of the balancer
@@ -39,10 +39,12 @@ record ControlSingletons(
     Supplier<CompletionStage<Void>> balance,
     PeerProtocolCheck readers,
     LocalNode.Settings settings) {
-  /** Outlasts a failover of the coordinator, so that running workflows continue through it. */
+  /**
+   * How long an idle collection supervisor lives; long enough to outlast a coordinator failover.
+   */
   private static final Duration SUPERVISOR_IDLE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Lets this actor system host them, and returns the proxy of the coordinator. */
+  /** Starts the singletons and Cluster Sharding here, and returns the coordinator's proxy. */
   ActorRef<Coordinator.Command> start(ActorSystem<Void> system) {
     JournalAccess.of(system).connect(log, metadata, settings.uuids().get());
     var transfers = new PeerTransfers(others, metadata.catalog(), gateway, peers);

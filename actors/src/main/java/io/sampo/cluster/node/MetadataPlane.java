@@ -85,6 +85,6 @@ interface MetadataPlane {
     return CompletableFuture.completedStage(null);
   }
 
-  /** Stops the plane. The Raft store is closed when the stage completes. */
+  /** Stops Raft and all communication with peers; completes once the Raft store is closed. */
   CompletionStage<Void> stop();
 }

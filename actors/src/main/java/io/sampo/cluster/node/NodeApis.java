@@ -40,7 +40,7 @@ final class NodeApis {
     this.data = data;
   }
 
-  /** Quotas and issue reports. */
+  /** Creates the services that enforce resource quotas and collect reports for the issues API. */
   QuotasAndIssues upkeep() {
     var care = settings.mode().upkeep();
     var quotas =

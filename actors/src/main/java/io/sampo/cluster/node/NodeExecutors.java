@@ -32,10 +32,10 @@ record NodeExecutors(
   /** Flushes mostly wait for the disk, which gains little from more concurrent fsyncs. */
   private static final int MAX_FLUSH_THREADS = 8;
 
-  /** Two threads, because a report on large shards may occupy one for a while. */
+  /** Threads for statistics and admin requests; two, as a report on large shards can be slow. */
   private static final int MANAGEMENT_THREADS = 2;
 
-  /** Two threads, so that one snapshot can be created while another is restored. */
+  /** Threads for snapshots; two, so that one can be created while another is restored. */
   private static final int COPY_THREADS = 2;
 
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);

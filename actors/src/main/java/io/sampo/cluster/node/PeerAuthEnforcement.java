@@ -26,7 +26,8 @@ final class PeerAuthEnforcement {
   private PeerAuthEnforcement() {}
 
   /**
-   * Must be called before the ports listen and before any metadata is published.
+   * Restores from a marker file whether peers must authenticate, and tracks the members. Call it
+   * before the ports listen and before any metadata is published.
    *
    * @param writes the executor for the blocking write of the marker file
    */

@@ -28,7 +28,7 @@ record QuotaExchange(PeerNetwork network, Metadata metadata, PeerView peers) {
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
-  /** A short timeout, because writes wait for the responses. */
+  /** Timeout of a quota usage request to a peer; short, because writes wait for the responses. */
   private static final Duration LIMIT = Duration.ofMillis(500);
 
   /**

@@ -11,7 +11,9 @@ import io.sampo.cluster.control.metadata.Metadata;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Commits control cluster generations and lost members through the Raft log. */
+/**
+ * Commits through Raft that the coordinator's Pekko cluster is formed anew or has lost a member.
+ */
 record RaftControlClusterLog(RaftGroup group, Metadata metadata, LogClient log)
     implements ControlClusterLog {
   @Override

@@ -49,7 +49,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     /** Reports the {@link Protocol} version that a peer has announced. */
     void onProtocol(PeerAddress peer, int protocol);
 
-    /** Delivers a complete message. */
+    /** Delivers a reassembled message: the header of its {@code last} frame, and the whole body. */
     void received(Frame last, ByteBuffer body, PeerAddress sender, ConnectionHandler from);
   }
 
@@ -64,7 +64,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
   private int silences;
   private int untrustedFrames;
 
-  /** The other peer's protocol version, from its greeting or echo. Both precede all messages. */
+  /** The other peer's protocol version, from its first handshake frame. */
   private long protocol;
 
   private ConnectionHandler(
@@ -212,7 +212,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     close();
   }
 
-  /** Continues after a handshake frame. The initiator's outbox opens after the last one. */
+  /**
+   * Sends the reply to a handshake frame, and starts sending messages once the handshake allows.
+   */
   private void proceed(PeerAddress sender, Optional<Frame> response) {
     if (handshake.trustsOther()) {
       party.onProtocol(sender, Math.toIntExact(protocol));

@@ -22,7 +22,7 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   private final IntSupplier maxFrameBytes;
   private final LongFunction<Optional<ByteBuffer>> places;
 
-  /** The length prefix and header. The limit covers only the prefix until that is validated. */
+  /** The buffer for a frame's length prefix and header; the length is read and validated first. */
   private final ByteBuffer start = ByteBuffer.allocate(Frame.START_BYTES).limit(Integer.BYTES);
 
   /** The frame whose body is being received. */
@@ -40,8 +40,8 @@ final class FrameDecoder extends SimpleChannelInboundHandler<ByteBuf> {
   /**
    * Creates a decoder.
    *
-   * @param maxFrameBytes the size limit of header and body, evaluated for each frame
-   * @param places see {@link Frame#decodeHeader}
+   * @param maxFrameBytes supplies the size limit of header and body for each frame
+   * @param places returns the caller's buffer for a response by correlation id, if it has one
    */
   FrameDecoder(IntSupplier maxFrameBytes, LongFunction<Optional<ByteBuffer>> places) {
     super(ByteBuf.class);

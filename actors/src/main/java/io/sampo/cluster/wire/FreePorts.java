@@ -25,7 +25,7 @@ public final class FreePorts {
   /** A prime that spreads the first ports of processes with adjacent process ids. */
   private static final int SPREAD = 7_919;
 
-  /** The round-robin position, so that no port is reused before all have been used. */
+  /** The counter that selects the next port, so that none is reused before all have been used. */
   private static final AtomicLong TURN = new AtomicLong(ProcessHandle.current().pid() * SPREAD);
 
   private FreePorts() {}

@@ -8,12 +8,13 @@ public final class Protocol {
   /** The oldest release that can run in one cluster with this build. */
   static final String MIN_SUPPORTED_RELEASE = "efaf6ca";
 
-  /** The version of that release. Connections with older peers are closed. */
+  /** The protocol version of the oldest supported release. Older peers are disconnected. */
   public static final int MIN_SUPPORTED = 9;
 
   /**
-   * The version of this build. It adds visibility requests, replicas in the Resharding states, and
-   * Raft entries with integers up to 2^64 - 1 and keys of any length.
+   * The protocol version of this build. It adds requests that wait until a write is visible, the
+   * Resharding replica states, and Raft entries with integers up to 2^64 - 1 and keys of any
+   * length.
    */
   public static final int CURRENT = 10;
 

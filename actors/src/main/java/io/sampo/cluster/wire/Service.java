@@ -53,7 +53,7 @@ public enum Service {
     this.lane = lane;
   }
 
-  /** Returns whether the failure detector watches requests to this service. */
+  /** Returns true if pending requests to this service fail early when their peer is found dead. */
   boolean isWatched() {
     return switch (this) {
       case SHARD, COPY, FILE -> true;

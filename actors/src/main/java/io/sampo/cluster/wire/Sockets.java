@@ -30,7 +30,7 @@ import javax.net.ssl.SSLEngine;
 
 /** This peer's listening socket, its connections and their Netty event loops. */
 final class Sockets implements AutoCloseable {
-  /** Two event loops on any machine, so that one lane need not wait for another. */
+  /** Two event loops on any machine, so that small messages need not wait for bulk traffic. */
   private static final int THREADS = 2;
 
   /** The read idle time after which a keep-alive request is sent. */
@@ -64,7 +64,7 @@ final class Sockets implements AutoCloseable {
    * Binds the listening socket.
    *
    * @param taken creates the handler of an incoming connection
-   * @param places see {@link Frame#decodeHeader}
+   * @param places returns the caller's buffer for a response by correlation id, if it has one
    * @throws PeerBindException if the port cannot be bound
    */
   Sockets(

@@ -57,7 +57,7 @@ public final class Timers {
         TimeUnit.NANOSECONDS);
   }
 
-  /** Returns the nanoseconds from now to the first tick at or after the end of the delay. */
+  /** Returns the delay in nanoseconds, extended so that it ends on a multiple of 25 ms. */
   static long untilTick(long nowNanos, long pauseNanos) {
     long pause = Math.clamp(pauseNanos, 0, Long.MAX_VALUE - 2 * TICK_NANOS);
     return pause + Math.floorMod(-(Math.floorMod(nowNanos, TICK_NANOS) + pause), TICK_NANOS);

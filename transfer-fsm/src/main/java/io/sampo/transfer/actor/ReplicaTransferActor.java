@@ -72,8 +72,8 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
   }
 
   /**
-   * Returns the first stage of a method that commits its target as Partial. A resumed transfer
-   * repeats that commit, so that this peer's catalog has it before other peers are awaited.
+   * Returns the stage to start at: the switch of writes if the target is already Partial, else the
+   * first. Repeating that commit ensures that this peer's catalog has it before others are awaited.
    */
   final TransferStage resumeAfterCopy() {
     return targetState == ReplicaState.PARTIAL

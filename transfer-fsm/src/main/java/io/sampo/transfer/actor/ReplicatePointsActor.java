@@ -34,7 +34,7 @@ final class ReplicatePointsActor extends ReplicaTransferActor {
         : TransferStage.COPYING;
   }
 
-  /** Once all peers block writes, the source gets no write that the target would miss. */
+  /** Waits until all peers block writes, copies the remaining points, and switches reads over. */
   private CompletionStage<StepResult> sendLastPoints() {
     return port.awaitAllPeers(transfer)
         .thenCompose(_ -> port.sendSelectedPoints(transfer))

@@ -22,7 +22,7 @@ public final class ReshardingStreamRecordsActor extends TransferActor {
   /**
    * Creates the transfer of the replica of {@code shard} on peer {@code from}.
    *
-   * @param migratePoints makes that replica send points for a few seconds
+   * @param migratePoints runs one time-limited step in which that replica sends more of its points
    */
   public ReshardingStreamRecordsActor(
       String collection,

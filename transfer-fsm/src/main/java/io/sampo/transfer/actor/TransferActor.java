@@ -114,7 +114,7 @@ public abstract sealed class TransferActor
     stepListener = listener;
   }
 
-  /** Returns the behavior to spawn. */
+  /** Returns the Pekko behavior that runs this transfer and stops when it ends. */
   public final Behavior<Command> behavior() {
     return Behaviors.setup(
         context ->
@@ -128,7 +128,7 @@ public abstract sealed class TransferActor
                 }));
   }
 
-  /** Runs the first step. */
+  /** Starts the transfer at its first stage; step results are sent to {@code mailbox}. */
   public final void start(Mailbox mailbox) {
     run(TransferState.at(firstStage()), mailbox);
   }
@@ -178,7 +178,7 @@ public abstract sealed class TransferActor
     }
   }
 
-  /** If the transfer is still in the catalog after an error, the coordinator spawns a new actor. */
+  /** Stops the actor. If an error left the transfer in the catalog, the coordinator respawns it. */
   private void stop(@Nullable Throwable error, Mailbox mailbox) {
     if (error != null) {
       log.warn("Cannot commit the end of {}: {}", description, message(Failures.cause(error)));

@@ -12,10 +12,10 @@ public final class RetryPolicy {
   /** Delay before a failed step is repeated. */
   public static final Duration DELAY = Duration.ofSeconds(1);
 
-  /** Few, so that the recovery of a Dead replica soon moves on to another source. */
+  /** Attempts per transfer step; few, so that a Dead replica soon tries another source. */
   private static final int MAX_ATTEMPTS = 4;
 
-  /** Outlasts a peer restart, because an abort would waste the files that are already copied. */
+  /** Attempts per snapshot step; enough to outlast a peer restart and keep the copied files. */
   private static final int MAX_ATTEMPTS_WITH_FILES = 30;
 
   private RetryPolicy() {}
@@ -34,8 +34,8 @@ public final class RetryPolicy {
   }
 
   /**
-   * Returns how many times files may be copied before the WAL retains the rest. Each copy is faster
-   * than the previous one, because the target keeps unchanged files.
+   * Returns how often a snapshot transfer may copy the files because the source truncated its WAL
+   * meanwhile. Each copy is faster, because the target keeps unchanged files.
    */
   static int maxFileCopies() {
     return MAX_ATTEMPTS;

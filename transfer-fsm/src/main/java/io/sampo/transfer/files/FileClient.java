@@ -11,16 +11,14 @@ import java.util.concurrent.CompletionStage;
 /** Client for the replica files of other peers. Thread-safe and non-blocking. */
 public interface FileClient {
   /**
-   * Freezes the files of a remote replica until the transfer ends, and releases those that an
-   * earlier call froze for it.
+   * Pins a point-in-time copy of a remote replica's files until the transfer ends, replacing any
+   * earlier copy for that transfer.
    *
-   * @return the manifest of the frozen files
+   * @return the manifest of the pinned files
    */
   CompletionStage<byte[]> freeze(PeerId peer, ReplicaId replica, long transfer, Duration limit);
 
-  /**
-   * Releases frozen files before their transfer ends, or files that were frozen without a transfer.
-   */
+  /** Lets {@code peer} delete the point-in-time copy of files that it pinned under this id. */
   CompletionStage<Void> release(PeerId peer, ReplicaId replica, long transfer, Duration limit);
 
   /**
@@ -30,7 +28,7 @@ public interface FileClient {
   CompletionStage<Optional<FileProgress>> progress(PeerId peer, ReplicaId replica, Duration limit);
 
   /**
-   * Reads a chunk of a frozen file. The result is empty if the source has released the files.
+   * Reads a chunk of a file pinned for a transfer. The result is empty if it was released.
    *
    * @param place the destination buffer, which may still be written to after a failure
    */

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the files of a local replica with those of a remote one, including all indexes. Missing
- * files are downloaded in chunks and verified by checksum, in steps of a few seconds. Downloaded
- * data survives a failed step and a restart. Thread-safe.
+ * files are downloaded in chunks and verified by checksum, in resumable steps of about 10 seconds.
+ * Downloaded data survives a failed step and a restart. Thread-safe.
  */
 public final class FileCopy {
   /** Name of the download directory inside the replica's directory. */
@@ -52,7 +52,6 @@ public final class FileCopy {
   private final Map<ReplicaId, ReportedProgress> reported = new ConcurrentHashMap<>();
   private final KeyedQueue<ReplicaId> turns = new KeyedQueue<>();
 
-  /** The progress that is reported for a transfer. */
   private record ReportedProgress(long transfer, FileProgress progress) {}
 
   /** The phase of a running copy: downloading or installing. */
@@ -83,10 +82,10 @@ public final class FileCopy {
   }
 
   /**
-   * Copies files from {@code source} for a few seconds.
+   * Continues downloading the replica's files from {@code source} for about 10 seconds.
    *
-   * @param transfer the transfer's id, equal in all steps
-   * @return true once the replica has opened with the copied files
+   * @param transfer the transfer's id; a call with the same id resumes the download
+   * @return true once the replica has opened with the copied files; false if it needs another call
    */
   public CompletionStage<Boolean> from(PeerId source, ReplicaId id, long transfer) {
     return turns.take(
@@ -124,14 +123,13 @@ public final class FileCopy {
     reported.keySet().forEach(this::deleteObsoleteDownloads);
   }
 
-  /** Deletes the download of one replica if it is obsolete, even one from before a restart. */
+  /** Deletes the files downloaded for a replica if it was removed or has become active. */
   public void deleteObsoleteDownloads(ReplicaId id) {
     if (isOver(id)) {
       turns.take(id, () -> CompletableFuture.runAsync(() -> remove(id), executor));
     }
   }
 
-  /** Returns true if the replica was removed or has become active. */
   private boolean isOver(ReplicaId id) {
     return files.folder(id).isEmpty() || files.isComplete(id);
   }

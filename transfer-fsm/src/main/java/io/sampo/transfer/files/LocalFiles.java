@@ -24,14 +24,13 @@ public interface LocalFiles {
   long freeBytes();
 
   /**
-   * Returns the directory for frozen files. It is on the replicas' file system and is emptied at
-   * startup.
+   * Returns the directory for point-in-time copies of replica files that other peers download. It
+   * is on the replicas' file system and is emptied at startup.
    */
   Path frozen();
 
   /**
-   * Replaces the files of a replica with those in {@code frozen}, and completes when the replica
-   * has reopened.
+   * Replaces a replica's files with those in the directory {@code frozen}, and reopens it.
    *
    * @param wanted checked once the replica is closed; if it returns false, nothing is changed
    */

@@ -20,21 +20,21 @@ public record RemoteFiles(FileClient line, Throttle throttle) {
   private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * Freezes the files of a remote replica until {@link #release} is called.
+   * Pins a point-in-time copy of a remote replica's files until {@link #release} is called.
    *
-   * @param hold a unique id, at least {@code FrozenReplicas.FIRST_HOLD}
-   * @return the manifest of the frozen files
+   * @param hold a unique id for the copy, at least {@code FrozenReplicas.FIRST_HOLD}
+   * @return the manifest of the pinned files
    */
   public CompletionStage<byte[]> freeze(PeerId peer, ReplicaId replica, long hold) {
     return line.freeze(peer, replica, hold, FREEZE_TIMEOUT);
   }
 
-  /** Releases frozen files. If the request is lost, the peer releases them after a timeout. */
+  /** Unpins the remote files with id {@code hold}. If the request is lost, they expire anyway. */
   public void release(PeerId peer, ReplicaId replica, long hold) {
     line.release(peer, replica, hold, FREEZE_TIMEOUT);
   }
 
-  /** Downloads one frozen file to {@code to} and verifies its checksums. Blocks. */
+  /** Downloads one of the files pinned under id {@code hold} and verifies its checksums. Blocks. */
   public void fetch(PeerId from, long hold, ShardFile file, Path to) {
     long length = file.extent().lengthBytes();
     if (length == 0) {

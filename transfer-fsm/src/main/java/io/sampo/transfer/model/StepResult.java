@@ -1,6 +1,8 @@
 package io.sampo.transfer.model;
 
-/** The result of one step of a transfer. Long stages run as many steps of a few seconds each. */
+/**
+ * The result of one step of a transfer. A long stage is split into time-limited, resumable steps.
+ */
 public enum StepResult {
   /** The stage is complete. */
   DONE,

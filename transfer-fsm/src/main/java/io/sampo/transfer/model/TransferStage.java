@@ -10,7 +10,7 @@ public enum TransferStage {
   REPLAYING_WAL("replaying the WAL"),
   /** The catalog commits the replica state that changes where new writes are routed. */
   SWITCHING_WRITES("switching writes"),
-  /** The target receives the writes that began before all peers had applied that state. */
+  /** The target receives the writes that began before all peers routed writes to it. */
   CATCHING_UP("catching up"),
   /** The catalog commits the target as Active and removes the transfer. */
   FINISHING("finishing");

@@ -25,8 +25,7 @@ public final class FilteredPointSender {
   @FunctionalInterface
   public interface MergeClient {
     /**
-     * Merges point states into the replica on {@code peer}, and completes when it has accepted
-     * them.
+     * Upserts or deletes the points on {@code peer} unless it has newer versions; completes on ack.
      */
     CompletionStage<Void> merge(PeerId peer, ReplicaId replica, List<PointState> points);
   }
@@ -40,10 +39,10 @@ public final class FilteredPointSender {
   }
 
   /**
-   * Sends points for a few seconds.
+   * Sends the next points that match the filter, for about 10 seconds.
    *
-   * @param transfer the transfer's id, equal in all steps
-   * @return true if the target has every write that preceded the call
+   * @param transfer the transfer's id; a call with the same id resumes where the last one stopped
+   * @return true if the target has every write that preceded the call; false if points remain
    */
   public CompletionStage<Boolean> send(
       ReplicaId source, long transfer, Target target, Filter filter) {

@@ -27,9 +27,9 @@ import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams the point states of a local replica: first all points page by page, then those that the
- * WAL shows as changed since. States carry the stamps of all writes and deletions, so merging them
- * is idempotent and order-independent. Thread-safe.
+ * Streams the points and tombstones of a local replica: first all of them page by page, then those
+ * that the WAL shows as changed since. Each carries the timestamps of its writes and deletions, so
+ * merging them is idempotent and order-independent. Thread-safe.
  */
 public final class PointFeed {
   /**
@@ -63,10 +63,12 @@ public final class PointFeed {
   private final Map<ReplicaId, Progress> progress = new ConcurrentHashMap<>();
   private final KeyedQueue<ReplicaId> turns = new KeyedQueue<>();
 
-  /** The consumer of point states. */
+  /** The receiver of streamed points and tombstones. */
   @FunctionalInterface
   public interface Sink {
-    /** Completes when the target has accepted the states. */
+    /**
+     * Sends a page of points and tombstones; completes when the target replica has accepted them.
+     */
     CompletionStage<Void> take(List<PointState> states);
   }
 
@@ -89,7 +91,6 @@ public final class PointFeed {
     }
   }
 
-  /** A page in flight. */
   private record Page(PointId last, CompletionStage<Void> taken) {}
 
   /**
@@ -104,12 +105,12 @@ public final class PointFeed {
   }
 
   /**
-   * Streams points for a few seconds.
+   * Streams the replica's next points to the sink, for about 10 seconds.
    *
-   * @param feed the stream's id, equal in all steps
+   * @param feed the stream's id; a call with the same id resumes where the last one stopped
    * @param among selects the points; may only test point ids
    * @param targetShards number of shards among which the sink splits the points
-   * @return true if the sink has every write that preceded the call
+   * @return true if the sink has every write that preceded the call; false if points remain
    */
   public CompletionStage<Boolean> send(
       ReplicaId source, long feed, Filter among, int targetShards, Sink sink) {
@@ -216,7 +217,9 @@ public final class PointFeed {
               });
     }
 
-    /** Sends the current state of the points that the WAL shows as changed since {@code now}. */
+    /**
+     * Sends the points changed in the WAL after position {@code now}; true if it reached the end.
+     */
     private CompletionStage<Boolean> follow(Progress now) {
       progress.put(id, now);
       if (isLate()) {

@@ -19,15 +19,17 @@ public interface TransferPort {
   /** Makes the target replay the operations that it lacks from the WAL of {@code source}. */
   CompletionStage<StepResult> replayWal(Transfer transfer, PeerId source);
 
-  /** Makes the target copy points from the source for a few seconds. */
+  /** Makes the target copy the next points from the source; {@code MORE} if time ran out first. */
   CompletionStage<StepResult> copyPoints(Transfer transfer);
 
-  /** Makes the target copy files from the source for a few seconds. */
+  /**
+   * Makes the target continue downloading the source's files; {@code MORE} if time ran out first.
+   */
   CompletionStage<StepResult> copyFiles(Transfer transfer);
 
   /**
-   * Makes the source send the selected points for a few seconds. {@code DONE} means that the target
-   * has every write that preceded the call.
+   * Makes the source send the next points that match the transfer's filter. Returns {@code MORE} if
+   * the step's time ran out, {@code DONE} once the target has every write that preceded the call.
    */
   CompletionStage<StepResult> sendSelectedPoints(Transfer transfer);
 

@@ -38,7 +38,7 @@ public sealed interface CatalogCommand {
   /** Deletes a collection. Aliases are not resolved. */
   record DeleteCollection(String name) implements CatalogCommand {}
 
-  /** Applies alias actions in order. Stops at the first failure without undoing earlier actions. */
+  /** Applies alias actions in order. Stops at the first failure; earlier actions stay applied. */
   record ChangeAliases(List<AliasAction> actions) implements CatalogCommand {}
 
   /** Adds a payload index to a collection's schema. */
@@ -78,7 +78,7 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {}
 
   /**
-   * Marks a replica that missed a write as Dead.
+   * Marks the replica on {@code peer} Dead because it missed a write.
    *
    * @param from the replica's expected state
    * @param by the reporting peer; if it has a replica of the shard, that replica must be in sync
@@ -116,7 +116,7 @@ public sealed interface CatalogCommand {
       UUID collection, ShardId shard, PeerId from, ShardId toShard, PeerId to, String filter)
       implements CatalogCommand {}
 
-  /** Makes a transfer's target Partial, so that it receives live writes. */
+  /** Makes the target of transfer {@code number} Partial, so that it receives live writes. */
   record OpenTransfer(UUID collection, long number) implements CatalogCommand {}
 
   /** Completes a transfer and makes its target Active. */
@@ -143,14 +143,14 @@ public sealed interface CatalogCommand {
       implements CatalogCommand {}
 
   /**
-   * Moves a resharding to another stage, forward or back.
+   * Moves resharding {@code number} to the stage {@code to}, forward or back.
    *
-   * @param since the event index at which the expected current stage began
+   * @param since the catalog index at which the expected current stage began
    */
   record AdvanceResharding(UUID collection, long number, long since, ReshardingStage to)
       implements CatalogCommand {}
 
-  /** Ends a resharding whose work is done. */
+  /** Removes resharding {@code number} from the catalog once its last stage is complete. */
   record EndResharding(UUID collection, long number) implements CatalogCommand {}
 
   /** Aborts the resharding with this number, or the running one if the number is 0. */
@@ -160,8 +160,8 @@ public sealed interface CatalogCommand {
   record DropReplica(UUID collection, ShardId shard, PeerId peer) implements CatalogCommand {}
 
   /**
-   * Recreates a lost shard as a Partial replica on a peer, and marks its other replicas Dead.
-   * Rejected if another peer has an in-sync replica.
+   * Recreates a shard that has no in-sync replica left as a Partial replica on {@code peer}, and
+   * marks its other replicas Dead. Rejected if another peer has an in-sync replica.
    *
    * @param collection the collection's id
    */

@@ -15,7 +15,7 @@ public record CatalogDecision(
     events = List.copyOf(events);
   }
 
-  /** Returns the change to persist for this decision. */
+  /** Returns the journal record of this decision for the command with the given id. */
   public CatalogChange change(UUID command) {
     return new CatalogChange(command, events, new CommandOutcome(result, rejection.orElse(null)));
   }

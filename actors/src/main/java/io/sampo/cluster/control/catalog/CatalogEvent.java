@@ -68,7 +68,7 @@ public sealed interface CatalogEvent {
   record ReshardingAdvanced(long index, String collection, ReshardingStage stage)
       implements CatalogEvent {}
 
-  /** Resharding ended, and any shard that is not needed was removed. */
+  /** Resharding ended. The shard dropped by a scale-down or an aborted scale-up was removed. */
   record ReshardingEnded(long index, String collection) implements CatalogEvent {}
 
   /** A peer was removed from the cluster with its replicas. */

@@ -60,8 +60,8 @@ public final class CatalogMachine {
   private CatalogMachine() {}
 
   /**
-   * Decides a command. One that would cause an illegal replica state transition is a bug in its
-   * sender and is rejected.
+   * Validates a command and returns the events to commit, or a rejection. An illegal replica state
+   * transition is a bug in the command's sender and is rejected.
    *
    * @param maxCollections the limit on the number of collections
    */

@@ -57,8 +57,8 @@ public record CatalogReplicas(Catalog catalog) implements CommittedReplicas {
   }
 
   /**
-   * Returns a test for points that cannot belong to the shard. During resharding it uses the ring
-   * without the added or removed shard, in which other shards own the most.
+   * Returns a test for points that cannot belong to the shard. During resharding it omits the added
+   * or removed shard from the hash ring, so that no moving point matches.
    */
   private static Predicate<PointId> foreign(CollectionEntry entry, ShardId shard) {
     var change = entry.resharding();

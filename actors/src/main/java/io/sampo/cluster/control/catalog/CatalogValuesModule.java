@@ -27,12 +27,10 @@ import java.math.BigInteger;
 final class CatalogValuesModule extends SimpleModule {
   private static final long serialVersionUID = 1;
 
-  /** Reads one value from JSON. */
   private interface Read<T> {
     T read(JsonParser json) throws IOException;
   }
 
-  /** Writes one value as JSON. */
   private interface Write<T> {
     void write(T value, JsonGenerator json) throws IOException;
   }

@@ -28,14 +28,12 @@ import org.jspecify.annotations.Nullable;
  * @param uuid the collection's id, which differs if the name is reused
  * @param indexes payload indexes by path
  * @param shards replica states by shard and peer
- * @param transfers the running transfers
  * @param keys the shard keys in creation order; empty without custom sharding
  * @param lastKeyed the highest shard id ever assigned to a key; ids are never reused, because
  *     offline peers may still store dropped shards
  * @param resharding the running resharding, or {@code null}
- * @param ring the number of the resharding that produced the current write hash ring; 0 for the
- *     original ring
- * @param lastResharding the number of the last resharding started, even if aborted; 0 if none
+ * @param ring the id of the resharding that produced the hash ring used for writes; 0 if none
+ * @param lastResharding the id of the last resharding started, even if aborted; 0 if none
  */
 public record CollectionEntry(
     String name,
@@ -140,7 +138,7 @@ public record CollectionEntry(
         lastResharding);
   }
 
-  /** Adds a shard, to {@code key} if one is given. */
+  /** Returns a copy with one more shard, which belongs to the shard key unless that is null. */
   CollectionEntry withShard(int shard, Map<Long, ReplicaState> replicas, @Nullable ShardKey key) {
     var all = new TreeMap<>(shards);
     all.put(shard, replicas);

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  * that the JSON stays identical to that of older releases.
  */
 interface OptionalFieldsMixin {
-  /** The target shard of a transfer that copies points. */
+  /** The shard that a {@code replicate_points} transfer copies points to. */
   @JsonInclude(Include.NON_NULL)
   @Nullable Integer toShard();
 
-  /** The filter of a transfer that copies points. */
+  /** The point filter of a {@code replicate_points} transfer. */
   @JsonInclude(Include.NON_NULL)
   @Nullable String filter();
 
-  /** The scoring flag of a text index. */
+  /** The {@code scoring} option of a full-text payload index. */
   @JsonInclude(Include.NON_NULL)
   @Nullable Boolean scoring();
 
@@ -34,15 +34,15 @@ interface OptionalFieldsMixin {
   @JsonInclude(Include.NON_NULL)
   @Nullable ReshardingEntry resharding();
 
-  /** The version of a collection's write hash ring. */
+  /** The id of the resharding that produced the hash ring used for a collection's writes. */
   @JsonInclude(Include.NON_DEFAULT)
   long ring();
 
-  /** The number of a collection's last resharding. */
+  /** The id of the last resharding that a collection started. */
   @JsonInclude(Include.NON_DEFAULT)
   long lastResharding();
 
-  /** The nested path of a payload index. */
+  /** The {@code nested} option of a payload index. */
   @JsonInclude(Include.NON_NULL)
   @Nullable String nested();
 

@@ -23,8 +23,8 @@ final class ReplicaRules {
   private ReplicaRules() {}
 
   /**
-   * Changes replica states. Skips replicas in an unexpected state, and rejects deactivating a
-   * shard's last source.
+   * Decides a compare-and-set of replica states. Skips replicas in an unexpected state, and rejects
+   * deactivating the last replica that a shard could be recovered from.
    */
   static CatalogDecision setStates(CatalogState state, SetReplicaStates set) {
     var found = TransferRules.entry(state, set.collection());
@@ -65,7 +65,6 @@ final class ReplicaRules {
     return new CatalogDecision(events, !events.isEmpty(), Optional.empty());
   }
 
-  /** Returns true if the replica is the target of a move. */
   private static boolean isReplacement(CollectionEntry entry, ShardId shard, PeerId peer) {
     return entry.transfers().stream()
         .anyMatch(
@@ -123,8 +122,8 @@ final class ReplicaRules {
   }
 
   /**
-   * Recreates a lost shard. If two peers do so concurrently, the later one wins and the other's
-   * replica becomes Dead.
+   * Recreates a shard that has no in-sync replica left. If two peers do so concurrently, the later
+   * one wins and the other's replica becomes Dead.
    */
   static CatalogDecision revive(CatalogState state, CatalogCommand.ReviveShard revive) {
     var shard = revive.shard();

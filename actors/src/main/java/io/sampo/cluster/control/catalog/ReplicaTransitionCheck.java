@@ -51,7 +51,7 @@ final class ReplicaTransitionCheck {
     return Optional.empty();
   }
 
-  /** The collection in which the event may change replica states, or start or end a migration. */
+  /** Returns the name of the collection whose replica states the event may affect, if any. */
   static Optional<String> collection(CatalogEvent event) {
     return switch (event) {
       case ReplicaStateSet(_, var name, _, _, _) -> Optional.of(name);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates, decides and applies the catalog's resharding commands. */
 public final class ReshardingRules {
-  /** The same limit as for a new collection. */
+  /** The shard limit after scaling up; the same as for a new collection. */
   private static final int MAX_SHARDS = 1024;
 
   private ReshardingRules() {}
@@ -117,8 +117,8 @@ public final class ReshardingRules {
   }
 
   /**
-   * The replicas of a new shard are Partial until their peers have opened them, because a peer may
-   * still hold an earlier shard of that number. {@link ReshardingStates} then makes them
+   * Returns the new shard's replicas, all Partial until their peers have opened them, because a
+   * peer may still hold an earlier shard with that id. {@link ReshardingStates} then makes them
    * Resharding.
    */
   private static Map<Long, ReplicaState> replicas(StartResharding start) {

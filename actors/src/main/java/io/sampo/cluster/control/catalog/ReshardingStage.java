@@ -34,7 +34,7 @@ public enum ReshardingStage {
     };
   }
 
-  /** Returns true if writes to moving points are blocked. */
+  /** Returns true if writes to points that change shards are blocked in this stage. */
   public boolean holdsWrites() {
     return switch (this) {
       case HANDING_OVER, READ_HASH_RING_COMMITTED -> true;

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.Objects;
 
 /**
- * Keeps the complete replicas of a shard Resharding or ReshardingScaleDown while points migrate to
- * it, and Active otherwise.
+ * Sets the in-sync replicas of a shard to Resharding or ReshardingScaleDown while points migrate to
+ * it, and to Active otherwise.
  *
  * <p>The transitions are explicit events in the change that causes them, so peers of every version
  * derive the same metadata from the Raft log.
@@ -17,10 +17,10 @@ public final class ReshardingStates {
   private ReshardingStates() {}
 
   /**
-   * The decision, followed by the transitions that it makes necessary.
+   * Returns the decision plus events that move replicas into or out of the resharding states.
    *
-   * @param supported whether all peers treat these two states as complete; otherwise the replicas
-   *     are Active during the migration
+   * @param supported true if all peers treat those states as in sync; otherwise replicas stay
+   *     Active
    */
   public static CatalogDecision align(
       CatalogState state, CatalogDecision decision, boolean supported) {

@@ -50,7 +50,7 @@ public final class ShardKeyRules {
     };
   }
 
-  /** Returns the error for a key with an empty placement. */
+  /** Returns the error for a new shard key whose list of peers is empty. */
   public static Rejection emptyPlacement(ShardKey key) {
     return new Rejection.BadRequest(
         "Sharding key %s placement cannot be empty. If you want to use random placement, do not"

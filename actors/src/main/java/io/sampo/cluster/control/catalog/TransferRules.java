@@ -93,7 +93,7 @@ final class TransferRules {
     return CatalogDecision.accept(true, started(state.index() + 1, entry, start));
   }
 
-  /** Starts copying points to another shard, whose only replica accepts writes once it has them. */
+  /** Starts a transfer that copies the points matching a filter into another shard. */
   static CatalogDecision copyPoints(CatalogState state, CatalogCommand.CopyPoints copy) {
     var found = entry(state, copy.collection());
     if (found.isEmpty()) {
@@ -181,7 +181,6 @@ final class TransferRules {
     return CatalogDecision.reject(new Rejection.BadRequest(why));
   }
 
-  /** A transfer and the collection it belongs to. */
   private record Found(CollectionEntry entry, TransferEntry transfer) {
     Optional<ReplicaState> target() {
       return entry.stateAt(new PeerId(transfer.to()), new ShardId(transfer.target()));

@@ -34,7 +34,7 @@ final class ElectionWorkarounds {
     this.state = node.state();
   }
 
-  /** Checks for both conditions. Called once per heartbeat interval. */
+  /** Restarts a stuck election or steps down without a quorum. Called once per heartbeat. */
   void beat() {
     if (guards.contains(MicroRaftWorkaround.LOST_CANDIDACY)
         && state.role() == RaftRole.FOLLOWER

@@ -33,7 +33,6 @@ final class FollowerProgress {
     return lastResponseTimes;
   }
 
-  /** Returns one value per follower, or an empty map if this member is not the leader. */
   private Map<MemberId, Long> ofFollowers(ToLongFunction<FollowerState> what) {
     var values = new TreeMap<MemberId, Long>();
     var leader = state.leaderState();

@@ -212,7 +212,6 @@ public final class MicroRaftGroup implements RaftGroup {
     thread.schedule(this::begin, TimeUnit.SECONDS.toNanos(pauseSeconds));
   }
 
-  /** Returns the view of a member that is failed or stopped. */
   private RaftView idle(RaftView.Condition condition) {
     var last = published.view();
     return new RaftView(

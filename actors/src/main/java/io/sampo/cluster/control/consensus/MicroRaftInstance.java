@@ -203,12 +203,12 @@ final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
     return within;
   }
 
-  /** Defers an action until the owner has processed the current task. */
+  /** Defers an action until the current Raft task has ended and its status is published. */
   void afterwards(Runnable task) {
     afterwards.add(task);
   }
 
-  /** Runs the deferred actions. */
+  /** Runs the actions that were deferred to the end of the current Raft task. */
   void doAfterwards() {
     var now = afterwards;
     afterwards = new ArrayList<>();

@@ -16,7 +16,7 @@ public final class RaftBootstrap {
 
   private RaftBootstrap() {}
 
-  /** Returns the identity of the member persisted in the store, if any. */
+  /** Returns the member id and cluster id persisted in the store, if any. */
   public static Optional<RaftStartMode.Restored> storedMember(KeyValueStore store) {
     return Optional.ofNullable(store.get(RaftKeys.identity()))
         .map(RaftStoreCodec::reader)

@@ -89,8 +89,8 @@ final class RaftMessageFilter {
   }
 
   /**
-   * Handles a rejected append. Its leadership acknowledgement is dropped, because it would bypass
-   * the majority gate; the next append requests it again.
+   * Passes a rejected append to MicroRaft without its ReadIndex acknowledgement, which would bypass
+   * the majority check; the next append requests it again.
    */
   private void rejected(AppendEntriesFailureResponse response) {
     long rejectedIndex = stepBack(response);

@@ -22,9 +22,11 @@ final class ScaledExecutor implements RaftNodeExecutor {
   private final TaskRunner turns;
   private boolean beating;
 
-  /** Runs tasks on behalf of the executor. */
+  /**
+   * The owner of the MicroRaft node, which wraps each task to catch failures and publish status.
+   */
   interface TaskRunner {
-    /** Runs the task, followed by the owner's post-task processing. */
+    /** Runs the task, then checks the node for failure and publishes its status. */
     void run(Runnable task);
 
     /** Returns true if called from inside a running task. */

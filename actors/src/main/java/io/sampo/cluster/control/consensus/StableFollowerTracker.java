@@ -47,7 +47,7 @@ final class StableFollowerTracker {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Returns the stable followers as of the last heartbeat. */
+  /** Returns the followers that have responded regularly for a full leader timeout. */
   Set<MemberId> members() {
     return members;
   }

@@ -30,7 +30,7 @@ final class ChangeLimits {
    */
   private static final int MAX_CHANGE_BYTES = 4 << 20;
 
-  /** Limit on user metadata, which every peer holds on its heap; see {@link UserMetadataSize}. */
+  /** Limit on the heap that aliases, metadata keys and collection metadata take on every peer. */
   private static final long MAX_USER_METADATA_BYTES = 32L << 20;
 
   /** Limits error text, because the catalog stores recent errors, which may quote requests. */
@@ -38,7 +38,7 @@ final class ChangeLimits {
 
   private ChangeLimits() {}
 
-  /** Checks a command before it is sent to the coordinator. */
+  /** Returns an error if the command is too large, or some peer could not parse it. */
   static Optional<Rejection> rejection(CatalogCommand command, PeerProtocolCheck readers) {
     var json = CatalogCodec.write(command, CatalogCommand.class);
     if (json.length > MAX_COMMAND_BYTES) {

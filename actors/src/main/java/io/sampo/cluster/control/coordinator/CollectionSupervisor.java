@@ -27,15 +27,15 @@ public final class CollectionSupervisor {
   /** How often the catalog and the recovery backoffs are checked between wake-ups. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
-  /** Messages of a supervisor. */
+  /** The messages that a collection's supervisor actor accepts. */
   public sealed interface Command {
-    /** The collection has work. Acknowledged once this peer's catalog has reached that index. */
+    /** Starts the collection's pending workflows once this peer's catalog reaches the index. */
     record Wake(long catalogIndex, ActorRef<Done> replyTo) implements Command {}
   }
 
   private record CaughtUp(ActorRef<Done> replyTo) implements Command {}
 
-  /** Completes passivation. */
+  /** The message with which Cluster Sharding stops an idle supervisor. */
   enum Stop implements Command {
     STOP
   }
@@ -70,7 +70,9 @@ public final class CollectionSupervisor {
         || entry.shards().values().stream().anyMatch(set -> set.containsValue(ReplicaState.DEAD));
   }
 
-  /** A supervisor that fails is stopped, and the next wake-up starts a new one. */
+  /**
+   * Creates the supervisor actor. It stops on failure; the coordinator's next wake-up replaces it.
+   */
   static Behavior<Command> create(
       UUID collection, Dependencies dependencies, Consumer<ActorRef<Command>> passivate) {
     return Behaviors.setup(

@@ -48,7 +48,7 @@ public final class Coordinator
   /** The outcome of a command and the catalog index that includes its effect. */
   public record Response(CommandOutcome outcome, long index) {}
 
-  /** Evaluates deadlines given on other peers' clocks. */
+  /** Checks whether a deadline set by another peer has passed, allowing for clock skew. */
   @FunctionalInterface
   public interface Clocks {
     /** Returns true if the instant has passed on the given peer's clock. */

@@ -4,7 +4,7 @@ import io.sampo.cluster.control.coordinator.Coordinator.Response;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Sends requests to the coordinator, wherever it currently runs. */
+/** Sends requests to the coordinator singleton on whichever peer currently hosts it. */
 public interface CoordinatorLocator {
   /** Sends a request once, and fails if no response arrives within the timeout. */
   CompletionStage<Response> ask(CoordinatorRequest request, Duration limit);

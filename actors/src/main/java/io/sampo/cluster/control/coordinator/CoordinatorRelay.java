@@ -11,13 +11,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Reaches the coordinator directly through the control cluster, or else by relaying through a peer
- * that is a member. A restarted peer can thus change metadata as soon as it serves. After a failure
- * the next attempt takes the other route, which is safe because requests are deduplicated by id.
- * Thread-safe.
+ * Reaches the coordinator directly through the Pekko cluster that hosts it, or else by relaying
+ * through a peer that is a member. A restarted peer can thus change metadata as soon as it serves.
+ * After a failure the next attempt takes the other route, which is safe because requests are
+ * deduplicated by id. Thread-safe.
  */
 public final class CoordinatorRelay implements CoordinatorLocator {
-  /** Timeout of a relayed request, equal to that of the sender's attempt. */
+  /** How long a relaying peer waits for the coordinator; as long as the sender waits. */
   private static final Duration RELAY_TIMEOUT = Duration.ofMillis(400);
 
   private final PeerNetwork network;
@@ -40,8 +40,8 @@ public final class CoordinatorRelay implements CoordinatorLocator {
   /**
    * Creates the relay and starts relaying other peers' requests.
    *
-   * @param inside the direct route within the control cluster
-   * @param isIn true while this peer is a member of the control cluster
+   * @param inside the direct route within the Pekko cluster that hosts the coordinator
+   * @param isIn true while this peer is a member of that cluster
    * @param through supplies the address of another member, if one is known
    */
   public static CoordinatorRelay start(

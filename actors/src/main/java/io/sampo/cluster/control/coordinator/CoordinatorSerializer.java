@@ -15,12 +15,11 @@ public final class CoordinatorSerializer extends SerializerWithStringManifest {
 
   private final ActorRefResolver refs;
 
-  /** The wire format of an {@code Execute} message. */
   private record WireExecute(CoordinatorCodec.WireRequest request, String replyTo) {}
 
   private record WakeForm(long catalogIndex, String replyTo) {}
 
-  /** Called by Pekko. */
+  /** Creates the serializer; Pekko calls this by reflection. */
   public CoordinatorSerializer(ExtendedActorSystem system) {
     refs = ActorRefResolver.get(Adapter.toTyped(system));
   }

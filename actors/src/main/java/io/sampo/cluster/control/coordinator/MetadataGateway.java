@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class MetadataGateway {
-  /** The timeout for callers that specify none. */
+  /** How long a metadata change may take to commit if the caller sets no timeout. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Timeout of one attempt. Several fit into the shortest timeout that a client can set. */
+  /** Timeout of one request to the coordinator. Several fit into the shortest client timeout. */
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(400);
 
   /** The pause between attempts, which prevents a busy loop while the coordinator is down. */
@@ -86,7 +86,10 @@ public final class MetadataGateway {
     return call.result;
   }
 
-  /** Commits that a replica is Dead, if it is still in state {@code from}. */
+  /**
+   * Commits the replica on {@code peer} as Dead, if it is still in state {@code from}. Rejected if
+   * {@code claimant}, the reporting peer, has an out-of-sync replica of the shard.
+   */
   public CompletionStage<Boolean> declareDead(
       ReplicaId replica, PeerId peer, ReplicaState from, PeerId claimant, Duration limit) {
     return execute(

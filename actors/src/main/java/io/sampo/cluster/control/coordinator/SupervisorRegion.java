@@ -17,7 +17,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
  * collection UUIDs. It lives as long as its actor system. Thread-safe.
  */
 public final class SupervisorRegion {
-  /** Path of the overrides in {@code reference.conf} that an actor system with a region needs. */
+  /** Path of the settings in {@code reference.conf} that Cluster Sharding of supervisors needs. */
   public static final String CONFIG_PATH = "sampo.supervisor-region";
 
   /** The actors of Cluster Sharding that members address by path; remoting must trust them. */
@@ -33,7 +33,6 @@ public final class SupervisorRegion {
   private final ClusterSharding sharding;
   private final CollectionSupervisor.Dependencies dependencies;
 
-  /** Starts the region. */
   public SupervisorRegion(ActorSystem<?> system, CollectionSupervisor.Dependencies dependencies) {
     this.sharding = ClusterSharding.get(system);
     this.dependencies = dependencies;

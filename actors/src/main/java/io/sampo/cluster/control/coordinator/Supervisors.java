@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * untrusted mode, which drops death watch messages. Used on the coordinator's thread only.
  */
 final class Supervisors {
-  /** Wake-ups per idle timeout, so that losing a few does not passivate a busy supervisor. */
+  /** Keep-alive messages per idle timeout, so that losing a few does not stop a busy supervisor. */
   private static final int WAKES_PER_TIMEOUT = 5;
 
   private final ActorContext<?> context;
@@ -28,12 +28,14 @@ final class Supervisors {
   private final LongSupplier nanoTime;
   private final Duration wakeInterval;
 
-  /** Longer than the idle timeout, so that an unreachable supervisor has stopped by then. */
+  /**
+   * How long a supervisor may stay silent before a local one replaces it; it has stopped by then.
+   */
   private final Duration fallbackDelay;
 
   private Map<UUID, Contact> contacts = Map.of();
 
-  /** The last wake-up of a supervisor, and its last acknowledgement. */
+  /** The times of the last message to a collection's supervisor and of its last acknowledgement. */
   private static final class Contact {
     CollectionEntry entry;
     long wokenNanos;
@@ -53,7 +55,7 @@ final class Supervisors {
     this.fallbackDelay = region.dependencies().idleTimeout().multipliedBy(2);
   }
 
-  /** Sends the wake-ups that are due. Call after each catalog change and several times a second. */
+  /** Pings each supervisor that has work, if due. Call on catalog changes and periodically. */
   void follow(CatalogState state) {
     long now = nanoTime.getAsLong();
     var busy = new HashMap<UUID, Contact>();

@@ -18,7 +18,6 @@ public final class TransferMetrics {
   private final Map<TransferMethod, Map<Outcome, Counter>> ended =
       new EnumMap<>(TransferMethod.class);
 
-  /** How a transfer ended. */
   private enum Outcome {
     FINISHED,
     ABORTED,

@@ -4,14 +4,17 @@ import io.sampo.cluster.control.consensus.MemberId;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The control cluster decisions that are committed through Raft. */
+/** Commits decisions about the Pekko cluster that hosts the coordinator through Raft. */
 public interface ControlClusterLog {
-  /** Returns the latest control cluster generation that this peer knows, or 0 if there is none. */
+  /** Returns how often the Pekko cluster has been formed, as far as this peer knows. */
   long latest();
 
-  /** Commits a new generation. Completes with false if another peer started it first. */
+  /**
+   * Commits that the Pekko cluster is formed anew as generation {@code number}. Completes with
+   * false if another peer did so first.
+   */
   CompletionStage<Boolean> form(long number, Duration limit);
 
-  /** Commits that a member is lost, which proves that this peer has a quorum. */
+  /** Commits a no-op about a failed member, to prove a quorum before that member is downed. */
   CompletionStage<Void> lost(MemberId member, Duration limit);
 }

@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides when this peer forms, joins or leaves the control cluster. Only the latest generation
- * (formation) in the Raft log is valid. Peers join it only through the Raft leader, and only the
- * leader starts a new one. Has no side effects.
+ * Decides when this peer forms, joins or leaves the control cluster, the Pekko cluster that hosts
+ * the coordinator. Each forming is a numbered generation in the Raft log, and only the latest is
+ * valid. Peers join it only through the Raft leader, and only the leader starts a new one. Has no
+ * side effects.
  */
 final class ControlClusterMachine {
   private ControlClusterMachine() {}
@@ -18,24 +19,24 @@ final class ControlClusterMachine {
   /** A join takes two or three round trips. On timeout it restarts with a new actor system. */
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(8);
 
-  /** The state of this peer's control cluster membership. */
+  /** This peer's membership state in the Pekko cluster that hosts the coordinator. */
   enum Stage {
-    /** Not in any control cluster. */
+    /** Not in any Pekko cluster. */
     OUTSIDE,
-    /** Joining a control cluster. */
+    /** Waiting to be admitted to the Pekko cluster. */
     JOINING,
-    /** A full member of a control cluster. */
+    /** A member of the Pekko cluster with status Up. */
     UP,
     /** Downed, quarantined or shutting down. */
     GONE
   }
 
   /**
-   * The observations on which a decision is based.
+   * The inputs for deciding whether to form, join or leave the Pekko cluster.
    *
-   * @param formation the latest generation in the log
+   * @param formation the cluster's latest generation in the Raft log; each forming increments it
    * @param joined the generation that this actor system has joined; 0 if none
-   * @param joinedAt the member that it joins through; empty if it joined itself
+   * @param joinedAt its seed member; empty if it formed the cluster
    * @param inStage the time spent in the current stage
    * @param heartbeats the latest heartbeats of the live members
    */
@@ -63,25 +64,25 @@ final class ControlClusterMachine {
     }
   }
 
-  /** The next step for the control plane. */
+  /** What this peer does next to get into the Pekko cluster that hosts the coordinator. */
   sealed interface Action {
     /** Do nothing for now, for the given reason. */
     record Wait(String why) implements Action {}
 
-    /** Commit a new generation and bootstrap it by joining itself. */
+    /** Commit generation {@code number} through Raft and form a new Pekko cluster alone. */
     record Form(long number) implements Action {}
 
-    /** Join the given generation through the given member. */
+    /** Join the Pekko cluster of generation {@code formation}, with {@code at} as seed node. */
     record Join(long formation, MemberId at) implements Action {}
 
-    /** Transfer Raft leadership to a member that is already in the control cluster. */
+    /** Transfer Raft leadership to a member that is already in the Pekko cluster. */
     record HandOver(MemberId to) implements Action {}
 
     /** Replace the actor system with a new one. */
     record Recycle(String why) implements Action {}
   }
 
-  /** Returns true if this peer is a full member of the current generation. */
+  /** Returns true if this peer is Up in the most recently formed Pekko cluster. */
   static boolean isIn(Observation seen) {
     return seen.stage() == Stage.UP && !seen.isOutdated();
   }

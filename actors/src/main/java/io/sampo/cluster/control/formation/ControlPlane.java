@@ -80,7 +80,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   /** A control plane actor system and its proxy to the singleton. */
   public record Hosted<T>(ActorSystem<Void> system, ActorRef<T> singleton) {}
 
-  /** One incarnation of this peer's actor system in the control cluster. */
+  /** One actor system of this peer and its Pekko cluster membership; replaced when downed. */
   private static final class Incarnation<T> {
     final Hosted<T> hosted;
     final Cluster cluster;
@@ -131,7 +131,7 @@ public final class ControlPlane<T> implements AutoCloseable {
     return Optional.ofNullable(current).map(now -> now.hosted);
   }
 
-  /** Returns the control plane status to include in heartbeats. */
+  /** Returns this peer's Pekko address and cluster membership, to include in heartbeats. */
   public Optional<Heartbeat.Control> announced() {
     return Optional.ofNullable(current)
         .map(
@@ -143,12 +143,12 @@ public final class ControlPlane<T> implements AutoCloseable {
                     now.isUp()));
   }
 
-  /** Returns true if this peer is a full member of the current control cluster. */
+  /** Returns true if this peer is Up in the Pekko cluster that hosts the coordinator. */
   public boolean isIn() {
     return ControlClusterMachine.isIn(seen());
   }
 
-  /** Returns another peer that is a member of the current control cluster, if one is known. */
+  /** Returns another member of the coordinator's Pekko cluster, to relay requests through. */
   public Optional<MemberId> relayPeer() {
     return ControlClusterMachine.relayPeer(seen());
   }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
-/** Decides which members of the control cluster to down. Has no side effects. */
+/** Decides which members of the coordinator's Pekko cluster to down. Has no side effects. */
 final class DowningRule {
   private DowningRule() {}
 
@@ -13,7 +13,7 @@ final class DowningRule {
   private static final Duration UNKNOWN_UNREACHABLE = Duration.ofSeconds(4);
 
   /**
-   * A member of the control cluster, as seen by the Raft leader.
+   * A Pekko cluster member that the Raft leader may down.
    *
    * @param owner the peer that runs it, if a heartbeat has ever said so
    * @param announced the actor system uid in the peer's current heartbeat, if any

@@ -30,18 +30,17 @@ public record Heartbeat(
     boolean opensNothing) {
 
   /**
-   * Identifies a peer's control plane actor system.
+   * A peer's actor system in the Pekko cluster that hosts the coordinator.
    *
-   * @param address the actor system's address
    * @param uid distinguishes incarnations at the same address
-   * @param formation the control cluster generation that it has joined; 0 if none
-   * @param up true if it is a full member
+   * @param formation the generation of the cluster that it has joined; 0 if none
+   * @param up true if its member status is Up
    */
   public record Control(String address, long uid, long formation, boolean up) {}
 
   private static final int FORMAT = 1;
 
-  /** Creates a heartbeat for a peer that opens its shards normally. */
+  /** Creates a heartbeat for a peer that is not in recovery mode. */
   public Heartbeat(
       MemberId from,
       long clockMillis,

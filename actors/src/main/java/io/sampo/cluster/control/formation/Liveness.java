@@ -16,19 +16,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * Thread-safe; times are in {@code System.nanoTime} units.
  */
 public final class Liveness {
-  /** A longer gap between ticks means that this process was paused. */
+  /** A longer gap between heartbeat ticks means that this process was paused, as by GC. */
   private static final Duration STALL = Duration.ofMillis(500);
 
-  /** After a pause of this process, no peer counts as lost for this long. */
+  /** After a pause of this process, no peer is declared failed for this long. */
   private static final Duration GRACE = Duration.ofMillis(700);
 
   /** How long after a start or pause this peer waits for news before assuming a partition. */
   private static final Duration WAKING = Duration.ofSeconds(3);
 
-  /** A peer whose Raft thread has not run for this long counts as lost. */
+  /** A peer whose Raft thread has not run for this long is declared failed. */
   private static final Duration WEDGED = Duration.ofSeconds(8);
 
-  /** A peer without a leader for this many failure timeouts counts as lost. */
+  /** A peer without a Raft leader for this many failure timeouts is declared failed. */
   private static final int ELECTIONS = 3;
 
   /** The window for estimating clock offsets. A clock change takes effect after two windows. */
@@ -120,7 +120,7 @@ public final class Liveness {
     stallListeners.add(listener);
   }
 
-  /** Registers a listener for every tick. It runs on the heartbeat thread and must be short. */
+  /** Registers a short callback that the heartbeat thread runs once per heartbeat interval. */
   public void onBeat(Runnable listener) {
     beatListeners.add(listener);
   }
@@ -143,7 +143,7 @@ public final class Liveness {
     return !beats || nowNanos - beatNanos <= STALL.toNanos();
   }
 
-  /** Returns true if this process started or resumed from a pause only moments ago. */
+  /** Returns true within 3 seconds after this process started or resumed from a pause. */
   public boolean hasJustWoken(long nowNanos) {
     return !beats || !isAwake(nowNanos) || nowNanos - wokeNanos < WAKING.toNanos();
   }

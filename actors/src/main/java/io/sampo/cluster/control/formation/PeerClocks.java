@@ -78,7 +78,7 @@ public final class PeerClocks {
     medianBaseMillis = all[(all.length - 1) / 2];
   }
 
-  /** Returns the local time if it is near the median or no peer was heard yet, else the median. */
+  /** Returns the local wall time, or the peers' median time if the two differ by over 10 s. */
   public long bounded(long ownMillis, long nowNanos) {
     long median = medianBaseMillis;
     if (median == UNKNOWN) {

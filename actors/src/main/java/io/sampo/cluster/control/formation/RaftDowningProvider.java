@@ -13,7 +13,7 @@ import scala.concurrent.duration.FiniteDuration;
  * write.
  */
 public final class RaftDowningProvider extends DowningProvider {
-  /** Called by Pekko. */
+  /** Creates the provider; Pekko calls this by reflection. */
   public RaftDowningProvider(ActorSystem system) {}
 
   @Override

@@ -54,7 +54,7 @@ public final class JournalAccess implements Extension {
   }
 
   /**
-   * Connects the plug-ins to the log. Must be called before the coordinator starts.
+   * Connects the Pekko Persistence plug-ins to the Raft log. Call before the coordinator starts.
    *
    * @param self a unique id of this actor system
    */
@@ -65,15 +65,17 @@ public final class JournalAccess implements Extension {
   }
 
   /**
-   * Drops the held epoch, so that the next acquisition is unconditional. A new coordinator may take
-   * over the journal; a restarted one may not.
+   * Drops the fencing epoch, so that the next attempt to own the journal fences any other owner. A
+   * new coordinator may do that; a restarted one may not.
    */
   public void forget() {
     held = null;
     rejections = 0;
   }
 
-  /** Acquires the journal. On completion, {@link #metadata} reflects all of its entries. */
+  /**
+   * Makes this coordinator the journal's only writer and waits until all entries are applied here.
+   */
   CompletionStage<LogResult.Acquired> acquire() {
     return log()
         .submit(new LogOperation.Acquire(held, connected(self)), LIMIT)

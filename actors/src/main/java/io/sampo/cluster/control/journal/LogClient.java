@@ -16,10 +16,10 @@ import java.util.function.LongSupplier;
 
 /** Proposes operations to the current Raft leader, retrying until a deadline. Thread-safe. */
 public final class LogClient {
-  /** The pause between attempts; short, because it adds to every failover. */
+  /** The pause between proposal attempts; short, because it adds to every failover. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /** Timeout of one attempt, since the leader may have died undetected. */
+  /** Timeout of one proposal to the Raft leader, which may have died undetected. */
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
 
   private final RaftGroup group;

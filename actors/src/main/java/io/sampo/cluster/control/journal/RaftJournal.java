@@ -26,7 +26,7 @@ import scala.jdk.javaapi.FutureConverters;
 public final class RaftJournal extends AsyncWriteJournal {
   private final JournalAccess access = JournalAccess.of(context().system());
 
-  /** Called by Pekko. */
+  /** Creates the journal plug-in; Pekko calls this by reflection. */
   public RaftJournal(Config config) {}
 
   @Override

@@ -65,7 +65,7 @@ public record CollectionClusterReporter(
         self, entry.shards().size(), local, remote, transfers, Map.of(), entry.resharding());
   }
 
-  /** Returns a content digest for each local shard, or fails if the collection does not exist. */
+  /** Returns a hash of the points of each local shard; fails if the collection does not exist. */
   public CompletionStage<Map<Integer, Digest>> digests(String nameOrAlias) {
     return CompletableFuture.supplyAsync(() -> digests(entry(nameOrAlias)), reads);
   }

@@ -17,7 +17,6 @@ public final class ConsensusHealth {
     this.group = group;
   }
 
-  /** Starts tracking the group. */
   public static ConsensusHealth of(RaftGroup group) {
     var health = new ConsensusHealth(group);
     group.listen(health::observe);

@@ -24,21 +24,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The client side of {@link Membership}: sends a starting peer's join request. Methods block. */
+/** Sends a starting peer's join request to the cluster's members. Methods block. */
 public final class JoinClient {
   private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /**
-   * Timeout of one attempt. It is short because a request to a peer that is still starting is lost;
-   * the token makes retries idempotent.
+   * Timeout of one join request. It is short because a request to a peer that is still starting is
+   * lost, and retries are idempotent.
    */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
-  /**
-   * Timeout of the removal check. It delays startup only if all other peers accept connections but
-   * do not respond.
-   */
+  /** How long a starting peer waits for others to say whether it was removed from the cluster. */
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
 
   private final PeerNetwork network;
@@ -68,9 +65,10 @@ public final class JoinClient {
   }
 
   /**
-   * Tries the addresses in turn until one accepts or rejects the join, or the timeout expires.
+   * Sends a join request to each address in {@code at} until one decides, or the timeout expires.
    *
    * @param member this peer's previous Raft member id, or null if it has no log
+   * @param token an idempotency key
    */
   public Admitted join(
       PeerId self,

@@ -51,10 +51,10 @@ final class MembershipMessages {
   record StatusRequest(long asker, int detailsLevel) {}
 
   /**
-   * A peer's status.
+   * A peer's version, Raft status and replicas by collection, as reported to another peer.
    *
    * @param knowsAsker true if the responder lists the requester as a member
-   * @param newestLife the highest incarnation of the requester that the responder knows
+   * @param newestLife the requester's highest incarnation (join count from 0); -1 if unknown
    */
   record StatusReport(
       boolean knowsAsker,

@@ -45,7 +45,6 @@ public final class Readiness {
       ReplicaRegistry replicas,
       boolean joined) {}
 
-  /** Starts polling for readiness. */
   public static Readiness start(Dependencies dependencies) {
     var readiness = new Readiness(dependencies);
     readiness.look();

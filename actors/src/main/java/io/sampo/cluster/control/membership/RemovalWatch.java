@@ -23,7 +23,7 @@ public final class RemovalWatch {
   private static final Duration PERIOD = Duration.ofMillis(500);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
-  /** Other peers are asked after this long without a leader, which is longer than an election. */
+  /** After this long without a Raft leader, this peer asks the others whether it was removed. */
   private static final Duration WITHOUT_LEADER = Duration.ofSeconds(4);
 
   /** The grace period in which a removed leader can still commit its own removal. */

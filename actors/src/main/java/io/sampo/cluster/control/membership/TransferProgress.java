@@ -36,7 +36,9 @@ public record TransferProgress(
     }
   }
 
-  /** The point counts of the target and the source. */
+  /**
+   * The progress of a transfer in points: {@code done} at the target, {@code all} at the source.
+   */
   public record Records(long done, long all) {}
 
   /** Derives a transfer's progress from its method, the target's state and the point counts. */

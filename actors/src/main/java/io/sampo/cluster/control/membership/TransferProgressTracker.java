@@ -30,7 +30,9 @@ import java.util.function.LongSupplier;
  * target. Thread-safe.
  */
 public final class TransferProgressTracker {
-  /** A short timeout, so that an unreachable peer does not delay the report. */
+  /**
+   * Timeout of a progress request to a peer; short, so that a dead one does not delay the report.
+   */
   private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(500);
 
   private final Catalog catalog;

@@ -1,9 +1,9 @@
 package io.sampo.cluster.control.metadata;
 
 /**
- * Identifies the current Pekko control cluster. A peer in a different one leaves it.
+ * Identifies one forming of the Pekko cluster that hosts the coordinator. Peers leave older ones.
  *
- * @param number the generation; 0 before the first
+ * @param number incremented by each forming; 0 before the first
  * @param seed the id of the member that bootstrapped it by joining itself
  */
 public record ControlClusterGeneration(long number, long seed) {

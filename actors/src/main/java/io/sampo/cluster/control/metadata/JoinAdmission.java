@@ -13,7 +13,7 @@ import io.sampo.cluster.control.consensus.MemberId;
  * @param peers the peer registry at admission, which the peer needs to receive the log
  */
 public record JoinAdmission(long member, Peers peers) {
-  /** Returns the state to publish when the log has been applied up to {@code applied}. */
+  /** Returns {@code applied} if it includes this peer's join, else a state with only the peers. */
   ClusterState visible(ClusterState applied) {
     var self = new MemberId(member);
     boolean admitted = applied.peers().nextIncarnation(self.peer()) > self.incarnation();

@@ -55,7 +55,7 @@ public final class LogCodec {
     return bytes(change, CatalogChange.class);
   }
 
-  /** Reads what {@link #json} wrote. */
+  /** Deserializes a catalog change from the JSON of a log entry. */
   public static CatalogChange readChange(byte[] json) {
     return read(json, CatalogChange.class);
   }

@@ -33,7 +33,9 @@ public sealed interface LogOperation {
   /** Registers a peer, or updates its address or version. */
   record Announce(Peers.Peer peer) implements LogOperation {}
 
-  /** Starts a new control cluster if its generation is the next one. */
+  /**
+   * Records that the coordinator's Pekko cluster is formed anew; rejected unless next in number.
+   */
   record Form(ControlClusterGeneration formation) implements LogOperation {}
 
   /** Reports an unreachable member: a no-op whose commit proves the proposer has a quorum. */

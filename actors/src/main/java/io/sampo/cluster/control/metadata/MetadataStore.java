@@ -37,7 +37,7 @@ public final class MetadataStore {
 
   private final KeyValueStore store;
 
-  /** The cached JSON of the last saved outcomes, since each entry changes only one of them. */
+  /** The cached JSON of recent command results, since each log entry adds only one. */
   private IdentityHashMap<RecentOutcomes.Known, RawValue> savedOutcomes = new IdentityHashMap<>();
 
   /**
@@ -53,7 +53,7 @@ public final class MetadataStore {
       ControlClusterGeneration formation,
       JournalHead journal) {}
 
-  /** A {@link Head} for writing, with the same JSON but pre-serialized outcomes. */
+  /** The same JSON as {@link Head}, but with the recent command results already serialized. */
   private record WrittenHead(
       long applied,
       long index,
@@ -96,14 +96,14 @@ public final class MetadataStore {
     return admission().map(joined -> joined.visible(ClusterState.of(peers)).peers()).orElse(peers);
   }
 
-  /** Durably replaces the whole state with a joining peer's admission. */
+  /** Durably replaces the stored state with the member id and peer list received on joining. */
   public void admit(JoinAdmission admission) {
     var changes = new KeyValueBatch();
     store.scan(new byte[] {PREFIX}, (key, _) -> changes.delete(key));
     store.write(changes.put(ADMISSION, LogCodec.bytes(admission, JoinAdmission.class)), true);
   }
 
-  /** Returns the stored admission, or empty on the peer that bootstrapped the cluster. */
+  /** Returns the member id and peer list received on joining; empty on the cluster's first peer. */
   Optional<JoinAdmission> admission() {
     return Optional.ofNullable(store.get(ADMISSION))
         .map(bytes -> LogCodec.read(bytes, JoinAdmission.class));

@@ -12,7 +12,7 @@ import java.util.UUID;
  * The registry of the cluster's peers. Immutable.
  *
  * @param known the current peers by id
- * @param lives the highest incarnation ever assigned to each peer id, including removed peers
+ * @param lives each peer's highest incarnation (join count from 0), including removed peers
  */
 public record Peers(SortedMap<Long, Peer> known, SortedMap<Long, Integer> lives) {
   public static final Peers NONE = new Peers(new TreeMap<>(), new TreeMap<>());
@@ -53,7 +53,7 @@ public record Peers(SortedMap<Long, Peer> known, SortedMap<Long, Integer> lives)
         .findFirst();
   }
 
-  /** Returns the incarnation number that the peer would get if it joined now. */
+  /** Returns how often the peer has joined before, which numbers its next Raft member id. */
   public int nextIncarnation(PeerId peer) {
     return lives.containsKey(peer.value()) ? lives.get(peer.value()) + 1 : 0;
   }
@@ -64,7 +64,7 @@ public record Peers(SortedMap<Long, Peer> known, SortedMap<Long, Integer> lives)
         && uriOf(member).isEmpty();
   }
 
-  /** Returns true if a later incarnation of the member's peer has been registered. */
+  /** Returns true if the member's peer has since rejoined under a newer member id. */
   boolean isSuperseded(MemberId member) {
     return lives.getOrDefault(member.peer().value(), 0) > member.incarnation();
   }
