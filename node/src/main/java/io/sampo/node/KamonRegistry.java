@@ -23,7 +23,7 @@ final class KamonRegistry {
   /** The factory from which modules create their instruments. */
   private record Instruments(MetricRegistry registry) implements MetricBuilding {}
 
-  /** Loaded at the first scrape. */
+  /** Holder that loads the Prometheus output settings lazily, at the first scrape. */
   private static final class Format {
     static final PrometheusSettings.Generic SETTINGS = KamonConfig.format();
   }
@@ -35,7 +35,7 @@ final class KamonRegistry {
     return new KamonRegistry();
   }
 
-  /** Registers instruments, or returns the existing instrument of the same name. */
+  /** Returns the factory with which modules register their counters, gauges and histograms. */
   MetricBuilding instruments() {
     return instruments;
   }

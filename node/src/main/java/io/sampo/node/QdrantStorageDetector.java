@@ -23,7 +23,7 @@ final class QdrantStorageDetector {
 
   private QdrantStorageDetector() {}
 
-  /** Fails the start on such a folder. Must be called before anything is written to it. */
+  /** Fails startup if the folder holds Qdrant's data. Call it before writing anything there. */
   static void reject(Path storage) throws StartFailure {
     var raftState = raftState(storage);
     var found = qdrantFile(storage, raftState);

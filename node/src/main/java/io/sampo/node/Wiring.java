@@ -50,7 +50,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 final class Wiring {
   private static final String TITLE = "qdrant - vector search engine";
 
-  /** Peer ids appear in JSON, where many parsers are exact only up to 53 bits. */
+  /** Upper bound of random peer ids, because many JSON parsers are exact only up to 53 bits. */
   private static final long PEER_ID_BOUND = 1L << 53;
 
   private Wiring() {}

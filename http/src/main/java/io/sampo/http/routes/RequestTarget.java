@@ -81,7 +81,7 @@ public record RequestTarget(List<String> segments, Map<String, String> query) {
     return bytes.toString(StandardCharsets.UTF_8);
   }
 
-  /** Parses two hexadecimal digits as a byte, or returns −1. */
+  /** Parses the two hex digits at index {@code at} as a byte, or returns -1 if they are invalid. */
   private static int hexPair(String text, int at) {
     if (at + 2 > text.length()) {
       return -1;

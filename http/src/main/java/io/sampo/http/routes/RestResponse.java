@@ -26,7 +26,7 @@ public sealed interface RestResponse {
   /** A file download. */
   record File(SnapshotsApi.Download download) implements RestResponse {}
 
-  /** The client already has all files of a partial snapshot. */
+  /** HTTP 304: the client already has all files of the requested partial snapshot. */
   record Unchanged() implements RestResponse {}
 
   /** Plain text. */

@@ -22,7 +22,7 @@ final class RestResponses {
     return later(stage, (value, out) -> out.writeBoolean(value));
   }
 
-  /** Writes a value. */
+  /** Writes a result of an endpoint as JSON. */
   @FunctionalInterface
   interface Writer<T> {
     void write(T value, JsonGenerator out) throws IOException;

@@ -11,7 +11,7 @@ import java.util.Map;
  * QDRANT__SERVICE__HTTP_PORT} becomes {@code service.http_port}.
  */
 final class Environment {
-  /** If two names differ only in case, the upper-case one sorts last and wins. */
+  /** Order of variable names: of two that differ only in case, the upper-case one comes last. */
   private static final Comparator<String> ORDER =
       String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.reverseOrder());
 

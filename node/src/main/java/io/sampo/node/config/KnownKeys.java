@@ -309,7 +309,7 @@ final class KnownKeys {
     return Optional.ofNullable(KEYS.get(OTHER_NAMES.getOrDefault(path, path)));
   }
 
-  /** Returns the unvalidated section that contains this path, if any. */
+  /** Returns the enclosing config section that accepts arbitrary keys, if there is one. */
   static Optional<ConfigKey> treeAbove(String path) {
     for (var end = path.lastIndexOf('.'); end > 0; end = path.lastIndexOf('.', end - 1)) {
       var key = KEYS.get(path.substring(0, end));

@@ -20,7 +20,7 @@ public final class PeerTlsEngineProvider implements SSLEngineProvider {
 
   private final PeerTls tls;
 
-  /** Called by Pekko. */
+  /** Loads the certificates named in the system's configuration. Called reflectively by Pekko. */
   public PeerTlsEngineProvider(ActorSystem system) throws IOException, GeneralSecurityException {
     var config = system.settings().config().getConfig(PATH);
     tls =

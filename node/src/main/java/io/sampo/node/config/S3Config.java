@@ -73,7 +73,7 @@ record S3Config(MergedConfig from, Map<String, String> environment) {
     return value("endpoint_url").flatMap(SnapshotUrls::parse).filter(SnapshotUrls::isHttp);
   }
 
-  /** A token is valid only with its own key, which the configuration may have overridden. */
+  /** Returns {@code AWS_SESSION_TOKEN}, unless the configuration overrides its access key. */
   private Optional<String> sessionToken() {
     var owner = variable("AWS_ACCESS_KEY_ID");
     return variable("AWS_SESSION_TOKEN")

@@ -49,11 +49,11 @@ public record StorageSettings(
 
   /** When the WAL is fsynced. */
   public enum Fsync {
-    /** Before a write is acknowledged. */
+    /** Fsyncs the WAL before a write is acknowledged. */
     ALWAYS,
-    /** A few times per second. A power failure may lose the last writes. */
+    /** Fsyncs the WAL a few times per second. A power failure may lose the last writes. */
     INTERVAL,
-    /** Whenever the operating system flushes. A power failure may lose many writes. */
+    /** Leaves flushing the WAL to the operating system. A power failure may lose many writes. */
     NEVER
   }
 }

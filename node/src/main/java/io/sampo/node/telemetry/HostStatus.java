@@ -26,9 +26,7 @@ public final class HostStatus implements Supplier<HostTelemetry> {
   private final Path storage;
   private final Map<String, String> environment;
 
-  /**
-   * @param storage a directory on the disk whose size is reported
-   */
+  /** Creates a reader that reports the size of the disk that holds {@code storage}. */
   public HostStatus(Path storage) {
     this(Path.of("/"), storage, System.getenv());
   }

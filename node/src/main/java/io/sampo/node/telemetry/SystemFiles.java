@@ -45,7 +45,7 @@ record SystemFiles(Path root) {
     }
   }
 
-  /** Returns the number at the start of a value in a file. */
+  /** Returns the number in a file's first line of the form {@code word separator number}. */
   OptionalLong number(String path, String word, String separator) {
     return value(path, word, separator).map(SystemFiles::number).orElse(OptionalLong.empty());
   }

@@ -25,9 +25,7 @@ public final class UsageMeter implements Supplier<ResourceUsage> {
   private final SystemFiles files;
   private final Path storage;
 
-  /**
-   * @param storage a directory on the disk to measure
-   */
+  /** Creates a meter for this process and the disk that holds {@code storage}. */
   public UsageMeter(Path storage) {
     this(Path.of("/"), storage);
   }

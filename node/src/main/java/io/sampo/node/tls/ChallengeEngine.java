@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * heartbeat.
  */
 public final class ChallengeEngine extends TransportEngine {
-  /** The first byte of a challenge. Neither Pekko's framing nor a TLS record starts with it. */
+  /** First byte of the API key handshake. No Pekko frame or TLS record starts with it. */
   private static final byte HELLO = 'S';
 
   private enum Stage {
@@ -50,12 +50,12 @@ public final class ChallengeEngine extends TransportEngine {
     this.trusted = first == Stage.SEND_HELLO;
   }
 
-  /** Returns the engine for an outgoing connection; unchanged while earlier builds are members. */
+  /** Adds the API key handshake to an outgoing connection, once all peers support it. */
   public static SSLEngine connecting(PeerAuth auth, SSLEngine inner) {
     return auth.clusterAuthenticates() ? new ChallengeEngine(auth, inner, Stage.SEND_HELLO) : inner;
   }
 
-  /** Returns the engine for an incoming connection. */
+  /** Adds the API key handshake to an incoming connection. */
   public static SSLEngine accepting(PeerAuth auth, SSLEngine inner) {
     return new ChallengeEngine(auth, inner, Stage.READ_HELLO);
   }

@@ -26,7 +26,7 @@ public final class PeerTls implements PeerTlsEngines {
   public record Files(Path certificate, Path key, Path authority) {}
 
   /**
-   * Loads the files.
+   * Loads the PEM files.
    *
    * @param reload interval after which a new connection reloads them; empty for never. If reloading
    *     fails, the old ones stay in use.

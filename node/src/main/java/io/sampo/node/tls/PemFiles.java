@@ -25,7 +25,7 @@ import org.apache.pekko.pki.pem.PEMLoadingException;
  * other types and encrypted blocks are skipped.
  */
 public final class PemFiles {
-  /** Finds the blocks, which the decoder takes one at a time. Only encrypted ones have a colon. */
+  /** Matches one unencrypted PEM block; encrypted ones have a header with a colon. */
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----[^-:]*-----END \\1-----");
 

@@ -24,7 +24,7 @@ public final class PlainEngine extends TransportEngine {
         : copy(from, to);
   }
 
-  /** Pekko sends nothing before a handshake has finished, so the first call reports one. */
+  /** Copies the bytes. The first call reports a finished handshake, which Pekko waits for. */
   private SSLEngineResult copy(ByteBuffer from, ByteBuffer to) {
     if (closed) {
       return new SSLEngineResult(Status.CLOSED, HandshakeStatus.NOT_HANDSHAKING, 0, 0);

@@ -47,12 +47,12 @@ final class PrivateKeys {
     throw new GeneralSecurityException("the private key is damaged, or not one of " + ALGORITHMS);
   }
 
-  /** An RSA key (RFC 8017 A.1.2). */
+  /** Decodes an RSA private key in PKCS#1 format (RFC 8017 A.1.2). */
   static PrivateKey pkcs1(byte[] der) throws GeneralSecurityException, IOException {
     return wrap(RSA_OID, new ASN1Null(), der);
   }
 
-  /** An elliptic-curve key (RFC 5915), whose field with tag 0 names the curve. */
+  /** Decodes an elliptic-curve private key in SEC 1 format (RFC 5915). */
   static PrivateKey sec1(byte[] der) throws GeneralSecurityException {
     var decoder =
         new DERDecoder() {

@@ -179,7 +179,6 @@ public final class ConfigWriter {
         .field("prevent_unoptimized", config.preventUnoptimized());
   }
 
-  /** Returns the fixed thread count, or {@code null} for both {@code auto} and unset. */
   private static @Nullable Long threads(@Nullable OptimizationThreads threads) {
     return threads instanceof OptimizationThreads.Fixed(var number) ? number : null;
   }

@@ -19,7 +19,7 @@ final class JsonObjectWriter {
     void write(JsonObjectWriter members) throws IOException;
   }
 
-  /** Writes one object. */
+  /** Writes a JSON object whose fields {@code writer} supplies. */
   static void object(JsonGenerator out, Writer writer) throws IOException {
     out.writeStartObject();
     writer.write(new JsonObjectWriter(out));

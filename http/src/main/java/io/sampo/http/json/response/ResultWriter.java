@@ -24,7 +24,6 @@ public final class ResultWriter {
 
   private ResultWriter() {}
 
-  /** Writes a value, or a part of one. */
   @FunctionalInterface
   private interface Part<T> {
     void write(T value, JsonGenerator out) throws IOException;
@@ -182,7 +181,7 @@ public final class ResultWriter {
     out.writeEndObject();
   }
 
-  /** Writes items whose hits may span pages. An instance serves one response. */
+  /** Writes a paged list of groups or batch results, each of whose hits may span several pages. */
   private static final class Nested<T> implements Part<PageItems<T>> {
     private final JsonBody beforeHits;
     private final Function<T, List<ScoredPoint>> hits;

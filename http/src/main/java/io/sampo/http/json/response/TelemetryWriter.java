@@ -47,7 +47,7 @@ public final class TelemetryWriter {
     new TelemetryWriter(view, level, anonymity, perCollection).write(out);
   }
 
-  /** Writes the part for a client without global access: nothing on peers, requests or memory. */
+  /** Writes the telemetry for a client without global access: no peers, requests or memory. */
   public static void writeCollections(
       View view, int level, Anonymization anonymity, JsonGenerator out) throws IOException {
     var writer = new TelemetryWriter(view, level, anonymity, false);
