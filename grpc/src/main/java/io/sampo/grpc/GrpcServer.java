@@ -40,10 +40,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.japi.function.Function;
 
-/**
- * The gRPC server. It speaks HTTP/2, either in cleartext with prior knowledge or over TLS with
- * ALPN.
- */
+/** The gRPC server: HTTP/2 in cleartext with prior knowledge, or over TLS with ALPN. */
 public final class GrpcServer {
   /** The services, in the order in which reflection lists them. */
   static final List<ServiceDescriptor> SERVICES =

@@ -157,10 +157,7 @@ enum ContentEncoding {
     }
   }
 
-  /**
-   * Returns true if the body has a zlib header (RFC 1950). Some clients send raw deflate data
-   * instead.
-   */
+  /** Returns true if the body has a zlib header (RFC 1950). Some clients send raw deflate. */
   private static boolean hasZlibHead(byte[] body) {
     return body.length > 1
         && (body[0] & 0x0F) == Deflater.DEFLATED

@@ -111,10 +111,7 @@ final class DownloadResponses {
                 StreamConverters.fromInputStream(open::get, CHUNK_BYTES)));
   }
 
-  /**
-   * Quotes a file name for a header. Non-ASCII characters are replaced; the client already knows
-   * the real name.
-   */
+  /** Quotes a file name for a header, replacing non-ASCII; the client knows the real name. */
   private static String quoted(String name) {
     return '"' + name.replaceAll("[^ -~]|[\"\\\\]", "_") + '"';
   }

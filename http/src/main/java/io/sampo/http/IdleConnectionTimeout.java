@@ -31,10 +31,7 @@ final class IdleConnectionTimeout
   private final Duration limit;
   private final BooleanSupplier kept;
 
-  /**
-   * @param limit the idle timeout
-   * @param kept whether connections stay open for further requests
-   */
+  /** Creates the timeout; {@code kept} tells if connections stay open for further requests. */
   IdleConnectionTimeout(Duration limit, BooleanSupplier kept) {
     this.limit = limit;
     this.kept = kept;

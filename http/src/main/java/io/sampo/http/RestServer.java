@@ -45,11 +45,7 @@ public final class RestServer {
 
   private RestServer() {}
 
-  /**
-   * Starts the server.
-   *
-   * @return completes when the port is bound, and fails if it cannot be bound
-   */
+  /** Starts the server. The stage completes when the port is bound, or fails if it cannot be. */
   public static CompletionStage<ServerBinding> start(
       ActorSystem<?> system, RestSettings settings, ServedApis apis, NodeTelemetry telemetry) {
     var routes = routes(settings, apis, telemetry);
@@ -71,11 +67,7 @@ public final class RestServer {
     return routes;
   }
 
-  /**
-   * Starts a server that serves only {@code /metrics}.
-   *
-   * @return completes when the port is bound, and fails if it cannot be bound
-   */
+  /** Starts a server for {@code /metrics} only. The stage reports whether the port was bound. */
   public static CompletionStage<ServerBinding> startMetrics(
       ActorSystem<?> system, RestSettings settings, NodeTelemetry telemetry) {
     return bind(
@@ -106,9 +98,7 @@ public final class RestServer {
                 .join(Flow.of(HttpRequest.class).mapAsync(PIPELINED_REQUESTS, handler::handle)));
   }
 
-  /**
-   * Disables Pekko's body limit, timeouts and strict path parsing, because Sampo enforces its own.
-   */
+  /** Disables Pekko's body limit, timeouts and strict path parsing; Sampo enforces its own. */
   private static ServerSettings serverSettings(ActorSystem<?> system, RestSettings settings) {
     var parser =
         ParserSettings.forServer(system)

@@ -17,11 +17,7 @@ import org.apache.pekko.stream.javadsl.FileIO;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
-/**
- * Streams a multipart form to disk with backpressure.
- *
- * @param silence idle timeout of the client
- */
+/** Streams a multipart form to disk with backpressure; {@code silence} is the idle timeout. */
 record StreamingFormUpload(HttpRequest request, Duration silence, Materializer materializer)
     implements MultipartUpload {
   @Override

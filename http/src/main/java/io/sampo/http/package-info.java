@@ -1,7 +1,4 @@
-/**
- * The REST server: connections, limits, content encodings and response envelopes. Must not know
- * what the endpoints do.
- */
+/** The endpoint-independent REST server: connections, limits, encodings and response envelopes. */
 @NullMarked
 package io.sampo.http;
 

@@ -27,11 +27,7 @@ final class AotGrpcCalls {
 
   private AotGrpcCalls() {}
 
-  /**
-   * Makes the calls {@code rounds} times.
-   *
-   * @param limit timeout for the body of each response
-   */
+  /** Makes the calls {@code rounds} times, waiting up to {@code limit} for each response body. */
   static void call(int port, int rounds, Duration limit) throws Exception {
     var system = ActorSystem.<Void>create(Behaviors.empty(), "rehearsal");
     var connection =

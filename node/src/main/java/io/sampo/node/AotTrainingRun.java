@@ -149,10 +149,7 @@ public final class AotTrainingRun {
     throw new IOException("the settings of the rehearsal are not understood");
   }
 
-  /**
-   * Stops one of three peers, writes to the others, and waits until the restarted peer has caught
-   * up.
-   */
+  /** Stops one of three peers, writes to the others, restarts it and waits until it catches up. */
   private void recoverPeer(Server first, Start second, Node node) throws Exception {
     create(first);
     for (var id = 0; id < POINTS_MISSED; id++) {
@@ -177,10 +174,7 @@ public final class AotTrainingRun {
     return Stream.of("Dead", "Recovery", "Partial").anyMatch(replicas::contains);
   }
 
-  /**
-   * Waits until the peer is a Raft voter. It then has the log and is about to join the control
-   * cluster.
-   */
+  /** Waits until the peer is a Raft voter, which has the log and will join the control cluster. */
   private void awaitVote(Server peer) throws Exception {
     await(peer, "/cluster", response -> response.contains("\"is_voter\":true"));
     request(peer, "GET", "/readyz", "");

@@ -42,11 +42,7 @@ record ClusterArguments(
      */
     record Restarting(Optional<PeerUri> uri) implements StartMode {}
 
-    /**
-     * It restarts as the only remaining member of its former cluster.
-     *
-     * @param uri if empty, the stored address
-     */
+    /** Restarts as its cluster's only member. An empty {@code uri} means the stored address. */
     record SoleSurvivor(Optional<PeerUri> uri) implements StartMode {}
   }
 
@@ -98,11 +94,7 @@ record ClusterArguments(
     }
   }
 
-  /**
-   * Selects the startup mode.
-   *
-   * @param hasState whether the storage holds consensus state from an earlier run
-   */
+  /** Selects the startup mode; {@code hasState} means that consensus state exists on disk. */
   StartMode startMode(boolean hasState) throws StartFailure {
     if (bootstrap.isPresent() && (reinit || !hasState)) {
       return new StartMode.Joining(bootstrap.get(), uri);

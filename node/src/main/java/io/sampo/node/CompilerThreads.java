@@ -18,10 +18,7 @@ final class CompilerThreads {
 
   private CompilerThreads() {}
 
-  /**
-   * Lowers the priority of the compiler threads that exist now. Only large machines start more
-   * later.
-   */
+  /** Lowers the priority of existing compiler threads. Only large machines start more later. */
   static void lowerPriority() {
     try (var threads = Files.newDirectoryStream(THREADS)) {
       for (var thread : threads) {

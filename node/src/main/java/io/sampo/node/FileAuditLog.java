@@ -127,10 +127,7 @@ final class FileAuditLog implements AuditLog {
     return ClientText.abbreviate(field, MAX_FIELD_BYTES);
   }
 
-  /**
-   * Returns the client's address. In {@code X-Forwarded-For} the first entry is the client and the
-   * rest are proxies.
-   */
+  /** Returns the client's address. In {@code X-Forwarded-For} it is first, before any proxies. */
   private String client(Optional<InetAddress> from, Function<String, Optional<String>> headers) {
     return (settings.trustsForwarded() ? headers.apply(FORWARDED) : Optional.<String>empty())
         .map(all -> all.split(",", 2)[0].strip())

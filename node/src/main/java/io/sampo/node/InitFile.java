@@ -7,9 +7,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The empty marker file, {@code .qdrant-initialized}, that tells scripts that the node is ready.
- */
+/** The empty marker file {@code .qdrant-initialized}, which tells scripts the node is ready. */
 final class InitFile {
   private static final Logger LOG = LoggerFactory.getLogger(InitFile.class);
 

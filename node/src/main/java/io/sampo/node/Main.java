@@ -6,10 +6,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
-/**
- * The entry point: reads the command line and the configuration, starts the node, and stops it on a
- * signal.
- */
+/** The entry point: reads arguments and configuration, and runs the node until a signal. */
 public final class Main {
   private Main() {}
 

@@ -197,10 +197,7 @@ final class Node {
     }
   }
 
-  /**
-   * Logs the result of opening the shards. A peer keeps running after a failure, because others may
-   * have the shard.
-   */
+  /** Logs the result of opening shards. A peer survives a failure, as others may have the shard. */
   private static void loadedAsPeer(@Nullable Throwable failure) {
     if (failure == null) {
       LOG.info("All shards are ready");
@@ -318,10 +315,7 @@ final class Node {
     servers.stream().map(how).toList().forEach(end -> await(end, "a server"));
   }
 
-  /**
-   * Waits briefly for requests that are still being sent, which closing idle connections would
-   * drop.
-   */
+  /** Waits briefly for requests still being sent, which closing idle connections would drop. */
   private static void awaitLastRequests() {
     try {
       TimeUnit.NANOSECONDS.sleep(LAST_REQUESTS.toNanos());

@@ -91,10 +91,7 @@ final class ScaleDown {
     }
   }
 
-  /**
-   * Waits until the node knows that it was removed, so that it can later rejoin with the same
-   * volume.
-   */
+  /** Waits until the node knows it was removed, so that it can rejoin with the same volume. */
   private void awaitRemoval() throws IOException, InterruptedException {
     var status = "consensus_thread_status";
     for (int i = 0; i < MAX_FAILURES; i++) {

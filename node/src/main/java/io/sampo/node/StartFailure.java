@@ -38,10 +38,7 @@ final class StartFailure extends Exception {
     return new StartFailure(reason, null, ExitCode.SNAPSHOT);
   }
 
-  /**
-   * Returns the reason as one line. Consensus failures have Qdrant's prefix, which operators search
-   * for.
-   */
+  /** Returns a one-line reason. Consensus failures use Qdrant's prefix, which operators grep. */
   String reason() {
     return switch (exitCode) {
       case CONSENSUS -> "Can't initialize consensus: " + getMessage();

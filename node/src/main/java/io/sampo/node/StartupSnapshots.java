@@ -30,10 +30,7 @@ record StartupSnapshots(List<SnapshotArgument> given, boolean overwrites) {
   /** A snapshot file and what it restores. */
   record SnapshotArgument(Path file, SnapshotScope scope) {}
 
-  /**
-   * Validates the arguments before anything is restored. Fails if a file or collection name is
-   * missing.
-   */
+  /** Validates the arguments before any restore. Fails on a missing file or collection name. */
   static StartupSnapshots of(Arguments arguments, Path workingFolder) throws StartFailure {
     var given = new ArrayList<SnapshotArgument>();
     if (arguments.storageSnapshot().isPresent()) {

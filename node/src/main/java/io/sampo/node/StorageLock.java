@@ -23,9 +23,7 @@ final class StorageLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /**
-   * Creates the directory if needed and locks it. Fails without writing if it holds Qdrant's data.
-   */
+  /** Locks the directory, creating it if needed. Fails without writing if it has Qdrant data. */
   static StorageLock take(Path folder) throws StartFailure {
     QdrantStorageDetector.reject(folder);
     try {

@@ -14,10 +14,7 @@ final class Version {
 
   private Version() {}
 
-  /**
-   * Returns the Git commit of this build as 40 hexadecimal digits, or zeros if it was built without
-   * Git.
-   */
+  /** Returns this build's Git commit as 40 hex digits, or zeros if it was built without Git. */
   static String commit() {
     try (var resource = Version.class.getResourceAsStream("commit")) {
       return resource == null

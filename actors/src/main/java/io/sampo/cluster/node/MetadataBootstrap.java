@@ -111,10 +111,7 @@ final class MetadataBootstrap {
     return StandaloneMetadataPlane.start(system, settings, self, group, metadata);
   }
 
-  /**
-   * Converts a clustered peer that is started standalone into a single-member group with its
-   * existing metadata.
-   */
+  /** Turns a clustered peer started standalone into a single-member group, keeping metadata. */
   private void onlyMember() {
     try (var store = LevelDbStore.open(folder)) {
       var state = new MetadataState(store, metadata);

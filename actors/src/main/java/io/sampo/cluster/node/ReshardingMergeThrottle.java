@@ -19,9 +19,7 @@ final class ReshardingMergeThrottle {
   private volatile long heldUntilNanos;
   private long quietNanos;
 
-  /**
-   * The remaining pause time. It drains while points move and refills at the same rate otherwise.
-   */
+  /** The remaining pause time. It drains while points move and refills as fast otherwise. */
   private long budgetNanos = MAX_PAUSE.toNanos();
 
   ReshardingMergeThrottle(LongSupplier nanoTime) {

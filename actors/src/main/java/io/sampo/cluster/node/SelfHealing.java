@@ -20,10 +20,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Connects replica recovery and the balancer to this peer's failure detector and coordinator
- * access. Thread-safe.
- */
+/** Connects recovery and the balancer to the failure detector and coordinator. Thread-safe. */
 final class SelfHealing {
   private final PeerId self;
   private final LocalNode.Settings settings;

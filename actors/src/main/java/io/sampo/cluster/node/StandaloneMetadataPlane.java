@@ -34,10 +34,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 
-/**
- * The metadata plane of a standalone node: a single-member Raft log and a coordinator in the main
- * actor system.
- */
+/** The standalone metadata plane: single-member Raft and a coordinator in the main actor system. */
 record StandaloneMetadataPlane(
     RaftGroup group,
     Metadata metadata,

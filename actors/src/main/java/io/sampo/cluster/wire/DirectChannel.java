@@ -36,9 +36,7 @@ final class DirectChannel extends NioSocketChannel implements Outbox.Socket {
         : null;
   }
 
-  /**
-   * Reads available bytes. Call it on the event loop, after all earlier input has been consumed.
-   */
+  /** Reads available bytes. Call it on the event loop once all earlier input is consumed. */
   void readNow(ByteBuffer into) throws IOException {
     javaChannel().read(into);
   }

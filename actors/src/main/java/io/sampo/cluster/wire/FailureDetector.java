@@ -54,11 +54,7 @@ final class FailureDetector {
     }
   }
 
-  /**
-   * Creates a detector.
-   *
-   * @param tries runs the port probes, which block briefly
-   */
+  /** Creates a detector; {@code tries} runs the port probes, which block briefly. */
   FailureDetector(LongSupplier nanoTime, Executor tries) {
     this.nanoTime = nanoTime;
     this.tries = tries;
@@ -75,9 +71,7 @@ final class FailureDetector {
     }
   }
 
-  /**
-   * Fails a pending request with a {@link PeerRequestException} if its peer turns out to be dead.
-   */
+  /** Fails a pending request with {@link PeerRequestException} if its peer is found dead. */
   void watch(PeerAddress peer, CompletableFuture<?> request) {
     later(peer, request, nanoTime.getAsLong(), FIRST_CHECK_DELAY);
   }

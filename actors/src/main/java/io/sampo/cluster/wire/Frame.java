@@ -74,9 +74,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     return array(content);
   }
 
-  /**
-   * Returns the remaining bytes of a buffer; copies them unless they are its whole backing array.
-   */
+  /** Returns a buffer's remaining bytes, copying them unless they span its backing array. */
   static byte[] array(ByteBuffer content) {
     if (content.hasArray()
         && content.arrayOffset() == 0

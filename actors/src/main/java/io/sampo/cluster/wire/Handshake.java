@@ -46,9 +46,7 @@ final class Handshake {
     return stage == Stage.AUTHENTICATED || !auth.isEnforced();
   }
 
-  /**
-   * Returns whether this end may send messages. An initiator with a key waits for the handshake.
-   */
+  /** Returns true if this end may send. An initiator with a key waits for the handshake. */
   boolean maySend() {
     return auth.keys().isEmpty()
         || stage == Stage.AUTHENTICATED
@@ -90,10 +88,7 @@ final class Handshake {
     return Optional.empty();
   }
 
-  /**
-   * Verifies the other end's proof and returns the frame to send. Allows one attempt per
-   * connection.
-   */
+  /** Verifies the other end's proof, once per connection, and returns the frame to send. */
   Optional<Frame> onProof(byte[] body, PeerAddress other) {
     if (stage != Stage.AWAITING_PROOF) {
       throw new IllegalArgumentException("a proof without a challenge");

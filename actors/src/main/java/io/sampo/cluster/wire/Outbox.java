@@ -177,10 +177,7 @@ final class Outbox {
     channel.close();
   }
 
-  /**
-   * Drains the queue on the event loop, which stays the only writer until the socket has taken it
-   * all.
-   */
+  /** Drains the queue on the event loop, the only writer until the socket has accepted it all. */
   private void pumpHere() {
     var last = channel.newSucceededFuture();
     if (rest != null) {

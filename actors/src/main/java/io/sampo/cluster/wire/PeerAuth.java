@@ -21,10 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerAuth {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAuth.class);
 
-  /**
-   * The period in which each warning is logged only once; a rejected peer reconnects ten times a
-   * second.
-   */
+  /** Each warning is logged once per period; a rejected peer reconnects ten times a second. */
   private static final Duration WARNING_PERIOD = Duration.ofSeconds(30);
 
   private static final int MAX_WARNINGS_PER_PERIOD = 32;
@@ -108,9 +105,7 @@ public final class PeerAuth {
     review();
   }
 
-  /**
-   * Records the handshake result of an outgoing connection. Incoming ones can claim any address.
-   */
+  /** Records an outgoing connection's handshake result. Incoming ones can claim any address. */
   synchronized void connected(PeerAddress to, Outcome outcome) {
     outcomes.put(to, outcome);
     review();

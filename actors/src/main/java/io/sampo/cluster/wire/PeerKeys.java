@@ -26,10 +26,7 @@ public record PeerKeys(List<String> keys) {
   public static final int NONCE_BYTES = 32;
   public static final int PROOF_BYTES = MAX_KEYS * MAC_BYTES;
 
-  /**
-   * The context of a proof, which prevents reflection attacks. The names are part of the wire
-   * format.
-   */
+  /** A proof's context, which prevents reflection attacks. The names are in the wire format. */
   public enum Purpose {
     CONNECT,
     ACCEPT,
@@ -78,10 +75,7 @@ public record PeerKeys(List<String> keys) {
     return valid;
   }
 
-  /**
-   * Computes an HMAC. The prefix contains a zero byte, so the result cannot double as a JWT
-   * signature.
-   */
+  /** Computes an HMAC. A zero byte in the prefix keeps it from doubling as a JWT signature. */
   private static byte[] mac(String key, Purpose purpose, byte[] challenge) {
     try {
       var mac = Mac.getInstance(ALGORITHM);

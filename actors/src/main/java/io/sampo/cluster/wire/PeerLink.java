@@ -74,11 +74,7 @@ final class PeerLink {
     }
   }
 
-  /**
-   * Sends frames in order.
-   *
-   * @param responses the correlation ids of the expected responses
-   */
+  /** Sends frames in order; {@code responses} are the correlation ids of expected responses. */
   void send(List<Frame> frames, List<Long> responses) {
     if (!accept(frames, responses)) {
       responses.forEach(number -> lost.accept(number, to + " cannot be reached"));

@@ -87,20 +87,14 @@ public final class PeerNetwork implements AutoCloseable {
     return known != null ? known : addresses.computeIfAbsent(uri, PeerAddress::of);
   }
 
-  /**
-   * Returns the {@link Protocol} version of a peer; the oldest supported one until it has
-   * connected.
-   */
+  /** Returns a peer's {@link Protocol} version; the oldest supported one until it connects. */
   public int protocolOf(PeerAddress peer) {
     return peer.equals(self)
         ? Protocol.CURRENT
         : protocols.getOrDefault(peer, Protocol.MIN_SUPPORTED);
   }
 
-  /**
-   * Registers the receiver of a service's one-way messages. It runs serially per lane and must not
-   * block.
-   */
+  /** Registers a service's one-way receiver, which runs serially per lane and must not block. */
   public void onMessage(Service service, Consumer<byte[]> receiver) {
     onMessage(service, (_, body) -> receiver.accept(body));
   }
@@ -120,9 +114,7 @@ public final class PeerNetwork implements AutoCloseable {
     services.serve(service, (_, body) -> Responses.once(response.apply(body)));
   }
 
-  /**
-   * Registers a request handler whose responses are slices of mapped files, sent without a copy.
-   */
+  /** Registers a handler whose responses are slices of mapped files, sent without a copy. */
   public void onFileRequest(
       Service service, Function<byte[], CompletionStage<ByteBuffer>> response) {
     services.serve(service, (_, body) -> new Responses(response.apply(body), Optional.empty()));

@@ -71,9 +71,7 @@ final class ServiceRegistry {
             : Optional.empty());
   }
 
-  /**
-   * Calls a handler, and turns an exception into an error response so that the connection survives.
-   */
+  /** Calls a handler. An exception becomes an error response, so the connection survives. */
   private static Responses respond(Server service, PeerAddress from, byte[] body) {
     try {
       return service.serve(from, body);

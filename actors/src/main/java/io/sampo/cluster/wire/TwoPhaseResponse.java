@@ -2,8 +2,5 @@ package io.sampo.cluster.wire;
 
 import java.util.concurrent.CompletionStage;
 
-/**
- * The two responses to a two-phase request, such as "logged" and "applied" for replicated
- * operations.
- */
+/** The two responses to a request, such as "logged" and "applied" for replicated operations. */
 public record TwoPhaseResponse(CompletionStage<byte[]> first, CompletionStage<byte[]> last) {}

@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  * stream, and the client might see only the reset. Not thread-safe.
  */
 final class FrameReceiver {
-  /**
-   * Pekko's HTTP/2 stream window: the bytes that a client can send while its call waits for memory.
-   */
+  /** Pekko's HTTP/2 stream window: what a client can send while its call waits for memory. */
   private static final int WINDOW_BYTES = 512 << 10;
 
   /** Heap per frame byte. It covers the frame and the parsed request if that is mostly vectors. */

@@ -62,9 +62,7 @@ final class Frames {
     return ByteBuffer.wrap(inflate(frame, maxBytes, memory));
   }
 
-  /**
-   * Decompresses a frame. The gzip trailer states the size, so one allocation is usually enough.
-   */
+  /** Decompresses a frame, usually with one allocation, as the gzip trailer states the size. */
   private static byte[] inflate(byte[] frame, int maxBytes, MemoryMeter memory) throws IOException {
     var compressed = new ByteArrayInputStream(frame, HEADER_BYTES, frame.length - HEADER_BYTES);
     try (var in = new GZIPInputStream(compressed, 8192)) {

@@ -51,9 +51,7 @@ final class RequestHeapEstimator {
     this.in = in;
   }
 
-  /**
-   * Returns the estimate in bytes. For a malformed message, it covers the part before the error.
-   */
+  /** Returns the estimate in bytes. A malformed message is counted up to the error. */
   static long of(MessageLayout layout, CodedInputStream in) {
     var cost = new RequestHeapEstimator(in);
     try {

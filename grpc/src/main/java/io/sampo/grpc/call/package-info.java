@@ -1,7 +1,4 @@
-/**
- * The gRPC transport: routing, framing, compression, limits and deadlines. Must not depend on
- * specific services.
- */
+/** The service-independent gRPC transport: routing, framing, compression, limits, deadlines. */
 @NullMarked
 package io.sampo.grpc.call;
 

@@ -4,11 +4,7 @@ import io.grpc.Status;
 import io.sampo.cluster.data.access.ClientText;
 import java.util.Map;
 
-/**
- * The status and trailing metadata of a failed call.
- *
- * @param metadata the trailers, with lower-case names
- */
+/** The status and trailers of a failed call. Trailer names are lower-case. */
 public record ErrorTrailers(Status status, Map<String, String> metadata) {
   /**
    * The limit on a status message. Percent-encoding can triple its size, and clients reset the call

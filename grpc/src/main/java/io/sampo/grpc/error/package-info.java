@@ -1,7 +1,4 @@
-/**
- * Maps errors to gRPC status codes and trailers. Must not depend on the messages of specific
- * services.
- */
+/** Maps errors to gRPC status codes and trailers. Must not depend on service messages. */
 @NullMarked
 package io.sampo.grpc.error;
 

@@ -71,9 +71,7 @@ final class IndexConfigMapper {
         : null;
   }
 
-  /**
-   * Maps optimizer settings to their message. An unset thread limit is reported as {@code Auto}.
-   */
+  /** Maps optimizer settings to their message. An unset thread limit becomes {@code Auto}. */
   static Collections.OptimizersConfigDiff optimizers(OptimizersConfig optimizers) {
     var result = Collections.OptimizersConfigDiff.newBuilder();
     set(optimizers.deletedThreshold(), result::setDeletedThreshold);

@@ -23,10 +23,7 @@ public final class RequestOptionsMapper {
 
   private RequestOptionsMapper() {}
 
-  /**
-   * Returns the read options. The timeout is the shorter of the request's own and the gRPC
-   * deadline.
-   */
+  /** Returns the read options, with the shorter of the request's timeout and the gRPC deadline. */
   public static ReadOptions read(Call<? extends Message> call) {
     var request = call.message();
     var limit = timeout(request);

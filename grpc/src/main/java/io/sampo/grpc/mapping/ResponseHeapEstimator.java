@@ -18,9 +18,7 @@ import java.util.stream.Stream;
  * values takes up to a hundred times more heap as messages than in its stored encoding.
  */
 public final class ResponseHeapEstimator {
-  /**
-   * Results up to this size are not reserved for, because their messages are small and short-lived.
-   */
+  /** Results up to this size need no reservation: their messages are small and short-lived. */
   private static final long MAX_UNRESERVED_BYTES = 32 << 10;
 
   /** Heap per point, group, facet hit or matrix pair, including its id messages. */
@@ -34,9 +32,7 @@ public final class ResponseHeapEstimator {
   private static final long LIST_BYTES = 200;
   private static final long STRUCT_BYTES = 320;
 
-  /**
-   * Up to this total size, dense vectors are sent in both {@linkplain VectorOutputFormat fields}.
-   */
+  /** Up to this total size, dense vectors use both {@linkplain VectorOutputFormat fields}. */
   private static final long MAX_DOUBLED_BYTES = 4 << 20;
 
   private ResponseHeapEstimator() {}

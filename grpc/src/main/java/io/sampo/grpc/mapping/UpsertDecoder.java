@@ -40,10 +40,7 @@ public final class UpsertDecoder {
   private static final int UNNAMED = Points.Vectors.VECTOR_FIELD_NUMBER << 3 | DELIMITED;
   private static final int DENSE = Points.Vector.DENSE_FIELD_NUMBER << 3 | DELIMITED;
 
-  /**
-   * The tag of {@code data}, both in {@code DenseVector} and in the flat {@code Vector} of older
-   * clients.
-   */
+  /** The {@code data} tag in both {@code DenseVector} and older clients' flat {@code Vector}. */
   private static final int DATA = Points.DenseVector.DATA_FIELD_NUMBER << 3 | DELIMITED;
 
   private static final int MAP_KEY = 1 << 3 | DELIMITED;

@@ -178,9 +178,7 @@ public final class VectorMapper {
     return InferenceModels.infer(model, null, Map.of(), use);
   }
 
-  /**
-   * Maps a point's vectors to their message: a single unnamed vector directly, otherwise as a map.
-   */
+  /** Maps a point's vectors to a message: a single unnamed vector directly, others as a map. */
   static Points.VectorsOutput output(Map<String, VectorValue> vectors, VectorOutputFormat form) {
     var result = Points.VectorsOutput.newBuilder();
     var unnamed = vectors.get("");

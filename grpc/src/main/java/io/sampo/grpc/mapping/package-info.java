@@ -1,7 +1,4 @@
-/**
- * Validates protobuf requests, maps them to the request model, and maps results back. Must not
- * execute requests.
- */
+/** Validates and maps protobuf requests, and maps results back. Must not execute requests. */
 @NullMarked
 package io.sampo.grpc.mapping;
 

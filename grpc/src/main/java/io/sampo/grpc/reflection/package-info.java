@@ -1,7 +1,4 @@
-/**
- * The gRPC server reflection service. Must not depend on the implementations of the services that
- * it describes.
- */
+/** The gRPC server reflection service. Must not depend on the service implementations. */
 @NullMarked
 package io.sampo.grpc.reflection;
 

@@ -219,10 +219,7 @@ public final class PointsService {
     return changed(call, points.update(collection, operation, RequestOptionsMapper.write(call)));
   }
 
-  /**
-   * Builds the response to a single update. Its {@code usage} is empty unless usage reporting is
-   * on.
-   */
+  /** Builds an update's response. Its {@code usage} is empty unless usage reporting is on. */
   private static CompletionStage<PointsOperationResponse> changed(
       Call<?> call, CompletionStage<UpdateResult> change) {
     return change.thenApply(

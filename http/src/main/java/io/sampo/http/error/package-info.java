@@ -1,7 +1,4 @@
-/**
- * Errors of REST requests, and the mapping of all errors to HTTP status codes. Must not know routes
- * or JSON readers.
- */
+/** REST errors and the mapping to HTTP status codes. Must not know routes or JSON readers. */
 @NullMarked
 package io.sampo.http.error;
 

@@ -106,9 +106,7 @@ final class DecimalParser {
     return NumberInput.parseDouble(text(bytes, start, end), /* useFastParser= */ true);
   }
 
-  /**
-   * Parses an integer. Returns {@code null} if it fits in neither a signed nor an unsigned long.
-   */
+  /** Parses an integer. Returns null if it fits in neither a signed nor an unsigned long. */
   static @Nullable Json toInteger(byte[] bytes, int start, int end) {
     boolean negative = bytes[start] == '-';
     if (end - start <= MAX_DIGITS) {

@@ -14,11 +14,7 @@ public final class JsonFields {
     this.members = members;
   }
 
-  /**
-   * Returns the fields of an object.
-   *
-   * @param struct name of the expected type, for the error message
-   */
+  /** Returns an object's fields; {@code struct} names the expected type in error messages. */
   public static JsonFields of(Json json, String struct) {
     if (json instanceof Json.Obj(var members)) {
       return new JsonFields(members);

@@ -20,10 +20,7 @@ public interface JsonPage {
     };
   }
 
-  /**
-   * Concatenates these pages with {@code rest}, whose first page is written together with the last
-   * one of these.
-   */
+  /** Appends the pages of {@code rest}; its first page is written with the last of these. */
   default JsonPage then(JsonPage rest) {
     return out -> {
       var next = write(out);

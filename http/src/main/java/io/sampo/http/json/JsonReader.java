@@ -142,9 +142,7 @@ public final class JsonReader {
     fresh = true;
   }
 
-  /**
-   * Consumes the next comma and returns true, or consumes the closing bracket and returns false.
-   */
+  /** Consumes a comma and returns true, or consumes the closing bracket and returns false. */
   private boolean more(char closing) {
     text.skipSpace();
     if (text.isAtEnd()) {
@@ -336,9 +334,7 @@ public final class JsonReader {
     return text.end;
   }
 
-  /**
-   * Continues at {@code position}, after another parser has read the value found by {@link #peek}.
-   */
+  /** Resumes at {@code position} after another parser read the value found by {@link #peek}. */
   public void jumpTo(int position) {
     text.at = position;
   }

@@ -5,10 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Converts JSON values to plain Java values. A value of the wrong type causes a {@link
- * FormatException}.
- */
+/** Converts JSON values to plain Java values. A wrong type throws {@link FormatException}. */
 public final class JsonValues {
   private JsonValues() {}
 

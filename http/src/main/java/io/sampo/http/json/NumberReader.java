@@ -2,10 +2,7 @@ package io.sampo.http.json;
 
 /** Parses JSON numbers directly from bytes to primitives. Not thread-safe. */
 final class NumberReader {
-  /**
-   * Below this value, one more digit can be appended within {@link DecimalParser#MAX_DIGITS}
-   * digits.
-   */
+  /** Below this value, another digit still fits within {@link DecimalParser#MAX_DIGITS}. */
   private static final long ROOM_FOR_ONE = 100_000_000_000_000_000L;
 
   private final JsonCursor text;

@@ -1,7 +1,4 @@
-/**
- * The JSON parser, and helpers that requests and responses share. Must not know routes or the HTTP
- * server.
- */
+/** The JSON parser and shared JSON helpers. Must not know routes or the HTTP server. */
 @NullMarked
 package io.sampo.http.json;
 

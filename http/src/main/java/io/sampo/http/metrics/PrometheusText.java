@@ -12,9 +12,7 @@ final class PrometheusText {
   private final StringBuilder out = new StringBuilder(4096);
   private final String prefix;
 
-  /**
-   * @param prefix prefix of all metric names
-   */
+  /** Creates a writer that starts all metric names with {@code prefix}. */
   PrometheusText(String prefix) {
     this.prefix = prefix;
   }
@@ -32,11 +30,7 @@ final class PrometheusText {
       this.help = help;
     }
 
-    /**
-     * Writes a sample.
-     *
-     * @param labels alternating label names and values
-     */
+    /** Writes a sample; {@code labels} alternates names and values. */
     Family sample(double value, String... labels) {
       return sample("", text(value), List.of(labels));
     }

@@ -15,11 +15,7 @@ final class ResponseMetrics {
 
   private final List<Row> rows = new ArrayList<>();
 
-  /**
-   * Adds the statistics of REST endpoints.
-   *
-   * @param more additional labels
-   */
+  /** Adds the statistics of REST endpoints, with {@code more} as additional labels. */
   void addRest(SortedMap<String, SortedMap<Integer, LatencyStats>> byEndpoint, List<String> more) {
     byEndpoint.forEach(
         (endpoint, byStatus) -> {
@@ -67,11 +63,7 @@ final class ResponseMetrics {
         });
   }
 
-  /**
-   * Writes the collected metrics.
-   *
-   * @param interfaceName {@code rest} or {@code grpc}, used in the metric names
-   */
+  /** Writes the metrics, with {@code interfaceName} ("rest" or "grpc") in their names. */
   void write(PrometheusText out, String interfaceName) {
     var name = interfaceName + "_responses_";
     var total = out.counter(name + "total", "answers given, by endpoint and status");

@@ -13,9 +13,7 @@ final class ApiDescription {
 
   private ApiDescription() {}
 
-  /**
-   * Parses the description. It is not cached, because it is rarely requested and takes a megabyte.
-   */
+  /** Parses the description without caching it: it is rarely requested and takes a megabyte. */
   static JsonNode read() throws IOException {
     try (var in = ApiDescription.class.getResourceAsStream("openapi.json")) {
       return JSON.readTree(Objects.requireNonNull(in));

@@ -2,10 +2,7 @@ package io.sampo.http.routes;
 
 import java.util.concurrent.CompletionStage;
 
-/**
- * Handles a REST request. Errors are thrown or fail the stage; {@code http.error} maps them to
- * responses.
- */
+/** Handles a REST request. {@code http.error} maps exceptions and failed stages to responses. */
 @FunctionalInterface
 public interface Endpoint {
   CompletionStage<RestResponse> handle(RestCall call);

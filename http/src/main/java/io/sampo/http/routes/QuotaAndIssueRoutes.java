@@ -51,9 +51,7 @@ public final class QuotaAndIssueRoutes {
     return collection == null ? rights.isGlobal() : rights.sees(collection);
   }
 
-  /**
-   * Updates the quotas. Always waits until this peer has applied them, whatever {@code wait} says.
-   */
+  /** Updates the quotas and waits until this peer applies them, regardless of {@code wait}. */
   private static CompletionStage<RestResponse> change(QuotasAndIssues upkeep, RestCall call) {
     RequestParams.bool(call, "wait");
     var config = RequestBodies.read(call, QuotaAndIssueJson::quotas);

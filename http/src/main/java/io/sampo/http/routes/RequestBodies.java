@@ -9,10 +9,7 @@ import io.sampo.http.json.JsonReader;
 import io.sampo.http.json.ValidationPath;
 import io.sampo.storage.model.RejectedException;
 
-/**
- * Parses request bodies. Format errors take precedence over validation errors, and those over other
- * errors.
- */
+/** Parses request bodies. Format errors take precedence, then validation errors, then others. */
 final class RequestBodies {
   private RequestBodies() {}
 

@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Finds the route of a request. If several templates match, the one with the most literal segments
- * wins.
- */
+/** Finds a request's route. The matching template with the most literal segments wins. */
 public final class Router {
   private final Map<String, List<Route>> byMethod;
 

@@ -23,11 +23,7 @@ public final class ServiceRoutes {
 
   private ServiceRoutes() {}
 
-  /**
-   * Returns the routes.
-   *
-   * @param serving whether all servers of this node are listening; until then it is not ready
-   */
+  /** Returns the routes. The node is not ready until {@code serving} says all servers listen. */
   public static List<Route> of(Identity identity, BooleanSupplier serving, ClusterApi cluster) {
     Endpoint alive = _ -> text(200, "healthz check passed");
     return List.of(

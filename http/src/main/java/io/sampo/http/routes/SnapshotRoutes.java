@@ -115,9 +115,7 @@ public final class SnapshotRoutes {
         () -> RestResponses.bool(snapshots.recover(scope, request.source(), request.recovery())));
   }
 
-  /**
-   * Recovers from an uploaded snapshot. The form is read to its end even with {@code wait=false}.
-   */
+  /** Recovers from an uploaded snapshot. Reads the whole form even with {@code wait=false}. */
   private CompletionStage<RestResponse> upload(SnapshotScope scope, RestCall call) {
     if (!call.contentType().startsWith("multipart/")) {
       return CompletableFuture.completedFuture(
@@ -174,10 +172,7 @@ public final class SnapshotRoutes {
     return call.variable("snapshot_name");
   }
 
-  /**
-   * Runs the work. With {@code wait=false}, responds with "accepted" at once and only logs a
-   * failure.
-   */
+  /** Runs the work. With {@code wait=false}, returns "accepted" at once and only logs failures. */
   static CompletionStage<RestResponse> awaited(
       RestCall call, Supplier<CompletionStage<RestResponse>> work) {
     if (RequestParams.bool(call, "wait", true)) {

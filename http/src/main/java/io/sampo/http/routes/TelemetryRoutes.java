@@ -18,11 +18,7 @@ public final class TelemetryRoutes {
     this.prefix = prefix;
   }
 
-  /**
-   * Returns both routes.
-   *
-   * @param prefix prefix of all metric names
-   */
+  /** Returns both routes. All metric names start with {@code prefix}. */
   public static List<Route> of(NodeTelemetry telemetry, String prefix) {
     var routes = new TelemetryRoutes(telemetry, prefix);
     return List.of(

@@ -1,10 +1,6 @@
 package io.sampo.node.config;
 
-/**
- * One raw configuration value and its origin.
- *
- * @param path the dotted key
- */
+/** One raw configuration value with its dotted key and its origin. */
 record ConfigEntry(String path, RawValue value, ConfigOrigin origin) {
 
   /** The YAML type of a raw value. */

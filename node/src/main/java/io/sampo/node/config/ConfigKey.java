@@ -17,9 +17,7 @@ record ConfigKey(
     boolean secret,
     Support use) {
 
-  /**
-   * Returns true if an empty string is a real value of this key, and not the same as omitting it.
-   */
+  /** Returns true if an empty string is a real value of this key, unlike omitting it. */
   boolean mayBeEmpty() {
     return nullable
         && !secret

@@ -4,11 +4,7 @@ import java.util.List;
 
 /** The result of loading the configuration. */
 public sealed interface LoadResult {
-  /**
-   * A valid configuration.
-   *
-   * @param errors problems to log as errors, which do not prevent the start
-   */
+  /** A valid configuration. Its {@code errors} are logged but do not prevent the start. */
   record Valid(
       NodeSettings settings, List<String> notes, List<String> warnings, List<String> errors)
       implements LoadResult {}

@@ -25,9 +25,7 @@ final class MergedConfig {
 
   private MergedConfig() {}
 
-  /**
-   * Merges the layers, later over earlier. An invalid value is an error even if it is overridden.
-   */
+  /** Merges the layers, later over earlier. An invalid value is an error even if overridden. */
   static MergedConfig of(List<ConfigLayer> layers) {
     var merged = new MergedConfig();
     for (var key : KnownKeys.all()) {

@@ -33,10 +33,7 @@ public final class PekkoConfig {
    */
   private static final String CLUSTER_TICK = "200ms";
 
-  /**
-   * The gossip interval. Pekko gossips three times as often while members disagree, as after a
-   * member is lost.
-   */
+  /** The gossip interval. Pekko gossips three times as often while members disagree. */
   private static final String GOSSIP = "300ms";
 
   /**

@@ -25,10 +25,7 @@ public record DataSize(long points, long vectorBytes, long payloadBytes) {
     return of(request, _ -> ANY_NUMBER);
   }
 
-  /**
-   * Charges a request's vector and payload bytes to its usage account. A filter counts as one
-   * point.
-   */
+  /** Charges a request's vector and payload bytes to the account. A filter counts as one point. */
   public static void charge(UpdateRequest request, UsageAccount account) {
     var sizes = of(request, bytes -> bytes);
     account.add(UsageAccount.Counter.VECTOR_IO_WRITE, sizes.vectorBytes);

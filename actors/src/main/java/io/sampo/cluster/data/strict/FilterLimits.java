@@ -124,11 +124,7 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     return keys;
   }
 
-  /**
-   * A leaf condition of a filter.
-   *
-   * @param array the path of the enclosing nested condition, or {@code null} at the top level
-   */
+  /** A leaf condition and the path of its enclosing nested condition, if any. */
   private record Leaf(Condition condition, @Nullable JsonPath array) {
     JsonPath key(JsonPath inner) {
       return array == null ? inner : inner.under(array.each());

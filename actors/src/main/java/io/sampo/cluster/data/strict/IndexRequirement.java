@@ -16,10 +16,7 @@ import java.util.stream.Stream;
 
 /** The payload index types that can serve a condition. Any one of them suffices. */
 record IndexRequirement(List<Kind> kinds) {
-  /**
-   * The requirement of a formula variable. It only reads the number, which any integer index can
-   * supply.
-   */
+  /** A formula variable only reads the number, which any integer index can supply. */
   static final IndexRequirement VARIABLE = new IndexRequirement(Kind.FLOAT, Kind.INTEGER);
 
   static final IndexRequirement DATETIME = new IndexRequirement(Kind.DATETIME);
@@ -107,10 +104,7 @@ record IndexRequirement(List<Kind> kinds) {
         .collect(Collectors.joining(", ", "[", "]"));
   }
 
-  /**
-   * Returns the requirement of a condition, if any. As in Qdrant, an index for any of its clauses
-   * suffices.
-   */
+  /** Returns a condition's requirement, if any. As in Qdrant, one indexed clause suffices. */
   static Optional<IndexRequirement> of(Condition.Field field) {
     var needs = new ArrayList<IndexRequirement>();
     if (field.match() != null) {

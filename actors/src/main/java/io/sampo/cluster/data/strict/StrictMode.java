@@ -48,9 +48,7 @@ public final class StrictMode {
     this.filters = FilterLimits.of(limits, indexes);
   }
 
-  /**
-   * Returns the checker for a collection and its payload indexes, or empty if strict mode is off.
-   */
+  /** Returns the checker for a collection, or empty if strict mode is off. */
   public static Optional<StrictMode> of(CollectionConfig config, Map<String, FieldSchema> indexes) {
     var limits = config.strictMode();
     return limits == null || !Boolean.TRUE.equals(limits.enabled())
@@ -58,10 +56,7 @@ public final class StrictMode {
         : Optional.of(new StrictMode(config, limits, indexes));
   }
 
-  /**
-   * Returns the unindexed fields of a filter, each with the index type that its first condition
-   * needs.
-   */
+  /** Returns a filter's unindexed fields, each with the index type its first condition needs. */
   public static Map<JsonPath, FieldType> missing(Map<String, FieldSchema> indexes, Filter filter) {
     var missing = new LinkedHashMap<JsonPath, FieldType>();
     FilterLimits.of(StrictModeConfig.UNSET, indexes)
@@ -283,9 +278,7 @@ public final class StrictMode {
     filters.check(filter, limits.unindexedFilteringUpdate());
   }
 
-  /**
-   * Checks only the size of an update condition. It applies to listed points, so it needs no index.
-   */
+  /** Checks only an update condition's size: it applies to listed points and needs no index. */
   private void guarded(@Nullable Filter filter) {
     if (filter != null) {
       filters.checkSize(filter);

@@ -18,11 +18,7 @@ final class TokenBucket {
   private double tokens;
   private long filledAt;
 
-  /**
-   * Creates a full bucket.
-   *
-   * @param kind the request type, for error messages
-   */
+  /** Creates a full bucket; {@code kind} names the request type in error messages. */
   TokenBucket(String kind, long perMinute, long now) {
     this.kind = kind;
     this.perMinute = perMinute;

@@ -31,10 +31,7 @@ import java.util.function.LongSupplier;
  * the transfer ends, any other when it is released. Thread-safe.
  */
 public final class FrozenReplicas {
-  /**
-   * The lowest id of a copy that belongs to no transfer. Transfer ids are catalog indexes, which
-   * are lower.
-   */
+  /** The lowest id of a copy without a transfer. Transfer ids (catalog indexes) are lower. */
   public static final long FIRST_HOLD = 1L << 62;
 
   /** Age at which an unreleased copy is deleted, because its requester must have failed. */
@@ -74,10 +71,7 @@ public final class FrozenReplicas {
     catalog.listen(state -> releaseAll(over(state)));
   }
 
-  /**
-   * Freezes the files of a replica, replacing an earlier copy with the same id, and returns their
-   * manifest.
-   */
+  /** Freezes a replica's files, replacing any copy with this id, and returns their manifest. */
   public CompletionStage<byte[]> freeze(ReplicaId id, long transfer) {
     return turns.take(
         transfer,

@@ -1,7 +1,4 @@
-/**
- * The parts of a transfer that depend on the catalog: frozen source files, and point migration
- * during resharding.
- */
+/** Catalog-dependent transfer code: frozen source files, and point migration for resharding. */
 @NullMarked
 package io.sampo.cluster.data.transfer;
 

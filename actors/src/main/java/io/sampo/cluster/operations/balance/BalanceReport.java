@@ -21,10 +21,6 @@ public record BalanceReport(
     int transfers,
     SortedMap<PeerId, Integer> draining) {
 
-  /**
-   * A planned step.
-   *
-   * @param automatic true if the balancer will run it; false if it is only a suggestion
-   */
+  /** A planned step. The balancer runs it if {@code automatic}, and otherwise suggests it. */
   public record Planned(BalanceStep step, boolean automatic) {}
 }

@@ -49,10 +49,7 @@ public final class Balancer {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /**
-   * How long shard sizes are cached. They change slowly, and fetching them makes every peer scan
-   * its shards.
-   */
+  /** Shard sizes change slowly, and fetching them makes every peer scan its shards. */
   private static final Duration SIZE_CACHE_TTL = Duration.ofSeconds(30);
 
   private static final Duration POLL = Duration.ofMillis(100);
@@ -65,9 +62,7 @@ public final class Balancer {
   private final Dependencies dependencies;
   private final PeerUptimeTracker presence;
 
-  /**
-   * Collections whose replication factor changed and whose replica targets are not committed yet.
-   */
+  /** Collections with a changed replication factor whose replica targets are not committed. */
   private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
 
   /** The last cluster state that needed no action, used to skip planning. */
@@ -202,10 +197,7 @@ public final class Balancer {
     return now.balancerState().auto().orElse(dependencies.settings().auto());
   }
 
-  /**
-   * Returns the state changes to commit before any step, so that a successor can resume after
-   * failover.
-   */
+  /** Returns the state changes to commit before any step, so that a successor can resume. */
   private List<CatalogCommand> orders(ClusterObservation now) {
     var commands = new ArrayList<CatalogCommand>(now.balancerState().staleKeys(now.known()));
     now.completedTargets().forEach(name -> commands.add(BalancerState.order(name, Map.of())));
@@ -225,10 +217,7 @@ public final class Balancer {
     return commands;
   }
 
-  /**
-   * Returns a command that sets the current replica count as the target for every shard on a lost
-   * peer.
-   */
+  /** Returns a command that makes the current replica count the target of a lost peer's shards. */
   private static Optional<CatalogCommand> replacement(ClusterObservation now, PeerId peer) {
     var held = now.heldBy(peer);
     return held.keySet().stream()

@@ -9,10 +9,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** A cluster singleton that runs balancing rounds periodically, one at a time. */
 public final class BalancerActor {
-  /**
-   * The pause between rounds. It delays each repair step, and a round on an unchanged cluster is
-   * cheap.
-   */
+  /** The pause between rounds. It delays each repair step, and an idle round is cheap. */
   private static final Duration PERIOD = Duration.ofMillis(250);
 
   /** The actor's messages to itself. */
@@ -25,11 +22,7 @@ public final class BalancerActor {
 
   private BalancerActor() {}
 
-  /**
-   * Creates the behavior.
-   *
-   * @param act runs one round, see {@link Balancer#act}
-   */
+  /** Creates the behavior; {@code act} runs one round of {@link Balancer#act}. */
   public static Behavior<Command> create(Supplier<CompletionStage<Void>> act) {
     return Behaviors.supervise(acting(act))
         .onFailure(SupervisorStrategy.restartWithBackoff(PERIOD, Duration.ofMinutes(1), 0.2));

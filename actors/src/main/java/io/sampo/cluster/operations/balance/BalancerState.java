@@ -41,11 +41,7 @@ record BalancerState(
   private static final String DRAINING = "sampo/drain/";
   private static final String ORDERS = "sampo/replicas/";
 
-  /**
-   * The placement attributes that a peer publishes.
-   *
-   * @param listener true if its replicas receive writes but serve no reads
-   */
+  /** A peer's published placement attributes. A listener receives writes but serves no reads. */
   record PeerAttributes(String zone, boolean listener) {
     static final PeerAttributes NONE = new PeerAttributes("", false);
   }
@@ -125,10 +121,7 @@ record BalancerState(
     return replicas;
   }
 
-  /**
-   * Returns a shard's pending target replica count. A target set for its collection takes
-   * precedence.
-   */
+  /** Returns a shard's pending replica target. Its collection's target takes precedence. */
   Optional<Integer> replicaTarget(ReplicaId shard) {
     var own = orders.getOrDefault(shard.collection().toString(), Map.of()).get(shard);
     return own != null
@@ -147,10 +140,7 @@ record BalancerState(
     return traits.getOrDefault(peer, PeerAttributes.NONE);
   }
 
-  /**
-   * Returns the command that sets the cluster-wide mode; {@code null} restores each peer's
-   * configured mode.
-   */
+  /** Returns the command to set the cluster-wide mode; null restores each peer's own setting. */
   static SetKey set(@Nullable BalanceMode auto) {
     return new SetKey(AUTO, auto == null ? null : JSON.valueToTree(auto.label()).toString());
   }

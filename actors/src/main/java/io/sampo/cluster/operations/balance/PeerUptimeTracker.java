@@ -12,10 +12,7 @@ final class PeerUptimeTracker {
   /** How long a peer must be reachable before it gets replicas, in case its startup fails. */
   private static final Duration STEADY = Duration.ofSeconds(2);
 
-  /**
-   * How long to wait after a membership change, because a peer that lost its disk is removed and
-   * then rejoins.
-   */
+  /** The wait after a membership change: a peer that lost its disk is removed, then rejoins. */
   private static final Duration REJOINING = Duration.ofSeconds(5);
 
   private final ConditionTimer<PeerId> heard;

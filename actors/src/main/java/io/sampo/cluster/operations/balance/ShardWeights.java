@@ -24,10 +24,7 @@ record ShardWeights(
   /** The averaging period. It is long because a short burst would end before a shard could move. */
   private static final Duration AVERAGED_OVER = Duration.ofMinutes(10);
 
-  /**
-   * Returns the weights updated with new reports. A new or reopened replica's load counts from now
-   * on.
-   */
+  /** Returns the weights after new reports. A new or reopened replica's load counts from now. */
   ShardWeights next(List<ReplicaUsage> told, long nowNanos) {
     double seconds = Math.max(1, nowNanos - atNanos) / 1e9;
     double kept = Math.exp(-seconds / AVERAGED_OVER.toSeconds());

@@ -14,9 +14,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/**
- * The recovery state of one shard, which selects the next Dead replica to recover. Not thread-safe.
- */
+/** One shard's recovery state, which selects the next Dead replica to recover. Not thread-safe. */
 final class ShardRecovery {
   private final ShardId shard;
   private final Function<PeerId, Optional<Duration>> silence;

@@ -1,7 +1,4 @@
-/**
- * Decides which Dead replicas to recover, from which source, and when to retry. Independent of the
- * transfer mechanics.
- */
+/** Decides which Dead replicas to recover, from where and when. Does not run the transfers. */
 @NullMarked
 package io.sampo.cluster.operations.recovery;
 

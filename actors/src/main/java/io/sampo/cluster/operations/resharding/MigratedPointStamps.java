@@ -53,10 +53,7 @@ public final class MigratedPointStamps {
     return later;
   }
 
-  /**
-   * Shifts a stamp forward, except the initial stamp of a point that has only received partial
-   * updates.
-   */
+  /** Shifts a stamp forward, except the initial stamp of a point with only partial updates. */
   private static Stamp later(Stamp stamp, long by) {
     return stamp.hlt() == Stamp.BEGINNING.hlt()
         ? stamp

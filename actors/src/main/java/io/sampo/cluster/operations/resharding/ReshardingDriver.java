@@ -37,10 +37,7 @@ public final class ReshardingDriver {
   private ReshardingRings division;
   private int failures;
 
-  /**
-   * The last failure logged in this stage, to suppress repeats. The final stage may retry for
-   * hours.
-   */
+  /** This stage's last logged failure, to suppress repeats. The last stage may retry for hours. */
   private @Nullable String loggedFailure;
 
   /** Starts work on the current stage of the collection's resharding. */
@@ -101,9 +98,7 @@ public final class ReshardingDriver {
     owner.tellAfter(pause, new ReshardingEvent.RetryDue(division.change().since()));
   }
 
-  /**
-   * Reports a failure of the work to the owner. Success shows up as the next stage in the catalog.
-   */
+  /** Reports failed work to the owner. Success shows up as the next stage in the catalog. */
   private void watch(CompletionStage<Void> work) {
     long since = division.change().since();
     work.exceptionally(

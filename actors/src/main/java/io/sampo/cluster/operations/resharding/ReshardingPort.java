@@ -9,9 +9,7 @@ import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The cluster operations that resharding needs. A stage fails if its operation could not be done.
- */
+/** The cluster operations that resharding needs. Failures are reported through the futures. */
 public interface ReshardingPort {
   /** Commits a catalog command through the coordinator. */
   CompletionStage<Void> commit(CatalogCommand command);
@@ -19,9 +17,7 @@ public interface ReshardingPort {
   /** Completes when all live peers have applied the catalog up to {@code index}. */
   CompletionStage<Void> awaitCatalogOnAll(long index);
 
-  /**
-   * Completes when the peer has applied the catalog up to {@code index} and its replica is open.
-   */
+  /** Completes when the peer has applied catalog index {@code index} and its replica is open. */
   CompletionStage<Void> awaitCatalogOn(PeerId peer, ReplicaId replica, long index);
 
   /** Creates the collection's payload indexes on a new shard. */
@@ -33,9 +29,7 @@ public interface ReshardingPort {
   /** Makes the replica on {@code peer} send points to their new shards for a few seconds. */
   CompletionStage<StepResult> migratePoints(PeerId peer, ReplicaId source, long resharding);
 
-  /**
-   * Completes when the replica has indexed its current points, or waiting for it is not possible.
-   */
+  /** Completes when the replica has indexed its current points, or if waiting is impossible. */
   CompletionStage<Void> awaitGraphs(PeerId peer, ReplicaId replica);
 
   /** Deletes from the shard, through the peer's replica, all points that belong to other shards. */

@@ -11,9 +11,7 @@ import io.sampo.storage.model.ShardId;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The old and new hash rings of a running resharding, for a collection or one shard key. Immutable.
- */
+/** The immutable old and new hash rings of a collection or shard key during resharding. */
 public final class ReshardingRings {
   private final ReshardingEntry change;
   private final List<ShardId> before;

@@ -29,9 +29,7 @@ import org.slf4j.LoggerFactory;
 final class ReshardingWork {
   private static final Logger LOG = LoggerFactory.getLogger(ReshardingWork.class);
 
-  /**
-   * Timeout of the handover, which blocks writes. It is shorter than a blocked write's own timeout.
-   */
+  /** The handover blocks writes, so its timeout is shorter than that of a blocked write. */
   private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(4);
 
   private final CollectionEntry entry;
@@ -81,9 +79,7 @@ final class ReshardingWork {
         .thenCompose(_ -> advance(ReshardingStage.HANDING_OVER));
   }
 
-  /**
-   * Waits until the target shards have built their HNSW graphs, so that searches do not scan them.
-   */
+  /** Waits until the target shards have HNSW graphs, so that searches do not scan them. */
   private CompletionStage<Void> indexed() {
     LOG.info("resharding of {}: Indexing", entry.name());
     return each(
@@ -170,9 +166,7 @@ final class ReshardingWork {
     return gather(giver, peer -> become(giver, peer, ReplicaState.ACTIVE, ReplicaState.DEAD));
   }
 
-  /**
-   * Makes the source pull every write that the other in-sync replicas accepted before this stage.
-   */
+  /** Makes the source pull all writes that other in-sync replicas accepted before this stage. */
   private CompletionStage<Void> gather(
       ShardId shard, Function<PeerId, CompletionStage<Void>> silent) {
     var id = entry.replica(shard);

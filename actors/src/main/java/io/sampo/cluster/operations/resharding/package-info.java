@@ -1,7 +1,4 @@
-/**
- * Online resharding: the old and new hash rings, and the actor that drives the stages. Independent
- * of the peer protocol.
- */
+/** Online resharding: its hash rings and driving actor. Independent of the peer protocol. */
 @NullMarked
 package io.sampo.cluster.operations.resharding;
 

@@ -33,11 +33,7 @@ record BackupRecord(
 
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
-  /**
-   * One collection in the backup.
-   *
-   * @param manifests each shard's manifest, which lists its files
-   */
+  /** One collection in the backup, with each shard's manifest of files. */
   record CollectionBackup(SnapshotHeader.Content content, Map<Integer, String> manifests) {
     private boolean isComplete() {
       return content != null
@@ -97,9 +93,7 @@ record BackupRecord(
     }
   }
 
-  /**
-   * Checks the fields needed to list the backup. Settings and manifests are validated on restore.
-   */
+  /** Checks the fields needed for listing. Settings and manifests are validated on restore. */
   private boolean isComplete() {
     return collections != null
         && aliases != null

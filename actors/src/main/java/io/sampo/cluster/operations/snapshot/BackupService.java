@@ -307,10 +307,7 @@ final class BackupService implements BackupsApi {
     return dependencies.memory().open(MemoryBudget.Use.REQUEST);
   }
 
-  /**
-   * Reads a descriptor, or returns empty if it is invalid, so that it cannot block listing and
-   * deleting.
-   */
+  /** Reads a descriptor. An invalid one yields empty, so it cannot block listing or deleting. */
   private Optional<BackupRecord> readIfValid(StoredFile file) {
     try {
       return Optional.of(read(file));

@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/**
- * The shards of a snapshot or backup, extracted to a temporary folder for restoring. Methods block.
- */
+/** The shards of a snapshot or backup, extracted to a temporary folder. Methods block. */
 record ExtractedShards(Path folder, Reservation memory) {
   private static final Disk DISK = LocalDisk.INSTANCE;
 
@@ -81,10 +79,7 @@ record ExtractedShards(Path folder, Reservation memory) {
     return JsonMemoryEstimator.reserved(DISK.read(file), memory);
   }
 
-  /**
-   * Runs a read and reports corrupt data as a bad snapshot. Other storage failures propagate as
-   * node errors.
-   */
+  /** Runs a read and reports corrupt data as a bad snapshot. Other failures are node errors. */
   <T> T read(Supplier<T> reader) throws BadSnapshotException {
     try {
       return reader.get();

@@ -4,9 +4,7 @@ import io.sampo.storage.model.Reservation;
 
 /** Reserves memory for parsing a header, manifest or backup record of untrusted size. */
 final class JsonMemoryEstimator {
-  /**
-   * Estimated heap per JSON value: the tree node, its entry in the parent and the mapped object.
-   */
+  /** Estimated heap per JSON value: the tree node, its parent's entry and the mapped object. */
   private static final int BYTES_PER_VALUE = 160;
 
   /** Estimated heap per input byte: copies of the text and the strings decoded from it. */

@@ -342,9 +342,7 @@ public final class LocalSnapshots implements SnapshotsApi {
     }
   }
 
-  /**
-   * Opens a snapshot in the configured bucket, the only one for which this server has credentials.
-   */
+  /** Opens a snapshot in the configured bucket; this server has credentials for no other. */
   private InputStream openInBucket(URI from) {
     var name = SnapshotLocation.inBucket(from, dependencies.settings().bucket().orElseThrow());
     if (store.find(name).isEmpty()) {
@@ -427,10 +425,7 @@ public final class LocalSnapshots implements SnapshotsApi {
     }
   }
 
-  /**
-   * Reserves a snapshot name. Names end in a timestamp, which is advanced by seconds until it is
-   * unique.
-   */
+  /** Reserves a snapshot name, advancing its timestamp by seconds until the name is unique. */
   private synchronized String claim(SnapshotDirectory shelf, SnapshotScope scope) {
     var time = now();
     while (shelf.isTaken(names.name(scope, time)) || !claimed.add(names.name(scope, time))) {

@@ -36,11 +36,7 @@ final class PartialSnapshots {
     void restore(SnapshotScope.OfShard shard, InputStream archive, Supplier<PinnedReplica> own);
   }
 
-  /**
-   * Creates the service.
-   *
-   * @param folder supplies an existing folder on the disk that receives downloads
-   */
+  /** Creates the service; {@code folder} supplies an existing folder on the download disk. */
   PartialSnapshots(
       Catalog catalog,
       ReplicaPinner holds,

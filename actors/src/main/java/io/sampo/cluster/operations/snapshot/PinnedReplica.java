@@ -8,10 +8,7 @@ import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.transfer.files.RemoteFiles;
 import java.nio.file.Path;
 
-/**
- * A local or remote replica whose files are pinned at a point in time until it is closed. Methods
- * block.
- */
+/** A local or remote replica with its files pinned until it is closed. Methods block. */
 sealed interface PinnedReplica extends AutoCloseable {
   /** Returns the shard manifest, which lists the pinned files. */
   byte[] manifest();

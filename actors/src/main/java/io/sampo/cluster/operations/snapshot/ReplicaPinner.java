@@ -45,10 +45,7 @@ record ReplicaPinner(
     }
   }
 
-  /**
-   * Pins all shards of the collections concurrently, so that they reflect about the same time.
-   * Blocks.
-   */
+  /** Pins all shards concurrently, so that they reflect about the same time. Blocks. */
   List<PinnedShard> hold(Collection<CollectionEntry> entries) {
     var holding = new ArrayList<CompletableFuture<PinnedShard>>();
     for (var entry : entries) {

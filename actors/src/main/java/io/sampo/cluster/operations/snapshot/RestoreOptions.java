@@ -11,19 +11,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record RestoreOptions(
     Priority priority, @Nullable String checksum, @Nullable String apiKey, boolean overwrites) {
-  /**
-   * Creates options for a client request, which may always overwrite the collection that it names.
-   */
+  /** Creates options for a client request, which may always overwrite its target collection. */
   public RestoreOptions(Priority priority, @Nullable String checksum, @Nullable String apiKey) {
     this(priority, checksum, apiKey, true);
   }
 
   /** The source of truth when the snapshot and existing replicas differ. */
   public enum Priority {
-    /**
-     * The snapshot wins. Qdrant leaves other replicas untouched in this mode; Sampo restores all of
-     * them.
-     */
+    /** The snapshot wins. Unlike Qdrant, Sampo also restores the other replicas in this mode. */
     NO_SYNC,
     /** The snapshot's data replaces that of all replicas. */
     SNAPSHOT,

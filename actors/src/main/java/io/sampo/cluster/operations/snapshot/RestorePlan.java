@@ -27,10 +27,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
   /** The same limit as for a request that creates a collection. */
   private static final int MAX_SHARDS = 1024;
 
-  /**
-   * Plans the restore, and rejects a snapshot that is incompatible with existing collections or
-   * aliases.
-   */
+  /** Plans the restore. Rejects a snapshot incompatible with existing collections or aliases. */
   static List<RestorePlan> check(
       SnapshotScope scope, SnapshotHeader header, CatalogState state, boolean overwrites)
       throws BadSnapshotException {

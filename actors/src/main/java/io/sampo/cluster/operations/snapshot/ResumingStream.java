@@ -15,11 +15,7 @@ final class ResumingStream extends InputStream {
   private InputStream in;
   private long position;
 
-  /**
-   * Wraps an open connection.
-   *
-   * @param reopen opens the same content at the given offset
-   */
+  /** Wraps an open connection; {@code reopen} opens the same content at a given offset. */
   ResumingStream(InputStream in, long lengthBytes, LongFunction<InputStream> reopen) {
     this.in = in;
     this.lengthBytes = lengthBytes;

@@ -29,9 +29,7 @@ import software.amazon.awssdk.utils.Md5Utils;
 
 /** A snapshot store in an S3 bucket. Large files are streamed from disk as multipart uploads. */
 record S3SnapshotStore(BucketSettings settings, S3Client client) implements SnapshotStore {
-  /**
-   * Minimum part size. A failed part is resent whole, and S3 requires 5 MiB for all but the last.
-   */
+  /** A failed part is resent whole, and S3 requires 5 MiB for all parts but the last. */
   private static final long MIN_PART_BYTES = 16L << 20;
 
   private static final int MAX_PARTS = 10_000;

@@ -106,11 +106,7 @@ record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
     }
   }
 
-  /**
-   * Writes an archive.
-   *
-   * @param left the names of the files to omit
-   */
+  /** Writes an archive, omitting the files named in {@code left}. */
   private static SnapshotWriter.WrittenSnapshot write(
       SnapshotHeader header, List<Frozen> shards, Set<String> left, Path file) {
     try (var writer = new SnapshotWriter(file)) {

@@ -77,9 +77,7 @@ record SnapshotDirectory(SnapshotStore store, String folder) {
     return entry(file(name), true);
   }
 
-  /**
-   * Adds an unpacked snapshot. It has no checksum, because its files were linked rather than read.
-   */
+  /** Adds an unpacked snapshot. It has no checksum, because its files were linked, not read. */
   SnapshotEntry add(UnpackedSnapshot snapshot, String name) {
     store.add(snapshot.folder(), place(name));
     return entry(file(name), false);

@@ -58,10 +58,7 @@ record SnapshotHeader(
     }
   }
 
-  /**
-   * Returns the archive path of a shard; {@code collection} is the collection's position in the
-   * header.
-   */
+  /** Returns a shard's archive path; {@code collection} is a position in the header. */
   static String folder(int collection, int shard) {
     return "collections/" + collection + "/" + shard;
   }

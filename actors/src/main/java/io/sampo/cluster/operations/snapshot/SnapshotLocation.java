@@ -27,9 +27,7 @@ final class SnapshotLocation {
     return bucket.isPresent() && "s3".equalsIgnoreCase(location.getScheme());
   }
 
-  /**
-   * Returns the object name for an S3 URL. Rejects URLs outside the configured bucket and prefix.
-   */
+  /** Returns an S3 URL's object name. Rejects URLs outside the configured bucket and prefix. */
   static String inBucket(URI location, BucketSettings bucket) {
     var key = Objects.requireNonNullElse(location.getPath(), "").replaceFirst("^/", "");
     if (!bucket.bucket().equals(location.getRawAuthority()) || !key.startsWith(bucket.prefix())) {
@@ -39,9 +37,7 @@ final class SnapshotLocation {
     return key.substring(bucket.prefix().length());
   }
 
-  /**
-   * Resolves a file URL. Rejects paths outside the snapshots folder after following symbolic links.
-   */
+  /** Resolves a file URL, following symlinks. Rejects paths outside the snapshots folder. */
   static Path file(URI location, Path snapshots) {
     if (!"file".equalsIgnoreCase(location.getScheme())) {
       throw new RejectedException(
@@ -70,10 +66,7 @@ final class SnapshotLocation {
     return real;
   }
 
-  /**
-   * Maps the client's {@code <snapshots>/<collection>/<file>} to the collection's actual, encoded
-   * folder.
-   */
+  /** Maps {@code <snapshots>/<collection>/<file>} to the collection's actual, encoded folder. */
   private static Path byCollectionName(Path path, Path snapshots) {
     var root = snapshots.toAbsolutePath();
     if (!path.startsWith(root) && WholeFiles.isFolder(root)) {

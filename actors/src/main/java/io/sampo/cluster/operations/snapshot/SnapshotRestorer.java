@@ -184,10 +184,7 @@ record SnapshotRestorer(
     }
   }
 
-  /**
-   * Redistributes the points of a shard key over the target's shards, whose ids differ from the
-   * snapshot's.
-   */
+  /** Redistributes a shard key's points over target shards whose ids differ from the snapshot's. */
   private void divide(
       RestorePlan wanted,
       ShardKeyEntry key,

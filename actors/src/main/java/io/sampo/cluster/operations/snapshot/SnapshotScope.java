@@ -3,10 +3,7 @@ package io.sampo.cluster.operations.snapshot;
 import io.sampo.storage.model.ShardId;
 import java.util.Optional;
 
-/**
- * The scope of a snapshot: a shard, a collection or the whole node. Collection names may be
- * aliases.
- */
+/** A snapshot's scope: a shard, a collection or the node. Collection names may be aliases. */
 public sealed interface SnapshotScope {
   /** Returns the collection name or alias, or empty for a full snapshot. */
   default Optional<String> named() {

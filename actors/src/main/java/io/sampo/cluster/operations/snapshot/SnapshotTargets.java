@@ -6,10 +6,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 
-/**
- * Looks up the collection and shard of a snapshot request in the catalog, and fails if they do not
- * exist.
- */
+/** Looks up a snapshot request's collection and shard, and fails if they do not exist. */
 final class SnapshotTargets {
   private SnapshotTargets() {}
 

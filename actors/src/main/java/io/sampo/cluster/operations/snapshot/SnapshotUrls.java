@@ -32,9 +32,7 @@ public final class SnapshotUrls {
 
   private SnapshotUrls() {}
 
-  /**
-   * Parses an absolute URL, percent-encoding illegal characters. Returns empty if it is invalid.
-   */
+  /** Parses an absolute URL, percent-encoding illegal characters. Returns empty if invalid. */
   public static Optional<URI> parse(String text) {
     var parts = PARTS.matcher(text.strip());
     if (!parts.matches()) {

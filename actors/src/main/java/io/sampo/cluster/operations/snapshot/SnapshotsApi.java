@@ -53,10 +53,7 @@ public interface SnapshotsApi {
     InputStream open(long offsetBytes, long lengthBytes);
   }
 
-  /**
-   * Returns the manifest of the local replica, used to request a partial snapshot from another
-   * server.
-   */
+  /** Returns the local replica's manifest, used to request a partial snapshot elsewhere. */
   CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard);
 
   /**

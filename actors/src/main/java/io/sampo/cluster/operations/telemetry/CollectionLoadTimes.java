@@ -17,11 +17,6 @@ public final class CollectionLoadTimes {
   private final Map<UUID, Long> opened = new ConcurrentHashMap<>();
   private final LongSupplier nanoTime;
 
-  /**
-   * Creates an empty tracker.
-   *
-   * @param nanoTime a monotonic clock
-   */
   public CollectionLoadTimes(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }

@@ -32,11 +32,7 @@ public final class DurationRecorder {
     }
   }
 
-  /**
-   * Records one operation.
-   *
-   * @param succeeded true if it succeeded
-   */
+  /** Records the duration and outcome of one operation. */
   public void record(long nanos, boolean succeeded) {
     long micros = Math.max(0, TimeUnit.NANOSECONDS.toMicros(nanos));
     totalMicros.add(micros);

@@ -26,11 +26,7 @@ import java.util.concurrent.Executor;
 public final class LocalTelemetry implements TelemetrySource {
   private final Dependencies dependencies;
 
-  /**
-   * The sources of collection telemetry.
-   *
-   * @param management the executor that aggregates replica statistics
-   */
+  /** The sources of collection telemetry; {@code management} aggregates replica statistics. */
   public record Dependencies(
       PeerId self,
       Catalog catalog,

@@ -8,9 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/**
- * Records the latency and outcome of this peer's reads and updates on remote replicas. Thread-safe.
- */
+/** Records the latency and outcome of reads and updates on remote replicas. Thread-safe. */
 public final class RemoteCallRecorder {
   private record Remote(ReplicaId replica, PeerId peer) {}
 
@@ -23,11 +21,6 @@ public final class RemoteCallRecorder {
   private final InstantSource clock;
   private final LongSupplier nanoTime;
 
-  /**
-   * Creates an empty recorder.
-   *
-   * @param nanoTime a monotonic clock
-   */
   public RemoteCallRecorder(InstantSource clock, LongSupplier nanoTime) {
     this.clock = clock;
     this.nanoTime = nanoTime;

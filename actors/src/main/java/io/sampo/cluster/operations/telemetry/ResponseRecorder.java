@@ -10,9 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Records the latency and status of the responses of one API, REST or gRPC. Thread-safe. */
 public final class ResponseRecorder {
-  /**
-   * Limit on tracked collections, because clients supply the names and each costs a few kilobytes.
-   */
+  /** Limits tracked collections: clients supply the names, and each costs a few kilobytes. */
   private static final int MAX_COLLECTIONS = 10_000;
 
   private final InstantSource clock;
@@ -57,11 +55,7 @@ public final class ResponseRecorder {
         .record(nanos, succeeded);
   }
 
-  /**
-   * Returns the statistics so far.
-   *
-   * @param exists tests whether a collection exists; the statistics of others are dropped
-   */
+  /** Returns the statistics so far, and drops those of collections that do not exist. */
   public ResponseStats responses(Predicate<String> exists) {
     byCollection.keySet().removeIf(exists.negate());
     var split = new TreeMap<String, SortedMap<String, SortedMap<Integer, LatencyStats>>>();

@@ -19,12 +19,7 @@ public sealed interface Issue {
   /** The node has so many collections that their memory and file overhead matters. */
   record TooManyCollections(int collections, Instant seen) implements Issue {}
 
-  /**
-   * Two replicas have diverged and have not been repaired yet.
-   *
-   * @param peer the peer whose replica differs
-   * @param from the peer that it was compared with
-   */
+  /** The replica on {@code peer} differs from that on {@code from} and is not repaired yet. */
   record DivergedReplicas(String collection, int shard, PeerId peer, PeerId from, Instant seen)
       implements Issue {}
 
@@ -36,11 +31,7 @@ public sealed interface Issue {
   record FailedIndex(String collection, JsonPath field, String reason, Instant seen)
       implements Issue {}
 
-  /**
-   * A peer's clock differs too much from this peer's.
-   *
-   * @param ahead negative if that clock is behind
-   */
+  /** A peer's clock is too far from this peer's; {@code ahead} is negative if it is behind. */
   record ClockSkew(PeerId peer, Duration ahead, Instant seen) implements Issue {}
 
   /** Returns the affected collection, or {@code null} for a node-level issue. */

@@ -52,9 +52,7 @@ public final class PeerQuotas {
     return ask.get();
   }
 
-  /**
-   * Fails if a peer with a replica of the collection was over quota in a poll at most a second old.
-   */
+  /** Fails if a poll at most a second old found a peer of the collection over quota. */
   public CompletionStage<Void> admit(CollectionEntry collection) {
     var config = own.config();
     if (!config.enabled()) {

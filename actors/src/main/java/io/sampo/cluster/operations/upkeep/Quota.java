@@ -34,10 +34,7 @@ record Quota(Resource resource, boolean held) {
     }
   }
 
-  /**
-   * Returns the next state for the given usage. Unknown usage or a missing limit never blocks
-   * writes.
-   */
+  /** Returns the next state for the usage. Unknown usage or a missing limit never blocks writes. */
   Quota at(OptionalInt percent, @Nullable Integer limit, int margin) {
     boolean holds =
         limit != null
@@ -60,10 +57,7 @@ record Quota(Resource resource, boolean held) {
     return rejected(used, state, "the global quota config");
   }
 
-  /**
-   * Returns the error if a collection's own memory limit is exceeded. That limit has no release
-   * margin.
-   */
+  /** Returns an error if a collection's own memory limit (no release margin) is exceeded. */
   static Optional<Rejection> ofCollection(OptionalInt memory, @Nullable Long limit) {
     return limit == null || memory.isEmpty() || memory.getAsInt() < limit
         ? Optional.empty()

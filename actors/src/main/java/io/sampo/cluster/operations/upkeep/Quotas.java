@@ -52,11 +52,7 @@ public final class Quotas {
       @Nullable Boolean memoryExceeded,
       @Nullable Boolean diskExceeded) {}
 
-  /**
-   * Creates the enforcer.
-   *
-   * @param initial the configuration to use until one is stored
-   */
+  /** Creates the enforcer, which uses {@code initial} until a configuration is stored. */
   public Quotas(
       QuotaConfig initial, Store store, Supplier<ResourceUsage> meter, LongSupplier nanoTime) {
     this.initial = initial;

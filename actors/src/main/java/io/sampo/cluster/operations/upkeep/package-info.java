@@ -1,7 +1,4 @@
-/**
- * Memory and disk quotas, and the issues that a node reports to operators. Independent of the REST
- * and gRPC layers.
- */
+/** Memory and disk quotas, and the issues reported to operators. Independent of REST and gRPC. */
 @NullMarked
 package io.sampo.cluster.operations.upkeep;
 

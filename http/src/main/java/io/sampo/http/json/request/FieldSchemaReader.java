@@ -23,11 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a request to create a payload index. */
 public final class FieldSchemaReader {
 
-  /**
-   * A payload index to create.
-   *
-   * @param schema {@code null} if the request has none
-   */
+  /** A payload index to create. The schema is null if the request has none. */
   public record NewIndex(JsonPath field, @Nullable FieldSchema schema) {}
 
   private FieldSchemaReader() {}

@@ -151,10 +151,7 @@ public final class QueryReader {
         fields.optional("max_selectivity", JsonValues::f64, at, RequestLimits.FRACTION));
   }
 
-  /**
-   * Reads the filter that selects the corpus for IDF statistics; {@code "global"} selects all
-   * points.
-   */
+  /** Reads the filter that selects the IDF corpus; {@code "global"} selects all points. */
   private static Filter idf(Json json, ValidationPath at) {
     return JsonValues.variant(
         JsonValues.noVariantOf("IdfParams"),
@@ -168,10 +165,7 @@ public final class QueryReader {
         });
   }
 
-  /**
-   * Reads {@code order_by}: a payload path, or an object with a path, a direction and a start
-   * value.
-   */
+  /** Reads {@code order_by}: a path, or an object with a path, direction and start value. */
   static OrderBy orderBy(Json json) {
     return JsonValues.variant(
         NO_ORDER,

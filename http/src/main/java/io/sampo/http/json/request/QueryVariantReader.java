@@ -18,10 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the {@code query} field of a request: a vector, a point id, or an object that names the
- * query type.
- */
+/** Reads a request's {@code query}: a vector, a point id, or an object naming the query type. */
 final class QueryVariantReader {
   private static final String NO_QUERY = "Expected some form of vector, id, or a type of query";
 

@@ -39,10 +39,7 @@ final class VectorConfigReader {
                     false, JsonValues.map(value, each -> params(each, at.member("?")))));
   }
 
-  /**
-   * Distinguishes a single vector's {@code size} field from a named vector called "size", whose
-   * value is an object.
-   */
+  /** Tells a single vector's {@code size} field from a vector named "size", which is an object. */
   private static boolean isOneVector(Map<String, Json> members) {
     return members.containsKey("size") && !(members.get("size") instanceof Json.Obj);
   }
@@ -137,9 +134,7 @@ final class VectorConfigReader {
         RequestLimits.SPARSE_DATATYPE);
   }
 
-  /**
-   * Reads a named vector to add to an existing collection. If both types are given, dense is used.
-   */
+  /** Reads a named vector to add to a collection. If both types are given, dense is used. */
   static NewVector added(Json json, ValidationPath at) {
     return JsonValues.variant(
         JsonValues.noVariantOf("VectorNameConfig"),

@@ -9,9 +9,7 @@ import io.sampo.storage.model.VectorValue;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Reads query vectors from a JSON tree. {@link PointVectorReader} streams the vectors of points.
- */
+/** Reads query vectors from a JSON tree. {@link PointVectorReader} streams point vectors. */
 final class VectorReader {
   private VectorReader() {}
 

@@ -24,9 +24,7 @@ public final class ClusterWriter {
 
   private ClusterWriter() {}
 
-  /**
-   * Writes this peer's view of the cluster. An empty status means that cluster mode is disabled.
-   */
+  /** Writes this peer's view of the cluster. An empty status means cluster mode is disabled. */
   public static void status(Optional<ClusterStatus> status, JsonGenerator out) throws IOException {
     JsonObjectWriter.object(
         out,
@@ -77,9 +75,7 @@ public final class ClusterWriter {
         .field("is_voter", raft.isVoter());
   }
 
-  /**
-   * Returns the leader's id, 0 if no leader is known, or {@code null} if consensus never started.
-   */
+  /** Returns the leader's id, 0 if none is known, or null if consensus never started. */
   private static @Nullable Long leader(RaftInfo raft) {
     if (raft.leader().isPresent()) {
       return raft.leader().get().value();

@@ -29,9 +29,7 @@ public final class OptimizationsWriter {
   private final Set<Part> parts;
   private final long maxCompleted;
 
-  /**
-   * @param maxCompleted maximum number of completed optimizations to list, newest first
-   */
+  /** Lists at most {@code maxCompleted} completed optimizations, newest first. */
   public OptimizationsWriter(Optimizations all, Set<Part> parts, long maxCompleted) {
     this.all = all;
     this.parts = parts;

@@ -24,10 +24,7 @@ public final class SnapshotInfoWriter {
     out.writeEndArray();
   }
 
-  /**
-   * Writes the manifest of a shard's files, in the format that {@code
-   * PartialSnapshotReader#manifest} reads.
-   */
+  /** Writes a shard's file manifest, as read by {@code PartialSnapshotReader#manifest}. */
   public static void manifest(ShardManifest manifest, JsonGenerator out) throws IOException {
     out.writeStartObject();
     out.writeArrayFieldStart("files");

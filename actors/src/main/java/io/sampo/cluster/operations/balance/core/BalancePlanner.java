@@ -30,10 +30,7 @@ import org.jspecify.annotations.Nullable;
  * lowers a sum of squares without worsening that spread.
  */
 public final class BalancePlanner {
-  /**
-   * The minimum {@link SimulatedLayout#gain} of a move; less than the gain of evening out two
-   * replicas.
-   */
+  /** A move's minimum {@link SimulatedLayout#gain}; below that of evening out two replicas. */
   private static final double MIN_GAIN = 1;
 
   private final SimulatedLayout draft;
@@ -157,10 +154,7 @@ public final class BalancePlanner {
     return Optional.of(new Drop(shard.id(), peer, why));
   }
 
-  /**
-   * Selects a surplus replica to drop: first a stale one, then one in a crowded zone, then one on a
-   * loaded peer.
-   */
+  /** Selects a replica to drop: a stale one, else one in a crowded zone, else on a loaded peer. */
   private Optional<BalanceStep> surplus(
       Shard shard,
       List<Map.Entry<PeerId, ReplicaHealth>> staying,
@@ -189,10 +183,7 @@ public final class BalancePlanner {
         .anyMatch(other -> !other.equals(without) && other.getValue() == ReplicaHealth.COMPLETE);
   }
 
-  /**
-   * Returns false while a peer is unreachable but not lost. Rebalancing waits, since it may return
-   * with its data.
-   */
+  /** Returns false while a peer is unreachable but not lost, as it may return with its data. */
   private boolean isCalm() {
     return draft.shards().stream()
         .flatMap(shard -> shard.replicas.entrySet().stream())

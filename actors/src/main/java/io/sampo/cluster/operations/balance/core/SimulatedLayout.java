@@ -15,14 +15,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.ToDoubleFunction;
 
-/**
- * A mutable copy of the layout on which the planner simulates steps, as if each succeeded
- * immediately.
- */
+/** A mutable copy of the layout on which the planner simulates steps as instant successes. */
 final class SimulatedLayout {
-  /**
-   * Lower bound for the typical shard size, so that tiny shards weigh little even if all are tiny.
-   */
+  /** The floor of the typical shard size, so that tiny shards weigh little even if all are. */
   private static final long SMALL_BYTES = 64L << 20;
 
   /** Lower bound for typical traffic in searched bytes per second: about 1% of one core. */
@@ -160,10 +155,7 @@ final class SimulatedLayout {
     return shard.replicas.keySet().stream().filter(peer -> site(peer).zone().equals(zone)).count();
   }
 
-  /**
-   * Selects the peer for a new replica: first by the fewest replicas of the shard in its zone, then
-   * by load.
-   */
+  /** Selects a new replica's peer, by fewest replicas of the shard in its zone, then by load. */
   Optional<PeerId> target(Shard shard) {
     return sites.values().stream()
         .filter(site -> site.acceptsReplicas() && !shard.replicas.containsKey(site.peer()))
@@ -187,10 +179,7 @@ final class SimulatedLayout {
         .anyMatch(site -> site.acceptsReplicasLater() && !shard.replicas.containsKey(site.peer()));
   }
 
-  /**
-   * Selects an in-sync replica as transfer source, on the peer with the fewest planned outgoing
-   * transfers.
-   */
+  /** Selects as source the in-sync replica whose peer has the fewest planned outgoing transfers. */
   Optional<PeerId> source(Shard shard) {
     return shard.replicas.entrySet().stream()
         .filter(

@@ -15,9 +15,7 @@ import java.util.Set;
  *     time, and receives only one unless a shard is under-replicated.
  */
 public record TransferThrottle(List<Link> transfers, int maxTransfers) {
-  /**
-   * Maximum replica drops per round. Each is a metadata change, and the next round follows soon.
-   */
+  /** Limits drops per round. Each is a metadata change, and the next round follows soon. */
   private static final int MAX_DROPS = 20;
 
   /** The source and target peer of a transfer. */
@@ -27,9 +25,7 @@ public record TransferThrottle(List<Link> transfers, int maxTransfers) {
     transfers = List.copyOf(transfers);
   }
 
-  /**
-   * Returns the steps that can start now: at most one per shard, since later steps depend on it.
-   */
+  /** Returns the steps that can start now: one per shard at most, as later ones depend on it. */
   public List<BalanceStep> next(List<BalanceStep> plan) {
     var round = new Round();
     return plan.stream().filter(round::mayBegin).toList();
