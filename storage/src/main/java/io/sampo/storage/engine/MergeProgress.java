@@ -34,7 +34,7 @@ final class MergeProgress {
     return now;
   }
 
-  /** Ends the current stage, if any, and starts the next. */
+  /** Ends the merge's current stage, if any, and starts one of {@code total} work units. */
   void begin(Work work, long total) {
     var stages = ended();
     stages.add(new Stage(work, clock.instant(), null, 0, total));

@@ -39,20 +39,20 @@ public final class NestedEditResolver {
     return !keys.stream().allMatch(JsonPath::isSingleKey);
   }
 
-  /** Resolves a merge of {@code payload} into the object at {@code key} for the given points. */
+  /** Turns setting {@code payload} at the nested {@code key} into writes of top-level keys. */
   public static UpdateOperation set(
       LocalView view, List<PointId> ids, Payload payload, JsonPath key, Reservation memory) {
     PayloadEdit.checkDepth(payload, key); // a peer of an older release forwards without this check
     return resolved(view, ids, memory, old -> NestedEdit.set(old, payload, key));
   }
 
-  /** Resolves the removal of the given paths for the given points. */
+  /** Turns deleting the nested {@code keys} into writes of whole top-level payload keys. */
   public static UpdateOperation delete(
       LocalView view, List<PointId> ids, List<JsonPath> keys, Reservation memory) {
     return resolved(view, ids, memory, old -> NestedEdit.delete(old, keys));
   }
 
-  /** Builds the operation. Unknown ids get an empty edit, so that applying it reports them. */
+  /** Runs {@code edit} on each point's payload and returns the resulting top-level key writes. */
   private static UpdateOperation resolved(
       LocalView view, List<PointId> ids, Reservation memory, Function<Payload, NestedEdit> edit) {
     memory.grow((long) BYTES_PER_POINT * ids.size());

@@ -175,7 +175,7 @@ final class OperationApplier {
     return unknown.rejection;
   }
 
-  /** Applies the same payload and stamps to each of the points. */
+  /** Merges one timestamped payload write into each point; returns an error if any is unknown. */
   private Optional<Rejection> change(
       List<PointId> ids, PointStamps stamps, Payload payload, LoggedOperation logged) {
     var unknown = new FirstUnknown();

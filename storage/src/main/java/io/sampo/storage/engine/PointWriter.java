@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges writes into the stored state of a point; the later write of each register wins. Not
+ * Merges writes into a point's stored state; per payload key and vector, the later write wins. Not
  * thread-safe. An id may be written only once between two calls of {@link ShardWriter#write}.
  */
 final class PointWriter {
@@ -71,7 +71,7 @@ final class PointWriter {
   }
 
   /**
-   * Merges a state whose vectors are already in stored representation.
+   * Merges an incoming version, with normalized vectors, into the stored point (last writer wins).
    *
    * @return true if the point existed
    */

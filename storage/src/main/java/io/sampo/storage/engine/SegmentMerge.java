@@ -57,7 +57,7 @@ final class SegmentMerge {
           .stream().map(graph -> new ReusableGraph(graph, rows, row -> movedTo.get(row) - 1));
     }
 
-    /** Advances to the next row to copy. Returns false at the end. */
+    /** Skips rows that the merge drops. Returns false if the segment has none left. */
     private boolean isAtRow() {
       int count = segment.rowCount();
       while (place < count
@@ -76,7 +76,7 @@ final class SegmentMerge {
   /**
    * Prepares a merge.
    *
-   * @param group the group of the sources
+   * @param group the segment set (points or tombstones) that holds the sources
    * @param merged the empty output segment
    * @param sources the sealed input segments
    * @param operation the last applied operation; rows live after it are copied
@@ -179,7 +179,7 @@ final class SegmentMerge {
     merged.forceNames();
   }
 
-  /** Returns the sources' graphs for this field, with their row mappings. */
+  /** Returns the source segments' graphs for this field, with old-to-new row mappings. */
   private List<ReusableGraph> inheritance(VectorField field) {
     return inputs.stream().flatMap(input -> input.inheritance(field, merged.rowCount())).toList();
   }

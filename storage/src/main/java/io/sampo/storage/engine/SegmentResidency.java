@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class SegmentResidency {
   private SegmentResidency() {}
 
-  /** Resolves a file's residency. {@code memory} takes precedence over {@code on_disk}. */
+  /** Returns a file's memory mode. {@code memory} takes precedence over {@code on_disk}. */
   private static Memory wanted(@Nullable Memory memory, @Nullable Boolean onDisk) {
     if (memory != null) {
       return memory;
@@ -32,7 +32,7 @@ final class SegmentResidency {
     return params == null ? Memory.CACHED : wanted(params.memory(), params.onDisk());
   }
 
-  /** Returns the residency of a field's graph or sparse inverted index. */
+  /** Returns the memory mode (cold, cached, pinned) of a field's graph or sparse index. */
   static Memory ofIndex(VectorIndexPolicy indexing, VectorField field) {
     var sparse = indexing.config().params().sparseVectors().get(field.name());
     if (sparse != null) {
@@ -43,7 +43,7 @@ final class SegmentResidency {
     return wanted(hnsw.memory(), hnsw.onDisk());
   }
 
-  /** Returns the residency of quantized vectors, which defaults to that of the originals. */
+  /** Returns the memory mode of quantized vectors, which defaults to that of the originals. */
   static Memory ofCompact(VectorIndexPolicy indexing, VectorField field) {
     return switch (indexing.quantization(field)) {
       case QuantizationConfig.Scalar(_, var ram, var memory) ->
@@ -69,9 +69,7 @@ final class SegmentResidency {
     return Boolean.TRUE.equals(alwaysRam) ? Memory.PINNED : ofVectors(indexing, field);
   }
 
-  /**
-   * Returns the residency of payloads, or {@code null} for the OS default (read-ahead on demand).
-   */
+  /** Returns the memory mode of payloads, or {@code null} for the OS default. */
   private static @Nullable Memory ofPayloads(VectorIndexPolicy indexing) {
     var params = indexing.config().params();
     if (params.payloadMemory() != null) {
@@ -80,7 +78,7 @@ final class SegmentResidency {
     return params.onDiskPayload() ? null : Memory.CACHED;
   }
 
-  /** Lists the residency of the payloads and each field, for detecting configuration changes. */
+  /** Lists the memory modes of the payloads and each field, for detecting config changes. */
   static List<@Nullable Memory> of(VectorIndexPolicy indexing, List<VectorField> fields) {
     var all = new ArrayList<@Nullable Memory>();
     all.add(ofPayloads(indexing));
@@ -93,10 +91,10 @@ final class SegmentResidency {
   }
 
   /**
-   * Applies the configured residency to a segment. May read whole files, so run it in the
-   * background.
+   * Evicts, preloads or pins a segment's files as configured. May read whole files, so run it in
+   * the background.
    *
-   * @param isNew true if no earlier residency has to be undone
+   * @param isNew true if no earlier memory mode has to be undone
    */
   static void place(
       Segment segment, VectorIndexPolicy indexing, boolean isNew, BooleanSupplier cancelled) {

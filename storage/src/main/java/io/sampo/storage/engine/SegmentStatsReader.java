@@ -97,7 +97,7 @@ public final class SegmentStatsReader {
     return vectors;
   }
 
-  /** Counts a slot's live and deleted vectors. Scans the rows only if some lack the vector. */
+  /** Counts the live and deleted vectors of the vector field at index {@code slot}. */
   private static VectorStats of(SegmentView view, int slot) {
     var vectors = view.segment().vectors(slot);
     if (vectors.allHave(view.bound())) {

@@ -64,7 +64,7 @@ record SegmentValidator(Path folder, SegmentEntry entry, Layout layout, VectorSc
     }
   }
 
-  /** Opens it as sealed, which does not extend the files, and builds no payload indexes. */
+  /** Opens the segment as sealed, so its files do not grow, and without payload indexes. */
   private Segment open() {
     var place =
         new SegmentFiles.SegmentIo(

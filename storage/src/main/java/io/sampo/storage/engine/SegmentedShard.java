@@ -161,7 +161,7 @@ public final class SegmentedShard implements ShardEngine {
     return new SegmentedShard(writer, flush, 0, config, settings);
   }
 
-  /** A new shard gets its manifest before its first row, so rows without one mean it was lost. */
+  /** Returns true if any segment directory has row data, even without a manifest. */
   private static boolean hasRows(Disk disk, Path folder) {
     for (var name : disk.list(folder)) {
       var rows = folder.resolve(name).resolve(SegmentFiles.ROWS);
@@ -319,7 +319,7 @@ public final class SegmentedShard implements ShardEngine {
     }
   }
 
-  /** Applies the memory residency settings to sealed segments, in the background. */
+  /** Evicts, preloads or pins sealed segments in the background; {@code isNew} at startup. */
   private void placeFiles(boolean isNew) {
     var sealed = current.segments().stream().filter(view -> view.segment().isSealed()).toList();
     if (sealed.isEmpty()) {

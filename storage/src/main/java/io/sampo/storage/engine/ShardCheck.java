@@ -80,7 +80,7 @@ public final class ShardCheck {
     return new StorageException(new StorageFailure.Corrupt(file, 0, detail));
   }
 
-  /** Returns the stored replica state, which is empty in snapshots of the first release. */
+  /** Returns the replica's opaque replication state; empty in snapshots of the first release. */
   public byte[] replicaState() {
     return manifest.replicaState();
   }

@@ -65,12 +65,12 @@ public final class ShardDownload implements AutoCloseable {
   }
 
   /**
-   * Opens a transfer and determines which data is still missing.
+   * Opens a download and determines which data is still missing.
    *
    * @param folder the download directory; may hold files of an earlier attempt, even of another
    *     snapshot
    * @param manifest the snapshot's manifest
-   * @param own directory of the local shard that will adopt the files; not modified
+   * @param own directory of the local shard, whose identical files are reused; not modified
    */
   public static ShardDownload open(Path folder, byte[] manifest, Path own) {
     var incoming = new ShardDownload(folder, manifest);
@@ -123,10 +123,7 @@ public final class ShardDownload implements AutoCloseable {
   }
 
   private record OwnSegment(Path folder, SegmentFiles files) {
-    /**
-     * Returns true if the local file is reusable. The deletion log never is: it grows after
-     * sealing.
-     */
+    /** Returns true if this segment has the same file, other than the growing deletion log. */
     boolean has(String name, FileExtent extent) {
       return !name.equals(SegmentFiles.DELETED) && extent.equals(files.extents().get(name));
     }

@@ -55,7 +55,7 @@ public record ShardFile(String path, String key, FileExtent extent, boolean sett
     return extent.lengthBytes() + " " + extent.blockCrcs() + " ";
   }
 
-  /** Hard-links the file to {@code to}, or copies it if the original may still grow. */
+  /** Hard-links the snapshot file {@code frozen} to {@code to}, or copies it if it may grow. */
   public void place(Path frozen, Path to) {
     if (settled && WholeFiles.size(frozen) == extent.lengthBytes()) {
       WholeFiles.link(frozen, to);

@@ -43,7 +43,7 @@ final class ShardFlush {
   }
 
   /**
-   * Starts a flush. Call under the shard's lock.
+   * Starts a flush and returns the WAL position that it makes durable. Call under the shard's lock.
    *
    * @param retired segments absent from the manifest, which are deleted afterwards
    * @param owner notified of the outcome on the flush executor

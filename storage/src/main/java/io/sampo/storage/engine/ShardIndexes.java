@@ -114,7 +114,7 @@ final class ShardIndexes {
     tally.publish();
   }
 
-  /** Checks for indexes that have just failed. Call after appending rows. */
+  /** Unloads from all segments any payload index that failed on the rows just appended. */
   void noticeFailures(SegmentGroup points) {
     for (var field : creations.keySet()) {
       var segment = points.appender().segment();
@@ -124,10 +124,7 @@ final class ShardIndexes {
     }
   }
 
-  /**
-   * Handles a finished merge. An index that did not fit next to those of the sources is scheduled
-   * for a retry, as their memory is now freed.
-   */
+  /** Schedules a rebuild of any payload index that did not fit in memory during a merge. */
   void merged(Segment merged, List<Segment> sources) {
     schemas()
         .forEach(
@@ -142,12 +139,12 @@ final class ShardIndexes {
             });
   }
 
-  /** Returns true if {@link #retry} has work to do. Thread-safe. */
+  /** Returns true if a missing payload index may now fit in memory. Thread-safe. */
   boolean isRetryDue() {
     return incomplete || failures.values().stream().anyMatch(this::mayFit);
   }
 
-  /** Builds the missing indexes that may fit now. */
+  /** Builds the missing payload indexes that may now fit in memory. */
   void retry(List<Segment> segments) {
     incomplete = false;
     schemas()
@@ -165,10 +162,7 @@ final class ShardIndexes {
     tally.publish();
   }
 
-  /**
-   * Returns true if a failed index may fit now. Each failure raises the estimate, so retries stop
-   * unless more memory is freed.
-   */
+  /** Returns true if the memory budget now has room for a failed index plus a quarter. */
   private boolean mayFit(Failure failure) {
     long bytes = failure.neededBytes() + failure.neededBytes() / 4;
     if (!(failure.cause() instanceof RejectedException) || !memory.tryGrow(bytes)) {

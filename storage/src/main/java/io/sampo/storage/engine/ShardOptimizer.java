@@ -40,7 +40,7 @@ final class ShardOptimizer {
   /** Maximum backlog of deletions to replay under the lock, well below 1 ms of work. */
   private static final int MAX_LOCKED_CATCH_UP = 1000;
 
-  /** Heap per row of a graph build. Links and codes are off heap. */
+  /** Heap bytes per row of a graph build. Links and quantized vectors are off heap. */
   private static final int GRAPH_HEAP_BYTES_PER_ROW = 32;
 
   private static final Duration PAUSE_POLL = Duration.ofMillis(50);
@@ -160,7 +160,7 @@ final class ShardOptimizer {
     wake();
   }
 
-  /** Returns the graph settings for each slot of the merge output, ignoring its size. */
+  /** Returns the graph settings for each vector field of the merge output, ignoring its size. */
   private List<@Nullable GraphSettings> graphs(SegmentMerge merge) {
     var graphs = new ArrayList<@Nullable GraphSettings>();
     for (var field : merge.merged().layout().slots()) {
@@ -345,7 +345,7 @@ final class ShardOptimizer {
     }
   }
 
-  /** Swaps in the output. Returns false if the shard was closed, failed or reset meanwhile. */
+  /** Swaps in the merged segment. Returns false if the shard was closed, failed or reset. */
   private boolean replace(RunningMerge now) {
     var merge = now.merge;
     while (!isOver(now)) {

@@ -64,7 +64,7 @@ public final class ShardSnapshotInstaller {
   }
 
   /**
-   * Returns true if the snapshot records which operations it contains, as adoption requires.
+   * Returns true if the snapshot records which operations it contains, as installing it requires.
    * Snapshots of the first release do not.
    */
   public static boolean isComplete(Path frozen) {

@@ -49,7 +49,7 @@ final class ShardWriter {
   private volatile VectorIndexPolicy indexing;
   private int nextSegment;
 
-  /** Offset of operation numbers from WAL positions; see {@link Manifest#shift}. */
+  /** A shard operation number minus its WAL position; nonzero after installing a snapshot. */
   private long shift;
 
   /** Lower bound on the latest write time of every tombstone, which avoids needless purge scans. */
@@ -137,7 +137,7 @@ final class ShardWriter {
     return segment.reserving(memory);
   }
 
-  /** Creates an appendable point segment with the current deferral limits. */
+  /** Creates an appendable point segment with the {@code prevent_unoptimized} size limits. */
   private Segment newAppendable() {
     var segment = newSegment(false);
     segment.seen().limit(DeferredPoints.limits(indexing, segment.layout()));
@@ -174,7 +174,7 @@ final class ShardWriter {
     return usage;
   }
 
-  /** Returns the I/O counter of write operations. Publish it after each operation. */
+  /** Returns the byte counter of writes, to be added to the usage meter after each operation. */
   UsageCounter tally() {
     return tally;
   }
@@ -189,7 +189,7 @@ final class ShardWriter {
     return tombstones;
   }
 
-  /** Returns the point group and the tombstone group. */
+  /** Returns both segment sets: that of points and that of tombstones. */
   List<SegmentGroup> groups() {
     return List.of(points, tombstones);
   }
@@ -208,7 +208,7 @@ final class ShardWriter {
     indexes.noticeFailures(points);
   }
 
-  /** Writes the deletion logs. This is the last step of an operation. */
+  /** Appends each segment's buffered deletions to its log, as the last step of an operation. */
   void writeDeletions() {
     points.writeDeletions();
     tombstones.writeDeletions();
@@ -234,19 +234,19 @@ final class ShardWriter {
     return indexes;
   }
 
-  /** Records the timestamp of an applied operation. */
+  /** Raises the highest applied hybrid logical timestamp to {@code hlt}. */
   void saw(long hlt) {
     newest = Math.max(newest, hlt);
   }
 
-  /** Returns the low watermark. Per-field stamps older than it can be dropped. */
+  /** Returns the time before which no write will arrive, so older field timestamps can go. */
   long settled() {
     return settled;
   }
 
   /**
-   * Purges tombstones whose stamps are all older than {@code hlt}. Others stay unchanged, as
-   * running reads may use them.
+   * Purges tombstones last written before the hybrid logical time {@code hlt}. Others stay
+   * unchanged, as running reads may use them.
    *
    * @return true if any were purged
    */
@@ -353,7 +353,7 @@ final class ShardWriter {
         usage);
   }
 
-  /** Returns the client-visible version of a view, without deferred rows. */
+  /** Returns the client-visible version of a view, without rows hidden until indexed. */
   private SegmentView seen(SegmentView view) {
     var seen = view.segment().seen();
     return new SegmentView(

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param operation the last operation included
  * @param segments the point segments, oldest first
- * @param seen the same segments without deferred rows; see {@code DeferredPoints}
+ * @param seen the same segments without the rows that are hidden until indexed
  * @param deferred number of points whose latest version is hidden from clients
  * @param tombstones the tombstone segments, which point reads ignore
  * @param usage meters the bytes read
@@ -58,7 +58,7 @@ public record ShardSearcher(
     EngineSettings settings,
     UsageMeter usage)
     implements LocalView {
-  /** Heap per collected id: the object plus its slots in the growing list and the sort. */
+  /** Heap bytes per collected point id: the object plus the references to it. */
   private static final int BYTES_PER_LISTED_ID = 40;
 
   public ShardSearcher {

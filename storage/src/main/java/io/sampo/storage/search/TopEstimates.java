@@ -29,7 +29,7 @@ final class TopEstimates {
     return size < rows.length ? Float.NEGATIVE_INFINITY : estimates[size - 1];
   }
 
-  /** Inserts a row, whose estimate must exceed the {@link #floor}. */
+  /** Inserts a row, whose estimate must be high enough to enter the list. */
   void offer(float estimate, int row) {
     int at = size < rows.length ? size++ : size - 1;
     for (; at > 0 && estimates[at - 1] < estimate; at--) {

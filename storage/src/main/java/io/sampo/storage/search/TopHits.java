@@ -53,7 +53,7 @@ final class TopHits {
     rows = new int[capacity];
   }
 
-  /** Creates an empty collector for the same segments, with another limit and no minimum score. */
+  /** Creates an empty collector for the same segments and {@code most} hits of any score. */
   TopHits another(int most) {
     return new TopHits(views, most, largerIdFirst, Float.NEGATIVE_INFINITY, memory);
   }

@@ -10,13 +10,13 @@ interface TopKQuery {
 
   Deadline deadline();
 
-  /** Returns the minimum internal score of a hit. */
+  /** Returns the minimum score of a hit on the internal, higher-is-better scale. */
   float minScore();
 
   /** Returns true if the larger id wins a tie in score. */
   boolean largerIdFirst();
 
-  /** Returns one searcher for each segment that may contain hits. */
+  /** Returns a search strategy for each segment that may contain hits. */
   List<Searcher> searchers(List<SegmentView> views);
 
   /** Converts an internal score to the score that clients see. */

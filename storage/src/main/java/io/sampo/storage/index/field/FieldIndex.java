@@ -100,7 +100,7 @@ final class FieldIndex {
     }
   }
 
-  /** Indexes the object at offset {@code from} under the given row or element number. */
+  /** Indexes the CBOR object at offset {@code from} under the given row or element number. */
   private void add(int row, byte[] object, int from) {
     path.visit(
         object,
@@ -146,7 +146,7 @@ final class FieldIndex {
     }
   }
 
-  /** Returns exactly the matching rows below the bound, or {@code null} if a scan is needed. */
+  /** Returns the matching rows below {@code bound}, or {@code null} if a scan is needed. */
   @Nullable RoaringBitmap rows(Condition.Field condition, int bound) {
     if (condition.valuesCount() != null) {
       return counted(condition.valuesCount(), bound);
@@ -167,12 +167,12 @@ final class FieldIndex {
     return rows;
   }
 
-  /** Returns the matching elements, or {@code null} if the index is not nested or cannot decide. */
+  /** Returns the matching array elements of a nested index, or {@code null} if undecidable. */
   @Nullable RoaringBitmap elements(Condition.Field condition, int bound) {
     return elements == null ? null : numbers(condition, elements.below(bound));
   }
 
-  /** Returns the number of elements in rows below the bound, or -1 if the index is not nested. */
+  /** Counts the array elements in rows below {@code bound}; -1 if the index is not nested. */
   int elementsBelow(int bound) {
     return elements == null ? -1 : elements.below(bound);
   }

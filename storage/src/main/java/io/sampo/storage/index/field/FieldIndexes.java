@@ -45,7 +45,7 @@ public final class FieldIndexes {
   /** The first format. Its datetime indexes miss some date notations and are rebuilt on load. */
   private static final int FIRST_FORMAT = 1;
 
-  /** Size limit for {@link #ofOneRow}, which has no budget. A long text can have many prefixes. */
+  /** Size limit for a temporary single-payload index, which the memory budget does not cover. */
   private static final long MAX_ONE_ROW_BYTES = Runtime.getRuntime().maxMemory() / 16;
 
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
@@ -140,7 +140,7 @@ public final class FieldIndexes {
     return true;
   }
 
-  /** Like {@link #create}, but throws the failure. */
+  /** Builds an index over {@code rows} payloads, and throws rather than records a failure. */
   public void createOrThrow(
       JsonPath field, FieldSchema schema, int rows, IntFunction<Payload> payloads) {
     create(field, schema, rows, payloads);
@@ -243,9 +243,9 @@ public final class FieldIndexes {
   }
 
   /**
-   * Returns the schemas that affect a condition's meaning if any of those indexes is unloaded,
-   * otherwise none. For example, a text index defines the tokenizer, and an integer index ignores
-   * fractions.
+   * Returns the index schemas needed to test a condition if any of those indexes is unloaded,
+   * otherwise none. A schema affects matching: a text index defines the tokenizer, and an integer
+   * index ignores fractions.
    */
   public Map<JsonPath, FieldSchema> unloadedFor(Condition condition) {
     var all = slots;
@@ -321,7 +321,7 @@ public final class FieldIndexes {
                 : null);
   }
 
-  /** Runs a query on an index. The lookup is under the lock, as a failed index is inconsistent. */
+  /** Runs a query on the field's index under the read lock; null if no index is loaded. */
   private <T> @Nullable T query(JsonPath field, Function<FieldIndex, @Nullable T> query) {
     if (!slots.containsKey(field)) {
       return null;
@@ -339,7 +339,7 @@ public final class FieldIndexes {
     return locked(lock.readLock(), request);
   }
 
-  /** Returns the postings of a text's terms, or {@code null} if the field has no scoring index. */
+  /** Returns the postings of a text's terms, or {@code null} if the field has no BM25 index. */
   public @Nullable TermPostings ranked(JsonPath key, String text) {
     return query(key, index -> index.ranked(text));
   }

@@ -22,11 +22,7 @@ final class NestedElements {
 
   private int count;
 
-  /**
-   * Creates an empty numbering.
-   *
-   * @param array the array's path, ending in {@code []}
-   */
+  /** Creates an empty element-to-row map for the array at a path that ends in {@code []}. */
   NestedElements(JsonPath array, IndexMemory memory) {
     this.memory = memory;
     this.array = new PathReader(array);
@@ -37,7 +33,7 @@ final class NestedElements {
     void visit(int element, int at);
   }
 
-  /** Numbers the elements of a row. */
+  /** Gives each object in the row's array the next element number, and visits it. */
   void add(int row, byte[] payload, Visitor visitor) {
     array.visit(
         payload,
@@ -58,15 +54,12 @@ final class NestedElements {
     rows[count++] = row;
   }
 
-  /** Returns the number of elements in the rows before {@code row}. */
+  /** Returns the number of nested array elements in the rows before {@code row}. */
   int below(int row) {
     return below(row, rows, count);
   }
 
-  /**
-   * Counts the elements before {@code row} in a snapshot of {@link #rows} with {@code count}
-   * entries.
-   */
+  /** Counts the elements before {@code row} in an element-to-row array of {@code count} entries. */
   static int below(int row, int[] rows, int count) {
     int low = 0;
     int high = count;

@@ -12,11 +12,7 @@ public final class NestedIndexView {
   private final FieldIndex any;
   private final int bound;
 
-  /**
-   * Creates the view for an array with at least one nested index.
-   *
-   * @param any any index within the array
-   */
+  /** Creates the view; {@code any} is an arbitrary one of the array's nested indexes. */
   NestedIndexView(FieldIndexes indexes, JsonPath array, FieldIndex any, int bound) {
     this.indexes = indexes;
     this.array = array;
@@ -24,7 +20,7 @@ public final class NestedIndexView {
     this.bound = bound;
   }
 
-  /** Returns the number of elements, which are numbered from 0. */
+  /** Returns the number of array elements across all rows in this view. */
   public int count() {
     return indexes.reading(() -> any.elementsBelow(bound));
   }

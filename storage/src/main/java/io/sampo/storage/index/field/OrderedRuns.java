@@ -147,7 +147,7 @@ final class OrderedRuns {
     return all;
   }
 
-  /** Adds the rows with a key in {@code low..high}, both inclusive. */
+  /** Adds to {@code set} the rows with a key in {@code low..high}, both inclusive. */
   void addTo(RowSet set, long low, long high) {
     if (low > high) {
       return;

@@ -17,9 +17,7 @@ final class PostingLists {
   /** Heap size of an empty bitmap with its first container. */
   private static final int BITMAP_BYTES = 160;
 
-  /**
-   * Two bytes per row in a sparse container plus spare capacity. Dense containers take far less.
-   */
+  /** Heap estimate per bitmap row: two bytes in a sparse container, plus spare capacity. */
   private static final int MAX_BYTES_PER_BITMAP_ROW = 3;
 
   private final IndexMemory memory;

@@ -162,7 +162,7 @@ final class TextIndex implements ValueIndex {
     return terms.find(token.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Returns the postings of a text's terms, or {@code null} if scoring is disabled. */
+  /** Returns the postings of a text's terms, or {@code null} if BM25 scoring is disabled. */
   @Nullable TermPostings ranked(String text, @Nullable NestedElements elements) {
     return frequencies == null
         ? null

@@ -11,16 +11,15 @@ import org.roaringbitmap.RoaringBitmap;
 /** The type-specific part of a payload index, which maps values to rows. Guarded by its owner. */
 sealed interface ValueIndex permits TermIndex, NumberIndex, GeoIndex, TextIndex {
 
-  /** Indexes one value of a row. Returns false if the value has another type and is skipped. */
+  /** Indexes the CBOR value at offset {@code at}. Returns false if it has the wrong type. */
   boolean add(int row, byte[] bytes, int at);
 
   /** Signals that all values of the row have been added. */
   void endRow(int row);
 
   /**
-   * Returns a new bitmap of exactly the rows below the bound that satisfy the condition's first
-   * clause (normally its only one), or {@code null} if this index cannot evaluate it. Does not
-   * handle emptiness checks.
+   * Returns a new bitmap of the rows below {@code bound} that satisfy the condition's match, range
+   * or geo clause, or {@code null} if this index does not support that clause.
    */
   @Nullable RoaringBitmap rows(Condition.Field condition, int bound);
 

@@ -16,10 +16,10 @@ final class Beam {
   private int capacity;
   private int size;
 
-  /** Index before which all entries are expanded. */
+  /** Index of the first candidate whose neighbors may not have been visited yet. */
   private int next;
 
-  /** Clears the beam and sets its capacity. */
+  /** Clears the candidate list and sets its capacity. */
   void reset(int most) {
     capacity = most;
     size = 0;
@@ -87,7 +87,7 @@ final class Beam {
     next = Math.min(next, low);
   }
 
-  /** Returns the score of the last expanded row. Valid only until the next insertion. */
+  /** Returns the score of the candidate last chosen to visit. Valid until the next insertion. */
   float lastScore() {
     return score(entries[next]);
   }

@@ -6,9 +6,9 @@ import io.sampo.storage.quantization.SignCodeQuery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uses 1-bit codes to skip rows that are too distant to be worth scoring, which is most rows that a
- * graph search visits. Such a code fits in one cache line, whereas an 8-bit code takes several. Not
- * thread-safe.
+ * Uses binary-quantized vectors to skip rows that are too distant to be worth scoring, which is
+ * most rows that a graph search visits. One fits in a cache line, whereas an 8-bit vector takes
+ * several. Not thread-safe.
  */
 final class BitPrefilter {
   /** Error margin in standard errors, which discards few close rows. */
@@ -26,10 +26,7 @@ final class BitPrefilter {
     query = new QuantizedQuery(signs);
   }
 
-  /**
-   * Creates the filter for a graph without inline codes, or returns {@code null} if rows have no
-   * codes.
-   */
+  /** Creates the filter, or returns {@code null} if the graph has no quantized vectors for it. */
   static @Nullable BitPrefilter of(Graph graph) {
     var signs = InlineRowCodes.all(graph);
     return signs == null ? null : new BitPrefilter(signs);
@@ -39,7 +36,6 @@ final class BitPrefilter {
     return fetched;
   }
 
-  /** Sets the query. */
   void set(SignCodeQuery rotated) {
     query.set(rotated);
     errors = ERRORS * rotated.centroidDistance();

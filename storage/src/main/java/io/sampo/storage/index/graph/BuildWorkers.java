@@ -29,7 +29,7 @@ public record BuildWorkers(Executor executor, int threads, BooleanSupplier cance
   }
 
   /**
-   * Processes items {@code [0, count)}.
+   * Runs {@code work} on items {@code [0, count)} in parallel, and waits for it.
    *
    * @param each one worker state per thread
    * @throws CancellationException if the build is cancelled

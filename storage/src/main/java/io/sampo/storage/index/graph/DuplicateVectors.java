@@ -30,7 +30,7 @@ record DuplicateVectors(MemorySegment memory) {
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /** Maximum distinct vectors tracked per hash value. Duplicates of others are linked normally. */
+  /** Maximum distinct vectors per hash value that are checked for duplicates. */
   private static final int MAX_COLLISIONS = 8;
 
   /**
@@ -83,7 +83,7 @@ record DuplicateVectors(MemorySegment memory) {
         .allMatch(row -> row >= 0 && row < rows);
   }
 
-  /** Returns a function that replaces duplicates by their originals and drops repeated rows. */
+  /** Returns a function that maps rows with equal vectors to their one graph node, once each. */
   UnaryOperator<int[]> toOriginals(int rowCount) {
     if (count() == 0) {
       return UnaryOperator.identity();
@@ -99,7 +99,9 @@ record DuplicateVectors(MemorySegment memory) {
     };
   }
 
-  /** Returns a scope that accepts an original if {@code scope} accepts it or any duplicate. */
+  /**
+   * Returns a filter that accepts a graph node if {@code scope} accepts any row with its vector.
+   */
   GraphSearchScope ofOriginals(GraphSearchScope scope, Links links) {
     var accepted = scope.accepted();
     var first = scope.first();
@@ -110,9 +112,10 @@ record DuplicateVectors(MemorySegment memory) {
   }
 
   /**
-   * Offers the found rows and their duplicates to {@code best}, if the scope accepts them.
+   * Offers the found rows, and the rows with identical vectors, to {@code best} if they pass the
+   * scope's filter.
    *
-   * @param similarity scores each duplicate, or {@code null} to reuse the original's score
+   * @param similarity scores each duplicate, or {@code null} to reuse the found row's score
    * @param offered an empty set, used to avoid offering a row twice
    */
   void expand(
@@ -139,7 +142,7 @@ record DuplicateVectors(MemorySegment memory) {
     }
   }
 
-  /** Returns true if the original or any of its duplicates passes the test. Short-circuits. */
+  /** Returns true if the row or any row with an identical vector passes the test. */
   private boolean any(int original, IntPredicate test) {
     if (test.test(original)) {
       return true;

@@ -12,9 +12,9 @@ final class EntryPointSelector {
   private EntryPointSelector() {}
 
   /**
-   * Resets the beam to the best entry points for the scope.
+   * Starts the candidate list {@code beam}, of capacity {@code most}, with the best entry points.
    *
-   * @param query {@code vector} in the code space
+   * @param query {@code vector}, prepared for scoring against binary-quantized vectors
    */
   static void choose(
       Graph graph,
@@ -30,7 +30,7 @@ final class EntryPointSelector {
     }
   }
 
-  /** Picks the best of the graph's own entry points by estimated score. */
+  /** Starts {@code beam} with the graph's own entry points of the best estimated scores. */
   static void choose(Graph graph, SignCodeQuery query, int most, Beam beam) {
     var codes = SignKernels.forWalk();
     var entries = graph.entries();
@@ -50,7 +50,7 @@ final class EntryPointSelector {
     beam.widen(most);
   }
 
-  /** Picks the best of the given rows by exact score. */
+  /** Starts {@code beam} with the entry points in {@code first} of the best exact scores. */
   private static void choose(VectorRows rows, float[] vector, int[] first, int most, Beam beam) {
     var scores = new float[first.length];
     rows.scores(vector, first, first.length, scores);

@@ -6,22 +6,18 @@ import io.sampo.storage.vector.VectorRows;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/** Reads and writes a graph's entry points, whose 1-bit codes are relative to the centroid. */
+/** Reads and writes a graph's entry points, each with its binary-quantized vector. */
 final class EntryPoints {
   private static final int MAX_ENTRY_POINTS = 512;
 
   private EntryPoints() {}
 
-  /** Returns the number of entry point blocks for a graph of this size. */
+  /** Returns the number of 32-row blocks that hold the entry points of a graph of this size. */
   static int blocks(int rows) {
     return (Math.min(MAX_ENTRY_POINTS, rows) + SignCodes.BLOCK - 1) / SignCodes.BLOCK;
   }
 
-  /**
-   * Makes a prefix of {@code first} the graph's entry points.
-   *
-   * @return the number of entry points
-   */
+  /** Stores up to 512 leading rows of {@code first} as entry points. Returns their count. */
   static int write(Graph graph, int[] first) {
     int count = Math.min(MAX_ENTRY_POINTS, first.length);
     var middle = graph.space().encodedCentroid();
@@ -53,7 +49,7 @@ final class EntryPoints {
         .toArray();
   }
 
-  /** Returns the vectors of a prefix of {@code first} as a sample. */
+  /** Returns the vectors of the leading rows in {@code first} as a sample. */
   static VectorSample sample(VectorRows rows, int[] first) {
     return new VectorSample(
         Arrays.stream(first)

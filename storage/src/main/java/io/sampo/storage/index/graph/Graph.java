@@ -5,16 +5,18 @@ import io.sampo.storage.vector.VectorRows;
 
 /**
  * A single-layer proximity graph. Instead of HNSW's upper layers, a search starts at the best of a
- * few hundred entry points, whose codes take about a microsecond to scan.
+ * few hundred entry points, which take about a microsecond to scan.
  *
- * @param entries the entry points in blocks of 32, with codes relative to the centroid
- * @param space the coordinate space of all codes
+ * @param entries the entry points in blocks of 32, with their binary-quantized vectors
+ * @param space the rotation and centroid used for quantization
  * @param copies rows without links because a linked row has the same vector
  */
 record Graph(
     VectorRows rows, Links links, Links entries, CodeSpace space, DuplicateVectors copies) {
 
-  /** Creates a single-thread search that scores rows by their inline 8-bit codes, if any. */
+  /**
+   * Creates a single-thread search that scores by 8-bit quantized vectors, if the graph has any.
+   */
   GraphWalk newWalk() {
     var own = InlineRowCodes.of(this);
     return newWalk(own == null ? new ExactQueryScorer(rows) : new QuantizedQueryScorer(own));

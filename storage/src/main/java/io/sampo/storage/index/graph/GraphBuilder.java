@@ -27,7 +27,7 @@ final class GraphBuilder {
   private final GraphSettings settings;
   private final BuildWorkers workers;
 
-  /** The distinct vectors of each group, in insertion order. */
+  /** Per subgraph (such as a tenant's), its rows with distinct vectors in insertion order. */
   private final List<int[]> groups;
 
   private final int[] all;
@@ -146,7 +146,7 @@ final class GraphBuilder {
     return graph;
   }
 
-  /** Links the rows of one group, which temporarily provides the entry points. */
+  /** Inserts the rows in {@code order} into the graph, linking them only to each other. */
   private void link(int[] order) {
     int done = inheritance.map(known -> inherit(known, order)).orElse(0);
     if (done == 0) {
@@ -199,15 +199,12 @@ final class GraphBuilder {
     return old.length;
   }
 
-  /**
-   * Adds reverse links where slots are free. Pruning leaves one-way links and some barely reachable
-   * rows; this raises recall at no memory cost.
-   */
+  /** Adds reverse links to rows with spare link capacity, which raises recall for free. */
   private void linkBack(int[] order) {
     inBatches(order, Linker::findOneWay);
   }
 
-  /** Adds the incoming links that {@code find} proposes, batch by batch, where slots are free. */
+  /** Adds the incoming links that {@code find} proposes, to rows with spare link capacity. */
   private void inBatches(int[] order, BuildWorkers.Work<Linker> find) {
     for (int done = 0; done < order.length; done += InsertionBatch.MAX_ROWS) {
       int size = Math.min(InsertionBatch.MAX_ROWS, order.length - done);
@@ -241,7 +238,7 @@ final class GraphBuilder {
     inBatches(order, Linker::findAround);
   }
 
-  /** Computes the 1-bit codes of all rows, including those outside the graph. */
+  /** Binary-quantizes the vectors of all rows, including those outside the graph. */
   SignCodeTable table() {
     var rows = graph.rows();
     var memory = workspace.allocate(SignCodeTable.bytes(rows.count(), graph.space().size()));
@@ -250,7 +247,7 @@ final class GraphBuilder {
     return table;
   }
 
-  /** Writes each row's own code into its link record, if the layout has one. */
+  /** Stores each row's quantized vector after its links, if the layout has room for one. */
   private void putOwn() {
     var own = InlineRowCodes.all(graph);
     if (own != null) {
@@ -269,9 +266,7 @@ final class GraphBuilder {
             workspace.allocate(graph.rows().count() * stride), graph.space(), settings.bits()));
   }
 
-  /**
-   * Computes the codes that prune exact scans, or returns {@code null} if they would save little.
-   */
+  /** Quantizes rows with error bounds to prune exact scans; null if that would save little. */
   @Nullable QuantizedRows outlines() {
     var rows = graph.rows();
     if (!PruningCodes.areWorth(rows, graph.space().size())) {
@@ -293,7 +288,7 @@ final class GraphBuilder {
     void take(int row, float[] vector);
   }
 
-  /** Passes all rows to per-thread consumers. Threads get whole code blocks, which share bytes. */
+  /** Passes every row's vector to per-thread consumers, in whole 32-row blocks. */
   private void read(Supplier<Reader> newReader) {
     var rows = graph.rows();
     workers.run(

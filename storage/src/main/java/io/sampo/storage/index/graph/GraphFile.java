@@ -63,12 +63,12 @@ final class GraphFile {
   private static final int BITS_AT = 32;
   private static final int OWN_AT = 36;
 
-  /** Offset of the pruning codes' bits per dimension; the value is 0 if the file has none. */
+  /** Header offset of the bit width of the vectors that prune exact scans (0 if absent). */
   private static final int OUTLINE_BITS_AT = 40;
 
   private static final int GROUP_AT = 44;
 
-  /** Offset of a flag: 1 if the next three fields are set, 0 in files of older releases. */
+  /** Header offset of a flag: 1 if the next three fields are set, 0 in files of older releases. */
   private static final int FITTED_AT = 48;
 
   private static final int CENTRED_AT = 52;
@@ -87,9 +87,10 @@ final class GraphFile {
    * The parsed sections of a graph file.
    *
    * @param linked number of rows in the graph
-   * @param compact the quantized rows, or {@code null}
-   * @param outlines the pruning codes, or {@code null}
-   * @param isLegacy true if an older release built it; see {@link LegacyGraphs}
+   * @param table the binary-quantized vectors
+   * @param compact the vectors quantized as configured, or {@code null}
+   * @param outlines quantized vectors with error bounds that prune exact scans, or {@code null}
+   * @param isLegacy true if an older release built it
    */
   record Content(
       AppendFile file,

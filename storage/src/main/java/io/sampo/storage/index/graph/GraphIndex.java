@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The approximate nearest-neighbor index of a segment's vectors, mapped from its file. Thread-safe.
  */
 public final class GraphIndex {
-  /** Minimum bits per dimension for estimates to be precise enough for early termination. */
+  /** Minimum quantization bits per dimension at which a graph search may stop early. */
   private static final int MIN_EARLY_STOP_BITS = 4;
 
   /** Multiplier for ef in ACORN searches, which miss some paths. */
@@ -29,7 +29,7 @@ public final class GraphIndex {
   /** Searches on quantized rows; {@code null} if the graph has none. */
   private final @Nullable GraphSearchPool estimating;
 
-  /** Fallback searches on original vectors, for queries whose top rows the codes cannot rank. */
+  /** Searches on original vectors, used if quantized scores are too coarse to rank the hits. */
   private final GraphSearchPool withoutCodes;
 
   private final boolean isReliable;
@@ -56,7 +56,7 @@ public final class GraphIndex {
     void take(int row, float score);
   }
 
-  /** Builds a graph from scratch, with all members in one group. */
+  /** Builds one graph over the rows in {@code members}, reusing no older links. */
   public static GraphIndex build(
       Disk disk,
       Path path,
@@ -120,10 +120,7 @@ public final class GraphIndex {
     return content.graph();
   }
 
-  /**
-   * Returns false if the graph must be rebuilt before searches use it. Its pruning codes stay
-   * valid.
-   */
+  /** Returns false for an old-format graph with poor recall, which searches must not traverse. */
   public boolean isReliable() {
     return isReliable;
   }
@@ -147,23 +144,23 @@ public final class GraphIndex {
     return 5_000 + (long) (expanded * (250 + bytes * (settings().coded() ? 0.45 : 1.4)));
   }
 
-  /** Returns the 1-bit codes of all rows, for scans. */
+  /** Returns the binary-quantized vectors of all rows, for scans. */
   public SignCodeTable table() {
     return content.table();
   }
 
-  /** Returns the 8-bit codes stored with each row's links, or {@code null}. */
+  /** Returns the 8-bit quantized vectors stored with each row's links, or {@code null}. */
   public @Nullable QuantizedRows ownCodes() {
     return InlineRowCodes.of(content.graph());
   }
 
-  /** Returns the codes by which an exact scan can prune rows, or {@code null}. */
+  /** Returns the quantized vectors whose score bounds prune exact scans, or {@code null}. */
   public @Nullable PruningCodes outlines() {
     var rows = content.outlines();
     return rows == null ? null : new PruningCodes(rows);
   }
 
-  /** Estimates the single-thread cost of {@link #estimate}. */
+  /** Estimates the single-thread cost of a graph search on quantized vectors. */
   public long estimateNanos(int ef) {
     return costNanos(widened(ef), Objects.requireNonNull(content.compact()).strideBytes());
   }
@@ -185,7 +182,7 @@ public final class GraphIndex {
   }
 
   /**
-   * Searches by a caller-supplied similarity. The graph must not have inline codes.
+   * Searches by a caller-supplied similarity. The graph must not store quantized neighbor vectors.
    *
    * @param near a preprocessed vector that selects the entry points
    */

@@ -4,11 +4,7 @@ import io.sampo.storage.quantization.SignCodeQuery;
 
 /** Scores the rows that a graph search visits against the query. Not thread-safe. */
 interface GraphQueryScorer {
-  /**
-   * Sets the query.
-   *
-   * @param rotated the same query in the code space
-   */
+  /** Sets the query; {@code rotated} is the same, prepared for quantized scoring. */
   void set(float[] query, SignCodeQuery rotated);
 
   /** Returns the row's similarity to the query. */
@@ -17,7 +13,7 @@ interface GraphQueryScorer {
   /** Scores the rows {@code chosen[0..count)}, which are scattered in memory. */
   void scores(int[] chosen, int count, float[] scores);
 
-  /** Prefetches a row's data; see {@link CachePrefetch}. */
+  /** Prefetches a row's data. The caller must use the result, or the JIT drops the reads. */
   int touch(int row);
 
   /** Returns true if the scores are precise enough to rank the top {@code count} rows found. */

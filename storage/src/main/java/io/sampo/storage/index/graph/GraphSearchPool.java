@@ -11,7 +11,7 @@ final class GraphSearchPool {
   private final Supplier<GraphWalk> newWalk;
   private final boolean isRescored;
 
-  /** Scores duplicates; {@code null} if they reuse their original's score. */
+  /** Scores rows with duplicate vectors; {@code null} if they share their graph node's score. */
   private final @Nullable Similarity similarity;
 
   /** Idle search states, at most as many as the peak number of concurrent searches. */
@@ -38,7 +38,7 @@ final class GraphSearchPool {
     return new GraphSearchPool(graph, newWalk, true, null);
   }
 
-  /** Searches by the caller's similarity, for one query. */
+  /** Creates a one-query pool whose search scores rows with the caller's similarity. */
   static GraphSearchPool by(Graph graph, Similarity similarity) {
     return new GraphSearchPool(
         graph,
@@ -48,9 +48,9 @@ final class GraphSearchPool {
   }
 
   /**
-   * Reports the top {@code most} rows for a query; see {@link GraphWalk#search}.
+   * Searches the graph and passes the top {@code most} rows to {@code hits}.
    *
-   * @return false, with nothing reported, if the codes are too coarse to rank the top rows
+   * @return false, with nothing passed, if quantized scores are too coarse to rank them
    */
   boolean search(float[] query, StopCriteria reach, GraphSearchScope scope, int most, Hits hits) {
     var polled = idle.poll();

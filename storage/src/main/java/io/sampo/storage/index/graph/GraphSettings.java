@@ -5,11 +5,11 @@ package io.sampo.storage.index.graph;
  *
  * @param m links per inserted row; a row can accumulate twice as many
  * @param ef candidate list size during insertion ({@code ef_construct})
- * @param coded true to store neighbors' codes inline with the links. Searches then read a quarter
- *     of the bytes, but the file grows from an eighth to about 1.6 times the size of the vectors
- * @param bits bits per dimension of the {@link io.sampo.storage.quantization.QuantizedRows}, or 0
- *     without quantization
- * @param group hash of the grouping field if links stay within payload groups, otherwise 0
+ * @param coded true to store neighbors' binary-quantized vectors with the links. Searches then read
+ *     a quarter of the bytes, but the file grows from an eighth to about 1.6 times the size of the
+ *     vectors
+ * @param bits quantization bits per dimension, or 0 without quantization
+ * @param group hash of a payload field if links join only rows with equal values of it, otherwise 0
  */
 public record GraphSettings(int m, int ef, boolean coded, int bits, int group) {
   /** Upper limit for {@code m}. More links cost more than they gain on any data. */
@@ -22,7 +22,7 @@ public record GraphSettings(int m, int ef, boolean coded, int bits, int group) {
     m = Math.min(m, MAX_LINKS);
   }
 
-  /** Creates settings for a graph of all rows. */
+  /** Creates settings for one graph over all rows, not split by payload value. */
   public GraphSettings(int m, int ef, boolean coded, int bits) {
     this(m, ef, coded, bits, 0);
   }
@@ -32,15 +32,12 @@ public record GraphSettings(int m, int ef, boolean coded, int bits, int group) {
     this(m, ef, coded, 0);
   }
 
-  /**
-   * Returns the beam width with the recall of an exact search at {@code ef}. Inline codes need
-   * twice the width.
-   */
+  /** Returns the beam width for {@code ef}: doubled if quantized estimates guide the search. */
   int width(int ef) {
     return coded ? (int) Math.min(2L * ef, Integer.MAX_VALUE) : ef;
   }
 
-  /** Returns the beam width for insertion, where 1.7 times ef gives the same graph quality. */
+  /** Returns the build's beam width: ef, times 1.7 if quantized estimates guide the search. */
   int buildWidth() {
     return coded ? Math.max(ef, (int) (1.7 * ef)) : ef;
   }
@@ -50,7 +47,7 @@ public record GraphSettings(int m, int ef, boolean coded, int bits, int group) {
     return m == other.m && ef == other.ef && coded == other.coded && group == other.group;
   }
 
-  /** Estimates the size of a graph with inline codes for vectors of this total size. */
+  /** Estimates the file size of a graph that stores quantized neighbor vectors with its links. */
   public static long codedBytes(long vectorBytes, long m) {
     return (long) (vectorBytes * 1.6 * Math.max(1, m / 16.0));
   }

@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-/** Validates graphs that were built elsewhere. */
+/** Validates graphs from a snapshot or another node. */
 public final class GraphValidator {
   private GraphValidator() {}
 

@@ -5,9 +5,9 @@ import io.sampo.storage.quantization.SignCodeQuery;
 import io.sampo.storage.quantization.SignKernels;
 
 /**
- * Beam search on a graph with inline codes. The codes' estimates guide the search, and only
- * expanded rows are scored precisely. A row may be enqueued several times with different estimates:
- * marking it on first sight would lose it permanently after one bad estimate.
+ * Beam search on a graph that stores neighbors' binary-quantized vectors with its links. Their
+ * estimates guide the search, and only expanded rows are scored precisely. A row may be enqueued
+ * several times, so that one bad estimate does not lose it.
  */
 final class InlineCodeWalk implements GraphWalk {
   private final SignCodeQuery query;

@@ -5,9 +5,9 @@ import io.sampo.storage.vector.VectorRows;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locates each row's own code, stored after its links. With inline link codes it has 8 bits per
- * dimension and replaces the vector, so a visit reads one memory region instead of two. Otherwise
- * it has 1 bit, for {@link BitPrefilter}.
+ * Locates each row's quantized vector, stored after its links. If the links carry quantized
+ * neighbors, it has 8 bits per dimension and replaces the original, so a visit reads one memory
+ * region instead of two. Otherwise it has 1 bit, for {@link BitPrefilter}.
  */
 final class InlineRowCodes {
   private static final int CACHE_LINE = 64;
@@ -20,7 +20,7 @@ final class InlineRowCodes {
   }
 
   /**
-   * Returns the size of one code, or 0 if the vectors are so short that codes would not help.
+   * Returns the bytes of the quantized vector stored with a row's links, or 0 if none would help.
    *
    * @param size dimension of rotated vectors
    */
@@ -33,12 +33,12 @@ final class InlineRowCodes {
     return (bytes + CACHE_LINE - 1) / CACHE_LINE * CACHE_LINE;
   }
 
-  /** Returns the graph's 8-bit codes, or {@code null} if it has none. */
+  /** Returns the 8-bit quantized vectors stored with the links, or {@code null}. */
   static @Nullable QuantizedRows of(Graph graph) {
     return graph.links().areCoded() ? all(graph) : null;
   }
 
-  /** Returns the graph's 1-bit or 8-bit codes, or {@code null} if it has none. */
+  /** Returns the 1-bit or 8-bit quantized vectors stored with the links, or {@code null}. */
   static @Nullable QuantizedRows all(Graph graph) {
     var links = graph.links();
     return links.ownBytes() == 0

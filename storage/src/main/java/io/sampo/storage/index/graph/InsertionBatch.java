@@ -15,7 +15,7 @@ final class InsertionBatch {
   private final long[] links;
   private final int[] counts = new int[MAX_ROWS];
 
-  /** The links as sorted (target row, link index) pairs. */
+  /** The batch's new links, sorted by target: longs of (target row, link index). */
   private long[] byOld = new long[0];
 
   private int[] starts = new int[0];
@@ -86,24 +86,24 @@ final class InsertionBatch {
     return (int) (byOld[starts[index]] >>> 32);
   }
 
-  /** Returns the number of reverse links that an existing row receives. */
+  /** Returns the number of reverse links that the batch adds to its {@code old}-th target row. */
   int added(int old) {
     return starts[old + 1] - starts[old];
   }
 
-  /** Returns the position in {@code links} of a link to an existing row. */
   private int link(int old, int index) {
     return (int) byOld[starts[old] + index];
   }
 
-  /** Returns the batch index of the new row behind one of an existing row's reverse links. */
+  /** Returns the batch position of the {@code index}-th new row linking to target {@code old}. */
   int newIndex(int old, int index) {
     return link(old, index) / m;
   }
 
   /**
-   * Returns the link's slot in the new row's record. Slots 16 apart share code bytes, which two
-   * threads must not write, so every other group of 16 slots is skipped.
+   * Returns where the {@code index}-th link to target {@code old} goes in the new row's neighbor
+   * list. Positions 16 apart share bytes that two threads must not write, so only 0-15, 32-47 and
+   * so on are used.
    */
   int place(int old, int index) {
     int number = link(old, index) % m;

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 final class InsertionOrder {
   private final Graph graph;
 
-  /** Per row, the tour position of its nearest entry point. */
+  /** Per row, the rank of its nearest entry point in a nearest-neighbor tour of them all. */
   private final int[] stops;
 
   private InsertionOrder(Graph graph) {
@@ -21,9 +21,7 @@ final class InsertionOrder {
   }
 
   /**
-   * Computes the tour.
-   *
-   * @param order the insertion order; only rows from {@code done} on are placed
+   * Ranks the rows of {@code order} from index {@code done} on, so that close rows sort together.
    */
   static InsertionOrder of(Graph graph, int[] order, int done, BuildWorkers workers) {
     var tour = new InsertionOrder(graph);
@@ -59,7 +57,7 @@ final class InsertionOrder {
     }
   }
 
-  /** Sorts {@code rows[from..to)} by tour position. */
+  /** Sorts {@code rows[from..to)} so that rows with close vectors are adjacent. */
   void sort(int[] rows, int from, int to) {
     var keys = new long[to - from];
     for (int i = 0; i < keys.length; i++) {

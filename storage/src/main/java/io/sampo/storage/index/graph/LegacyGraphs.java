@@ -9,20 +9,20 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Checks graphs built by releases up to {@code efaf6ca}, which did not fit a {@link CodeSpace},
- * linked duplicates and always trusted codes. Such graphs work for typical embeddings and stay in
- * use; a sample of the entry points detects other data.
+ * Detects whether a graph built by a release up to {@code efaf6ca} has poor recall. Those releases
+ * did not center vectors before quantizing or remove duplicates, which works for typical
+ * embeddings; a sample of the entry points reveals other data.
  */
 final class LegacyGraphs {
   /** Number of rows sampled when a graph is opened. */
   private static final int SAMPLE = 128;
 
-  /** Number of rows checked for crowding, and links checked per row. */
+  /** Sampled rows, and links per row, checked for neighbors too close to rank when quantized. */
   private static final int ROWS = 32;
 
   private static final int LINKS = 4;
 
-  /** A row is crowded if a neighbor is this many times closer to it than the centroid is. */
+  /** A neighbor this many times closer than the centroid is too close to rank when quantized. */
   private static final double CROWDED = 5;
 
   /** Maximum ratio of the longest to the median vector length, for dot products. */
@@ -37,7 +37,7 @@ final class LegacyGraphs {
         : 0;
   }
 
-  /** Returns true if the data suits the older build algorithm, so that recall is unaffected. */
+  /** Returns true if an older release's graph has good recall on its data and needs no rebuild. */
   static boolean isReliable(Graph graph) {
     var rows = graph.rows();
     if (rows.distance() == Distance.MANHATTAN) {
