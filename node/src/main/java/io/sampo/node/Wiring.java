@@ -43,10 +43,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/**
- * Converts the node's settings to each module's settings, and supplies the real clock and random
- * sources.
- */
+/** Derives each module's settings from the node's, and supplies real clocks and randomness. */
 final class Wiring {
   private static final String TITLE = "qdrant - vector search engine";
 
@@ -156,10 +153,7 @@ final class Wiring {
     return text.substring(0, text.length() - 1);
   }
 
-  /**
-   * Returns the number of optimizer threads. The default is half of the processors, which leaves
-   * the rest for searches.
-   */
+  /** Returns the optimizer thread count: by default half the CPUs, leaving the rest to searches. */
   private static int backgroundThreads(int budget, int processors) {
     if (budget > 0) {
       return budget;

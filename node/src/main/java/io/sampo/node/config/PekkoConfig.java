@@ -42,19 +42,13 @@ public final class PekkoConfig {
    */
   private static final String HEARTBEAT = "2s";
 
-  /**
-   * Equals the tick of the system's scheduler. With a finer tick, Pekko Cluster would start a
-   * second scheduler.
-   */
+  /** Equals the scheduler's tick. A finer one would make Pekko Cluster start a second scheduler. */
   private static final String CLUSTER_TIMERS = "50ms";
 
   /** Reconnect interval; short, so that peers that start together find each other quickly. */
   private static final String RECONNECT_INTERVAL = "200ms";
 
-  /**
-   * Interval of repeated Artery handshakes. It can be long, because a restarted peer starts its own
-   * handshake.
-   */
+  /** The Artery handshake interval can be long: a restarted peer starts its own handshake. */
   private static final String HANDSHAKE_INTERVAL = "10s";
 
   /** Bounds the buffers of connections to the control port; a member needs about six. */
@@ -74,10 +68,7 @@ public final class PekkoConfig {
   private static final String SERIALIZERS = "pekko.actor.serializers";
   private static final String BINDINGS = "pekko.actor.serialization-bindings";
 
-  /**
-   * Serializers that Sampo does not use. They are removed, because every actor system would
-   * instantiate them at startup.
-   */
+  /** Unused serializers are removed, because every actor system instantiates them at startup. */
   private static final Set<String> UNUSED_SERIALIZERS =
       Set.of(
           "daemon-create",

@@ -18,9 +18,7 @@ final class TlsConfig {
 
   private TlsConfig() {}
 
-  /**
-   * Returns the errors that would prevent the configured TLS from working, one line for all files.
-   */
+  /** Returns the errors that would break the configured TLS, one line for all files. */
   static List<ConfigError> faults(MergedConfig from, Path workingFolder) {
     var faults = new ArrayList<ConfigError>();
     if (areForPeers(from)) {

@@ -33,11 +33,7 @@ final class YamlFile {
     this.name = name;
   }
 
-  /**
-   * Reads an existing file.
-   *
-   * @param name the file's name in error messages
-   */
+  /** Reads an existing file, which error messages call {@code name}. */
   static ConfigLayer read(Path file, String name) {
     var yaml = new YamlFile(name);
     try {
@@ -116,9 +112,7 @@ final class YamlFile {
     return mark.getLine() + 1;
   }
 
-  /**
-   * Finds the file as given, or with the extension {@code .yaml} or {@code .yml}, as Qdrant does.
-   */
+  /** Finds the file as given or with {@code .yaml} or {@code .yml} appended, as Qdrant does. */
   static Optional<Path> find(Path file) {
     for (var ending : List.of("", ".yaml", ".yml")) {
       var candidate = file.resolveSibling(file.getFileName() + ending);

@@ -45,9 +45,7 @@ public final class ProcessStatus implements Supplier<ProcessTelemetry> {
         field(faults, MAJOR_FAULTS));
   }
 
-  /**
-   * Returns the fields of {@code /proc/self/stat} after the command name, which may contain spaces.
-   */
+  /** Returns the {@code /proc/self/stat} fields after the command name, which may have spaces. */
   private List<String> faults() {
     return files.lines("proc/self/stat").stream()
         .map(line -> line.substring(line.lastIndexOf(')') + 1).strip())

@@ -16,13 +16,7 @@ import javax.net.ssl.SSLEngine;
 public final class PeerTls implements PeerTlsEngines {
   private final ReloadingSslContext context;
 
-  /**
-   * The PEM files of a peer.
-   *
-   * @param certificate its certificate chain
-   * @param key its private key
-   * @param authority one or more CA certificates
-   */
+  /** A peer's PEM files: its certificate chain, its private key and the CA certificates. */
   public record Files(Path certificate, Path key, Path authority) {}
 
   /**

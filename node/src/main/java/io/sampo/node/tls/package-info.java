@@ -1,7 +1,4 @@
-/**
- * TLS for peers and clients: PEM files, keys and engines. Must not know the settings or the
- * cluster's topology.
- */
+/** TLS for peers and clients: PEM files, keys and engines. Must not know settings or topology. */
 @NullMarked
 package io.sampo.node.tls;
 

@@ -8,10 +8,7 @@ import io.sampo.storage.shard.ShardRead;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The view of a shard without a usable replica. Every read fails with the operation's name and the
- * reason.
- */
+/** The view of a shard without a usable replica. Reads fail, naming the operation and reason. */
 record DamagedView(String why) implements LocalView {
   /** Formats the error exactly as Qdrant does, including the two spaces. */
   static String text(String operation, String why) {

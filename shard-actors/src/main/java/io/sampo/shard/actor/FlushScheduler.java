@@ -19,11 +19,7 @@ final class FlushScheduler {
 
   /** The result of a flush. */
   sealed interface Outcome {
-    /**
-     * All operations up to {@code operation} are durable.
-     *
-     * @param state the FSM state stored with the flush
-     */
+    /** All operations up to {@code operation} are durable, together with the FSM state. */
     record Flushed(ReplicaFsmState state, long operation) implements Outcome {}
 
     /** The flush failed, so the WAL cannot be truncated. */

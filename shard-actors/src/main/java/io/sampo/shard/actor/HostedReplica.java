@@ -81,11 +81,7 @@ final class HostedReplica {
     settled = new CompletableFuture<>();
   }
 
-  /**
-   * Marks the replica as no longer assigned to this peer.
-   *
-   * @return whether it was assigned until now
-   */
+  /** Unassigns the replica from this peer, and returns true if it was assigned. */
   boolean unwant() {
     boolean before = wanted;
     again = false;

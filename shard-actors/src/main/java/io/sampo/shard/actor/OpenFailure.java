@@ -12,10 +12,7 @@ record OpenFailure(Throwable cause) {
     return cause instanceof StorageException e && e.failure() instanceof StorageFailure.DiskFull;
   }
 
-  /**
-   * Returns true if a retry may succeed, because space or file handles are freed or a volume
-   * returns.
-   */
+  /** Returns true if a retry may succeed once space, file handles or the volume are back. */
   boolean mayPass() {
     return cause instanceof StorageException e && !(e.failure() instanceof StorageFailure.Corrupt);
   }

@@ -24,10 +24,7 @@ import java.util.function.BooleanSupplier;
 public interface ReplicaHandle {
   ReplicaState state();
 
-  /**
-   * Returns a view for client reads. Empty if the replica's state serves no reads, or if the
-   * replica may be behind others.
-   */
+  /** Returns a view for client reads; empty if the state forbids reads or the replica may lag. */
   Optional<LocalView> view();
 
   /**
@@ -99,10 +96,7 @@ public interface ReplicaHandle {
    */
   ShardStats stats();
 
-  /**
-   * Returns the sequence number of the last event in the WAL, or 0 if there is none or the WAL is
-   * not replayed yet.
-   */
+  /** Returns the last WAL event's sequence number; 0 if there is none or before the replay. */
   long lastOperation();
 
   /** Returns the FSM state after all events logged so far. Fails if the replica closes. */

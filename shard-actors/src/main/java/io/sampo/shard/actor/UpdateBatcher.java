@@ -68,10 +68,7 @@ final class UpdateBatcher {
     return withSpace(group.size() == 1 ? List.of(firstChunk(group.getFirst())) : group);
   }
 
-  /**
-   * Splits an oversized update and returns its first chunk. A group of several updates is never
-   * oversized.
-   */
+  /** Returns the first chunk of an oversized update. A group of updates is never oversized. */
   private PendingUpdate firstChunk(PendingUpdate update) {
     return chunks.begin(update, UpdateQueue.MAX_GROUP_BYTES);
   }

@@ -24,10 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class UpdateChunks {
   private final ArrayDeque<PendingUpdate> waiting = new ArrayDeque<>();
 
-  /**
-   * Splits the update if it is too large, and returns its first chunk. {@link #next} returns the
-   * rest.
-   */
+  /** Splits an oversized update and returns its first chunk. {@link #next} returns the rest. */
   PendingUpdate begin(PendingUpdate update, long maxBytes) {
     if (update.bytes() <= maxBytes
         || !(update.draft() instanceof UpdateInput.Resolved(var operation))) {

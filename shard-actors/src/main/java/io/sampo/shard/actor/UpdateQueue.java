@@ -27,11 +27,7 @@ final class UpdateQueue {
   private long bytes;
   private boolean signalled;
 
-  /**
-   * Enqueues the update, or fails it if the queue is full.
-   *
-   * @return whether the actor must be woken
-   */
+  /** Enqueues the update, or fails it if the queue is full. Returns true to wake the actor. */
   synchronized boolean offer(PendingUpdate update) {
     if (update.bytes() > MAX_BYTES) {
       update.fail(

@@ -115,10 +115,7 @@ public final class WriteBacklog {
     woken.forEach(room -> room.complete(null));
   }
 
-  /**
-   * Returns a new future that completes when the backlog has room, or {@code null} if it has room
-   * now.
-   */
+  /** Returns a new future that completes when the backlog has room, or null if it has room. */
   private synchronized @Nullable CompletableFuture<Void> room(UUID collection) {
     return isFull(collection)
         ? awaitedRoom.computeIfAbsent(collection, _ -> new CompletableFuture<>()).copy()

@@ -74,9 +74,7 @@ public final class ReplicaMachine {
         Math.max(nowMillis << COUNTER_BITS, replica.latestHlt() + 1));
   }
 
-  /**
-   * Returns the stamp for an operation that is not replicated, such as a merge or a schema repair.
-   */
+  /** Returns the stamp for an unreplicated operation, such as a merge or a schema repair. */
   public static Stamp localStamp(ReplicaFsmState replica, Clock clock, long nowMillis) {
     var fresh = stamp(replica, clock, nowMillis);
     return new Stamp(fresh.peer(), fresh.clock(), 0, fresh.hlt());

@@ -5,11 +5,7 @@ import io.sampo.storage.model.UpdateOperation;
 
 /** A command to the replica state machine. */
 public sealed interface ReplicaCommand {
-  /**
-   * Logs an operation.
-   *
-   * @param forced whether to accept it even in a state that rejects writes
-   */
+  /** Logs an operation; if {@code forced}, even in a state that rejects writes. */
   record Append(Stamp stamp, UpdateOperation update, boolean forced) implements ReplicaCommand {}
 
   /** Changes to the state that was committed through Raft. */

@@ -54,10 +54,7 @@ public record WalCheckpoints(List<Checkpoint> marks, VersionVector merged) {
     return new WalCheckpoints(marks, merged.with(more));
   }
 
-  /**
-   * Returns the index after an event that emptied the shard, which invalidates all earlier
-   * checkpoints.
-   */
+  /** Returns the index after an event emptied the shard, invalidating all earlier checkpoints. */
   public WalCheckpoints emptied(long operation) {
     return new WalCheckpoints(
         List.of(new Checkpoint(operation, VersionVector.NONE)), VersionVector.NONE);

@@ -5,11 +5,7 @@ import java.util.List;
 
 /** A replica's response to another replica that requests its missing operations. */
 public sealed interface WalDelta {
-  /**
-   * Operations in WAL order.
-   *
-   * @param more whether further operations exceeded the size limit
-   */
+  /** Operations in WAL order; {@code more} is true if the size limit cut off further ones. */
   record Operations(List<OperationLogged> operations, boolean more) implements WalDelta {
     public Operations {
       operations = List.copyOf(operations);

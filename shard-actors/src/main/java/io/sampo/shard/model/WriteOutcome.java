@@ -11,10 +11,7 @@ public sealed interface WriteOutcome {
   /** The replica logged the write; the result says whether it is also applied. */
   record Done(PeerId peer, UpdateResult result) implements WriteOutcome {}
 
-  /**
-   * The replica logged the write, but rejected all or part of it because of the data, such as a
-   * missing point.
-   */
+  /** The replica logged the write but rejected some or all of it, e.g. for a missing point. */
   record Rejected(PeerId peer, Rejection why) implements WriteOutcome {}
 
   /** The write failed, and the replica may or may not have logged it. */

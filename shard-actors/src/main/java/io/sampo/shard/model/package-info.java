@@ -1,7 +1,4 @@
-/**
- * States, commands, events and decisions of a shard replica, as plain data. Must not know actors,
- * files or time.
- */
+/** A replica's states, commands, events and decisions: plain data without actors, files or time. */
 @NullMarked
 package io.sampo.shard.model;
 

@@ -1,9 +1,6 @@
 package io.sampo.shard.port;
 
-/**
- * Reports the free space of the disk that holds the WAL and segments. Checked before every WAL
- * write.
- */
+/** Reports the free space on the disk of the WAL and segments. Checked before each WAL write. */
 public interface DiskSpace {
   /** Returns the free bytes above the reserve for flushes; may be negative. */
   long availableBytes();

@@ -6,9 +6,7 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 
-/**
- * Opens and deletes the data of shards. Methods block, and fail with a {@code StorageException}.
- */
+/** Opens and deletes shard data. Methods block, and fail with {@code StorageException}. */
 public interface EngineFactory {
   /**
    * Makes sure that the folder holds no data of another collection. Called before a replica's

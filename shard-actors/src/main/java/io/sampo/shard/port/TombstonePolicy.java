@@ -2,10 +2,7 @@ package io.sampo.shard.port;
 
 import io.sampo.shard.model.ReplicaId;
 
-/**
- * Decides how long a replica keeps tombstones: as long as an older write to a deleted point may
- * still arrive.
- */
+/** Decides how long a replica keeps tombstones: while an older write may still arrive. */
 public interface TombstonePolicy {
   /**
    * Returns the hybrid logical timestamp below which tombstones may be purged; {@link

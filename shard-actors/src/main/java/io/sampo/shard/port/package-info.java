@@ -1,7 +1,4 @@
-/**
- * Small interfaces for the services that a replica needs from outside its actor. Must not know
- * their implementations.
- */
+/** Interfaces for the services that a replica's actor needs. Must not know implementations. */
 @NullMarked
 package io.sampo.shard.port;
 

@@ -38,11 +38,7 @@ public final class AntiEntropy {
   private final Executor executor;
   private final Map<ReplicaId, Seen> seen = new ConcurrentHashMap<>();
 
-  /**
-   * A replica's version vector at the last check.
-   *
-   * @param settled whether it was already compared with the other replicas
-   */
+  /** A replica's version vector at the last check; {@code settled} once compared with others. */
   private record Seen(VersionVector versionVector, boolean settled) {}
 
   /**

@@ -79,10 +79,7 @@ public final class CaughtUpCheck {
     replicas.all().keySet().forEach(this::confirm);
   }
 
-  /**
-   * Marks a replica stale after it failed to log a replicated write, so that reads do not miss the
-   * write.
-   */
+  /** Marks a replica stale after it failed to log a replicated write, which reads would miss. */
   private void onMissedWrite(ReplicaId id) {
     if (sets.hasOthers(id)) {
       replicas.find(id).ifPresent(ReplicaHandle::markStale);
@@ -151,10 +148,7 @@ public final class CaughtUpCheck {
     return state.isActive() ? askComplete(id, peer) : askIncomplete(id, peer);
   }
 
-  /**
-   * Catches up from an out-of-sync replica, which may have accepted writes alone before it was
-   * marked Dead.
-   */
+  /** Catches up from an out-of-sync replica, which may have taken writes before it became Dead. */
   private CompletableFuture<CatchUpResponse> askIncomplete(ReplicaId id, PeerId peer) {
     if (!peers.isAlive(peer)) {
       return CompletableFuture.completedFuture(CatchUpResponse.OUT_OF_SYNC);

@@ -5,10 +5,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 
-/**
- * Decides from the responses of other replicas whether a replica that was offline may serve reads.
- * Pure.
- */
+/** A pure rule that decides from other replicas' responses if a returning one may serve reads. */
 final class CaughtUpRule {
   /** How long a replica delays serving reads to catch up from a peer that is still starting. */
   static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(10);
@@ -53,10 +50,7 @@ final class CaughtUpRule {
   enum Verdict {
     SERVE,
     ASK_AGAIN,
-    /**
-     * Retry after a longer delay: each attempt transfers megabytes, and a full disk is not freed
-     * quickly.
-     */
+    /** Retry after a longer delay: attempts transfer megabytes, and a full disk clears slowly. */
     ASK_AGAIN_LATER,
     /** Mark the replica Dead, so that a transfer recovers it. */
     GIVE_UP

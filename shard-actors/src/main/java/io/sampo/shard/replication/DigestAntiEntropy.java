@@ -75,11 +75,7 @@ public final class DigestAntiEntropy {
     void agrees(ReplicaId replica, PeerId peer);
   }
 
-  /**
-   * Dependencies of the comparison.
-   *
-   * @param executor runs scans of all points
-   */
+  /** The comparison's dependencies; {@code executor} runs scans of all points. */
   public record Dependencies(
       ReplicaRegistry replicas,
       ReplicaSets sets,
@@ -215,9 +211,7 @@ public final class DigestAntiEntropy {
       this.peer = peer;
     }
 
-    /**
-     * Compares the replicas, repairs any lasting difference, and returns true if they were equal.
-     */
+    /** Compares the replicas, repairs lasting differences, and returns true if they were equal. */
     CompletionStage<Boolean> run() {
       return digests()
           .thenCompose(

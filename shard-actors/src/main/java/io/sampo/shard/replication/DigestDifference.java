@@ -6,11 +6,7 @@ import io.sampo.storage.model.PointId;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * The digest buckets in which two replicas differ.
- *
- * @param gaps the difference of the hash sums, by bucket number
- */
+/** The difference of two replicas' hash sums, for each digest bucket in which they differ. */
 record DigestDifference(Map<Integer, Long> gaps) {
   static final DigestDifference NONE = new DigestDifference(Map.of());
 

@@ -6,11 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/**
- * Runs asynchronous tasks with the same key sequentially, even if one fails. Thread-safe.
- *
- * @param <K> the key type
- */
+/** Runs asynchronous tasks with the same key sequentially, even if one fails. Thread-safe. */
 public final class KeyedQueue<K> {
   private final Map<K, CompletableFuture<?>> last = new ConcurrentHashMap<>();
 

@@ -49,16 +49,10 @@ public interface PeerView {
   /** Returns true if this peer would receive any metadata change that the cluster commits. */
   boolean isInformed();
 
-  /**
-   * Returns true if this peer reaches a quorum and no peer has newer metadata. False right after a
-   * start.
-   */
+  /** Returns true if this peer reaches a quorum and no peer has newer metadata; false at start. */
   boolean isUpToDate();
 
-  /**
-   * Returns true if this peer has just started or was paused, and has not yet confirmed that its
-   * metadata is current.
-   */
+  /** Returns true after a start or pause, until this peer confirms its metadata is current. */
   default boolean mayHaveMissedMetadata() {
     return false;
   }

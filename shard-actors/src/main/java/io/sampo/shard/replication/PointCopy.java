@@ -49,18 +49,12 @@ public final class PointCopy {
   /** The id of the last completed transfer of each source and replica pair. */
   private final Map<SourceAndReplica, Long> done = new ConcurrentHashMap<>();
 
-  /**
-   * Serializes the steps per replica, because a second copy would empty what the first has filled.
-   */
+  /** Serializes steps per replica, because a second copy would empty what the first filled. */
   private final KeyedQueue<ReplicaId> turns = new KeyedQueue<>();
 
   private record SourceAndReplica(PeerId source, ReplicaId replica) {}
 
-  /**
-   * The position of a copy.
-   *
-   * @param after the last id that was copied
-   */
+  /** The position of a copy; {@code after} is the last id copied. */
   private record Progress(
       long transfer, ReplicaClient.ReplicaVersion holding, @Nullable PointId after) {}
 

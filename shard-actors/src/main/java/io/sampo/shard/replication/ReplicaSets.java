@@ -83,10 +83,7 @@ public final class ReplicaSets {
     return committed.foreign(id);
   }
 
-  /**
-   * Completes when this peer has applied the metadata up to the index, or fails after {@code
-   * limit}.
-   */
+  /** Completes when this peer has applied the metadata index, or fails after {@code limit}. */
   CompletionStage<Void> awaitCommit(long index, Duration limit) {
     return committed.await(() -> committed.index() >= index, limit);
   }

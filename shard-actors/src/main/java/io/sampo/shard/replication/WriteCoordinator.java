@@ -242,10 +242,7 @@ public final class WriteCoordinator {
               failure -> failure == null ? committed(verdict) : uncommitted(verdict, needsAll));
     }
 
-    /**
-     * Responds once all deactivations are committed, provided that every in-sync replica has the
-     * write.
-     */
+    /** Responds once all deactivations are committed, if every in-sync replica has the write. */
     private CompletionStage<UpdateResult> committed(WriteDecision verdict) {
       if (local.leadershipEpoch() != epoch) {
         return outdated();

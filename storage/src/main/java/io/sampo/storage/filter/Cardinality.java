@@ -1,9 +1,6 @@
 package io.sampo.storage.filter;
 
-/**
- * An estimate of the rows that match a filter, including deleted ones: {@code min <= expected <=
- * max}.
- */
+/** An estimate of matching rows, including deleted ones: {@code min <= expected <= max}. */
 public record Cardinality(long min, long expected, long max) {
   public Cardinality {
     if (min < 0 || min > expected || expected > max) {

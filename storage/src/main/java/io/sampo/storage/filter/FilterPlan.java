@@ -169,10 +169,7 @@ public final class FilterPlan {
       };
     }
 
-    /**
-     * Compiles a field condition. For a large polygon, the geo index prefilters by its bounding
-     * box.
-     */
+    /** Compiles a field condition. The geo index prefilters large polygons by bounding box. */
     private CompiledClause field(Condition.Field field) {
       var tested = payload(field, FieldPredicates.field(field), PAYLOAD_COST);
       if (field.geoPolygon() == null || !NestedFilterPlan.hasOneClause(field)) {
@@ -193,10 +190,7 @@ public final class FilterPlan {
               row -> RingHash.isIn(RingHash.of(row.id()), ranges), HASH_COST, sampled(ranges));
     }
 
-    /**
-     * Estimates selectivity by sampling. It is usually near 0 or 1, and graph searches scale ef by
-     * it.
-     */
+    /** Samples the selectivity, which is usually near 0 or 1. Graph searches scale ef by it. */
     private Cardinality sampled(Condition.HashIn ranges) {
       int count = Math.min(bound, HASH_SAMPLES);
       long inside = 0;

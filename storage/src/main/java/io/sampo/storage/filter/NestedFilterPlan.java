@@ -29,11 +29,7 @@ final class NestedFilterPlan {
     this.array = array;
   }
 
-  /**
-   * The candidate rows that indexes yield.
-   *
-   * @param exact true if all of them match
-   */
+  /** The candidate rows from indexes; {@code exact} if all of them match. */
   record IndexedRows(RoaringBitmap rows, boolean exact) {}
 
   /** Returns the candidate rows, or {@code null} if no index applies. */

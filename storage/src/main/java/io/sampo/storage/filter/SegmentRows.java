@@ -7,10 +7,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/**
- * The view of a segment that filters need: rows 0..{@link #rows()}, including deleted ones.
- * Thread-safe.
- */
+/** A segment as filters see it: rows 0..{@link #rows()}, including deleted ones. Thread-safe. */
 public interface SegmentRows {
   /** Returns the exclusive upper bound of this view's rows. */
   int rows();
@@ -31,9 +28,7 @@ public interface SegmentRows {
     return null;
   }
 
-  /**
-   * Returns a read-only bitmap of the rows in these hash ring ranges, or {@code null} if unknown.
-   */
+  /** Returns a read-only bitmap of the rows in these hash ring ranges, or null if unknown. */
   default @Nullable RoaringBitmap rowsIn(Condition.HashIn ranges) {
     return null;
   }

@@ -3,10 +3,7 @@ package io.sampo.storage.formula;
 import io.sampo.storage.model.Expression;
 import java.util.Objects;
 
-/**
- * Compiles decay functions, which are 1 at the target and equal the midpoint at distance {@code
- * scale}.
- */
+/** Compiles decay functions: 1 at the target, and the midpoint at distance {@code scale}. */
 final class DecayFunctions {
   private static final float DEFAULT_SCALE = 1;
   private static final float DEFAULT_MIDPOINT = 0.5f;

@@ -6,9 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The data of one point that a formula can read. */
 public interface FormulaPoint {
-  /**
-   * Returns the point's score from the given prefetch, or NaN if that prefetch did not return it.
-   */
+  /** Returns the point's score in the given prefetch, or NaN if it was not among its hits. */
   float score(int stage);
 
   /** Returns the encoded payload, which is loaded at most once. */
@@ -17,8 +15,6 @@ public interface FormulaPoint {
   /** Returns the type of the payload index at this path, or {@code null}. */
   @Nullable FieldType indexType(JsonPath path);
 
-  /**
-   * Returns true if the point matches the condition at this index of {@link Formula#conditions}.
-   */
+  /** Returns true if the point matches the condition at this {@link Formula#conditions} index. */
   boolean holds(int condition);
 }

@@ -40,9 +40,7 @@ final class VariableResolver {
     T of(FormulaPoint point);
   }
 
-  /**
-   * Compiles a prefetch score variable. A point missing from that prefetch gets the default, or 0.
-   */
+  /** Compiles a prefetch score variable. A point not in that prefetch gets the default, or 0. */
   CompiledExpression score(String name) {
     int stage = VariableNames.stage(name);
     var given = given(name, NUMBER, NO_NUMBER, VariableResolver::numberAt);
@@ -133,9 +131,7 @@ final class VariableResolver {
     return found[0];
   }
 
-  /**
-   * Returns true if an index of this type contains the value, or if the index type is irrelevant.
-   */
+  /** Returns true if an index of this type contains the value, or if the type is irrelevant. */
   private static boolean isIndexed(@Nullable FieldType index, byte[] bytes, int at) {
     return switch (index) {
       case INTEGER -> Cbor.number(bytes, at) % 1 == 0;

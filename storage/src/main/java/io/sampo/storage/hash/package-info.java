@@ -1,7 +1,4 @@
-/**
- * Hash functions whose values are part of a contract with clients or between peers. Must not depend
- * on what is hashed.
- */
+/** Hash functions whose values clients or peers rely on. Must not depend on what is hashed. */
 @NullMarked
 package io.sampo.storage.hash;
 

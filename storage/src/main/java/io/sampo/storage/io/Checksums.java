@@ -6,10 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/**
- * The running CRC32C checksums of a growing file, one per {@link FileExtent#BLOCK}. Not
- * thread-safe.
- */
+/** A growing file's CRC32C checksums, one per {@link FileExtent#BLOCK}. Not thread-safe. */
 final class Checksums {
   /** Read buffer size, small enough to stay in the CPU cache until it is checksummed. */
   private static final int CHUNK = 256 << 10;
@@ -47,10 +44,7 @@ final class Checksums {
     return checksums;
   }
 
-  /**
-   * Returns the checksums of the leading complete blocks of a partial file that match {@code
-   * extent}.
-   */
+  /** Returns the checksums of a partial file's leading whole blocks that match {@code extent}. */
   static Checksums ofGoodBlocks(DiskFile file, FileExtent extent) {
     var checksums = new Checksums();
     long whole = Math.min(file.size(), extent.lengthBytes()) / FileExtent.BLOCK * FileExtent.BLOCK;

@@ -11,10 +11,7 @@ public interface DiskFile extends AutoCloseable {
 
   long size();
 
-  /**
-   * Writes the buffer's remaining bytes. Never uses a mapping, so a full disk throws instead of
-   * raising SIGBUS.
-   */
+  /** Writes the remaining bytes without mmap, so a full disk throws instead of raising SIGBUS. */
   void write(ByteBuffer from, long offsetBytes);
 
   /** Fills {@code into}. Fails with {@link StorageFailure.Corrupt} if the file is too short. */

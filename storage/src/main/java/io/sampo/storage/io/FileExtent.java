@@ -2,14 +2,9 @@ package io.sampo.storage.io;
 
 import java.util.List;
 
-/**
- * The valid length of a file and its checksums: one CRC32C per {@link #BLOCK} bytes, with a shorter
- * last block.
- */
+/** A file's valid length and one CRC32C per {@link #BLOCK} bytes; the last block may be short. */
 public record FileExtent(long lengthBytes, List<Integer> blockCrcs) {
-  /**
-   * Checksum block size: small enough to localize corruption, large enough for negligible overhead.
-   */
+  /** Checksum blocks are small enough to localize corruption, yet add negligible overhead. */
   public static final int BLOCK = 16 << 20;
 
   public static final FileExtent EMPTY = new FileExtent(0, List.of());

@@ -54,10 +54,7 @@ public final class LocalDisk implements Disk {
     }
   }
 
-  /**
-   * Writes zeros instead of leaving a hole, so that a full disk throws here rather than raising
-   * SIGBUS later.
-   */
+  /** Writes zeros, not a hole, so that a full disk throws here instead of raising SIGBUS later. */
   @Override
   public MemorySegment scratch(Path file, long bytes, Arena arena) {
     try (var made = make(file)) {

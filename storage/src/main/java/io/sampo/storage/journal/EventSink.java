@@ -4,10 +4,6 @@ import java.nio.ByteBuffer;
 
 /** Receives the events of a replay in sequence number order. */
 interface EventSink {
-  /**
-   * Receives one event.
-   *
-   * @param body little-endian; valid for as long as it is referenced
-   */
+  /** Receives one event. The body is little-endian and stays valid while it is referenced. */
   void event(long sequenceNumber, EventMeta meta, ByteBuffer body) throws Exception;
 }

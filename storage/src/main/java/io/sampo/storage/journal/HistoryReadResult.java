@@ -9,17 +9,9 @@ public sealed interface HistoryReadResult {
    */
   record Complete(long last) implements HistoryReadResult {}
 
-  /**
-   * The sink stopped the read.
-   *
-   * @param last sequence number of the last event delivered
-   */
+  /** The sink stopped the read after the event with sequence number {@code last}. */
   record Stopped(long last) implements HistoryReadResult {}
 
-  /**
-   * The next event is not retained in the WAL.
-   *
-   * @param firstKept the first sequence number from which the log is gap-free
-   */
+  /** The next event is not retained; the WAL is gap-free only from {@code firstKept} on. */
   record NotRetained(long firstKept) implements HistoryReadResult {}
 }

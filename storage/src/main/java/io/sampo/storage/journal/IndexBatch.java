@@ -16,11 +16,7 @@ final class IndexBatch implements AutoCloseable {
   private WriteBatch batch;
   private boolean empty = true;
 
-  /**
-   * Creates an empty batch.
-   *
-   * @param force makes all earlier writes durable
-   */
+  /** Creates an empty batch; {@code force} makes all earlier writes durable. */
   IndexBatch(DB db, Runnable force) {
     this.db = db;
     this.force = force;
@@ -42,9 +38,7 @@ final class IndexBatch implements AutoCloseable {
     touched.add(state);
   }
 
-  /**
-   * Writes the pending changes without syncing, which makes them readable and frees their memory.
-   */
+  /** Writes pending changes without syncing, which makes them readable and frees their memory. */
   void flush() {
     if (!empty) {
       db.write(batch);

@@ -68,11 +68,7 @@ final class LogIndex implements AutoCloseable {
     this.force = force;
   }
 
-  /**
-   * Opens or creates the index.
-   *
-   * @throws StorageException if the database is corrupt
-   */
+  /** Opens or creates the index. Throws {@link StorageException} if the database is corrupt. */
   static LogIndex open(Path folder, boolean withNative) {
     LocalDisk.INSTANCE.createFolder(folder);
     try {
@@ -82,11 +78,7 @@ final class LogIndex implements AutoCloseable {
     }
   }
 
-  /**
-   * Opens the index on a database and takes ownership of it.
-   *
-   * @param force makes the database's writes durable
-   */
+  /** Takes ownership of a database and opens the index; {@code force} makes writes durable. */
   static LogIndex open(Path folder, DB db, Runnable force) {
     var index = new LogIndex(folder, db, force);
     try {

@@ -2,12 +2,7 @@ package io.sampo.storage.journal;
 
 import java.util.Comparator;
 
-/**
- * A position between two WAL records.
- *
- * @param segment number of the segment, 1..2^31
- * @param offset bytes from the start of the segment file
- */
+/** A position between WAL records: a segment number (1..2^31) and a byte offset in its file. */
 record LogPosition(int segment, int offset) implements Comparable<LogPosition> {
   private static final Comparator<LogPosition> ORDER =
       Comparator.comparingInt(LogPosition::segment).thenComparingInt(LogPosition::offset);

@@ -66,9 +66,7 @@ final class LogRecord {
     return problem(file, segment, start, start);
   }
 
-  /**
-   * Validates a record in a buffer whose index {@code start} maps to segment offset {@code offset}.
-   */
+  /** Validates a record in a buffer whose index {@code start} is segment offset {@code offset}. */
   static @Nullable String problem(ByteBuffer file, int segment, int start, int offset) {
     int room = file.limit() - start;
     if (room < HEADER_BYTES) {

@@ -34,11 +34,7 @@ final class LogRecoveryScanner {
   private int lastCrc;
   private @Nullable TornTail tail;
 
-  /**
-   * Creates a scanner.
-   *
-   * @param proven the position before which the log is known to have been durable
-   */
+  /** Creates a scanner for a log that is known to have been durable before {@code proven}. */
   LogRecoveryScanner(LogFiles files, LogIndex index, LogPosition proven) {
     this.files = files;
     this.index = index;

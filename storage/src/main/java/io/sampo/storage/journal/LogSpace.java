@@ -19,11 +19,7 @@ final class LogSpace {
   private final Map<Integer, Long> historyOf = new HashMap<>();
   private long historyBytes;
 
-  /**
-   * The history of one persistence id in one segment.
-   *
-   * @param last its highest sequence number
-   */
+  /** One persistence id's history in one segment: its size and highest sequence number. */
   private record Part(long bytes, long last) {}
 
   void clear() {
@@ -101,11 +97,7 @@ final class LogSpace {
     return history.isEmpty() ? 0 : history.firstKey();
   }
 
-  /**
-   * The end of one persistence id's history in a segment.
-   *
-   * @param last its highest sequence number there
-   */
+  /** The highest sequence number of one persistence id's history in a segment. */
   record HistoryEnd(int pidNumber, long last) {}
 
   /** Returns the last history event of each persistence id in a segment. */

@@ -5,10 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * Recomputes space usage from a scan of the WAL index, and finds where each gap-free history
- * starts.
- */
+/** Scans the WAL index to recompute space usage and find where each gap-free history starts. */
 final class LogSpaceScanner {
   /** Entries deleted per batch. */
   private static final int CHUNK = 4096;

@@ -12,9 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reconciles the WAL and its index at startup. The log is authoritative; the index can be rebuilt.
- */
+/** Reconciles the WAL and its index at startup. The log is authoritative, the index rebuildable. */
 final class Recovery {
   private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
@@ -139,9 +137,7 @@ final class Recovery {
     return LogIndex.open(indexFolder, nativeIndex);
   }
 
-  /**
-   * Returns true if the native LevelDB is usable. It must not hit a full disk; see {@link LevelDb}.
-   */
+  /** Returns true if native LevelDB is usable. It must not hit a full disk ({@link LevelDb}). */
   private boolean nativeIndex() {
     try {
       return settings.nativeIndex()
@@ -152,10 +148,7 @@ final class Recovery {
     }
   }
 
-  /**
-   * Returns why the index does not match the log, "" if both are new, or {@code null} if it
-   * matches.
-   */
+  /** Returns why the index does not match the log, "" if both are new, or null if it matches. */
   private @Nullable String mismatch(LogIndex index, List<Integer> segments) throws IOException {
     var checkpoint = index.checkpoint();
     var durable = index.durable();

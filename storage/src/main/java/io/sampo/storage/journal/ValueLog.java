@@ -112,11 +112,7 @@ final class ValueLog implements AutoCloseable {
     return changes;
   }
 
-  /**
-   * Appends a record that deletes events up to {@code upTo}.
-   *
-   * @return the corresponding index update
-   */
+  /** Appends a record that deletes events up to {@code upTo}, and returns the index update. */
   IndexChange.Delete appendDeletion(String persistenceId, long upTo, long highest, long keptFrom)
       throws IOException, RejectedWriteException {
     var location =

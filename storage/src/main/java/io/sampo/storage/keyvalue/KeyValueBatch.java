@@ -8,11 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyValueBatch {
   private final List<Change> list = new ArrayList<>();
 
-  /**
-   * A put or delete.
-   *
-   * @param value the new value, or {@code null} to delete the key
-   */
+  /** A put, or a delete if the value is null. */
   public record Change(byte[] key, byte @Nullable [] value) {}
 
   public KeyValueBatch put(byte[] key, byte[] value) {

@@ -182,9 +182,7 @@ public final class LevelDbStore implements KeyValueStore {
     return reading(() -> entries.hasNext() ? entries.next() : null);
   }
 
-  /**
-   * Runs a read and wraps any runtime exception, as both libraries report corruption arbitrarily.
-   */
+  /** Runs a read and wraps any runtime exception, as either library may throw one on corruption. */
   private <T extends @Nullable Object> T reading(Supplier<T> call) {
     try {
       return call.get();

@@ -34,11 +34,7 @@ final class TornLogRepair {
     log = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /**
-   * Durably truncates a torn last batch.
-   *
-   * @return true if there was one
-   */
+  /** Durably truncates a torn last batch, and returns true if there was one. */
   static boolean repair(Disk disk, Path file) {
     var log = new TornLogRepair(disk.read(file));
     int end = log.endOfWhole();

@@ -6,10 +6,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Controls the page cache residency of fully mapped files, as far as the OS supports it.
- * Thread-safe.
- */
+/** Controls the page cache residency of fully mapped files where the OS allows. Thread-safe. */
 public final class MappedMemory {
   private static final Logger LOG = LoggerFactory.getLogger(MappedMemory.class);
 
@@ -36,11 +33,7 @@ public final class MappedMemory {
     }
   }
 
-  /**
-   * Preloads the mapping into the page cache.
-   *
-   * @param cancelled polled periodically
-   */
+  /** Preloads the mapping into the page cache, polling {@code cancelled} periodically. */
   public static void warm(MemorySegment mapped, BooleanSupplier cancelled) {
     for (long at = 0; at < mapped.byteSize() && !cancelled.getAsBoolean(); at += PART) {
       mapped.asSlice(at, Math.min(PART, mapped.byteSize() - at)).load();

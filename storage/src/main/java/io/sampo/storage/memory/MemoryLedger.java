@@ -4,9 +4,7 @@ import io.sampo.storage.memory.MemoryBudget.Use;
 import java.util.EnumMap;
 import java.util.Map;
 
-/**
- * Tracks a {@link MemoryBudget}'s usage per purpose and enforces each one's share. Not thread-safe.
- */
+/** Tracks {@link MemoryBudget} usage per purpose and enforces the shares. Not thread-safe. */
 final class MemoryLedger {
   /** Maximum size of a small request. The last sixteenth of the budget is reserved for these. */
   static final long SMALL_REQUEST_BYTES = 256 << 10;
@@ -28,9 +26,7 @@ final class MemoryLedger {
     totalBytes += bytes;
   }
 
-  /**
-   * Returns the size that a reservation of {@code heldBytes} could reach on an otherwise idle node.
-   */
+  /** Returns the size that a reservation of {@code heldBytes} could reach on an idle node. */
   long capacity(Use use, long heldBytes) {
     long left = Math.max(0, sharedBytes() - used(Use.INDEX));
     return switch (use) {

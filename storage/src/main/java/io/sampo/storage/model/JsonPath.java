@@ -48,10 +48,7 @@ public record JsonPath(String text, List<Step> steps) {
     return new JsonPath(outer.text + "." + text, joined);
   }
 
-  /**
-   * Returns this path relative to {@code outer}, or empty if it is not inside. Inverts {@link
-   * #under}.
-   */
+  /** Returns this path relative to {@code outer}, if it is inside. Inverts {@link #under}. */
   public Optional<JsonPath> inside(JsonPath outer) {
     int depth = outer.steps.size();
     return steps.size() > depth

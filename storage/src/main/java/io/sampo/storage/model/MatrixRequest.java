@@ -2,11 +2,7 @@ package io.sampo.storage.model;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * A request for the distance matrix of a random sample of points.
- *
- * @param limit nearest neighbors per sampled point
- */
+/** Requests the distance matrix of a random sample, with {@code limit} neighbors per point. */
 public record MatrixRequest(
     int sample,
     int limit,

@@ -37,9 +37,7 @@ public sealed interface PointId extends Comparable<PointId> {
     return new Uuid(uuid.getMostSignificantBits(), uuid.getLeastSignificantBits());
   }
 
-  /**
-   * Parses a UUID in either case, with or without hyphens, braces or a {@code urn:uuid:} prefix.
-   */
+  /** Parses a UUID in either case, with optional hyphens, braces or {@code urn:uuid:} prefix. */
   static Optional<PointId> parseUuid(String text) {
     String digits = text;
     if (digits.startsWith("urn:uuid:")) {

@@ -32,10 +32,7 @@ public sealed interface UpdateOperation {
   /** Replaces the payload. */
   record OverwritePayload(List<PointId> ids, Payload payload) implements UpdateOperation {}
 
-  /**
-   * Removes the values at these paths. For nested paths, replicas log {@link PutPayloadKeys}
-   * instead.
-   */
+  /** Removes the values at these paths. Nested paths are logged as {@link PutPayloadKeys}. */
   record DeletePayload(List<PointId> ids, List<JsonPath> keys) implements UpdateOperation {}
 
   /** Sets or removes whole top-level keys, individually per point. Each id occurs once. */

@@ -6,9 +6,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.FieldSchema;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Interprets and validates the {@code nested} parameter, which indexes a field per array element.
- */
+/** Interprets and validates {@code nested}, which indexes a field per array element. */
 public final class NestedFields {
   private NestedFields() {}
 

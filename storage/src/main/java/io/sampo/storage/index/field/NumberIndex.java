@@ -44,12 +44,7 @@ final class NumberIndex implements ValueIndex {
 
   private int keyCount;
 
-  /**
-   * Creates an empty index.
-   *
-   * @param lookup true to support exact matches
-   * @param range true to support ranges and ordering
-   */
+  /** Creates an index for exact matches ({@code lookup}), ranges and ordering ({@code range}). */
   NumberIndex(Kind kind, boolean lookup, boolean range, IndexMemory memory) {
     this(kind, lookup, range, memory, new OrderedRuns(memory), new RoaringBitmap());
   }
@@ -172,9 +167,7 @@ final class NumberIndex implements ValueIndex {
     return set.toBitmap();
   }
 
-  /**
-   * Returns the rows with any value outside the excluded set, by scanning the gaps between them.
-   */
+  /** Returns the rows with any value not in {@code values}, by scanning the gaps between them. */
   private RoaringBitmap except(Set<Long> values, int bound) {
     var set = new RowSet(bound);
     long[] sorted = values.stream().mapToLong(Long::longValue).sorted().toArray();
@@ -286,9 +279,7 @@ final class NumberIndex implements ValueIndex {
     return true;
   }
 
-  /**
-   * Maps a double to an order-preserving key: flips the bits of negatives and unifies both zeros.
-   */
+  /** Maps a double to an order-preserving key: flips negatives' bits and unifies both zeros. */
   static long key(double value) {
     long bits = Double.doubleToRawLongBits(value + 0.0);
     return bits >= 0 ? bits : bits ^ Long.MAX_VALUE;

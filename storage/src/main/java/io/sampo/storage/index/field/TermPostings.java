@@ -26,11 +26,7 @@ public final class TermPostings {
 
   /** Receives each document that contains at least one query term. */
   public interface Visitor {
-    /**
-     * Visits one document.
-     *
-     * @param times the frequency of each query term in it
-     */
+    /** Visits one document; {@code times} holds each query term's frequency in it. */
     void visit(int document, int[] times);
   }
 
@@ -39,9 +35,7 @@ public final class TermPostings {
     return counts.length;
   }
 
-  /**
-   * Returns the number of documents in the rows before {@code row}. Documents are numbered from 0.
-   */
+  /** Returns the number of documents before {@code row}. Documents are numbered from 0. */
   public int documents(int row) {
     return rows == null ? row : NestedElements.below(row, rows, rowCount);
   }

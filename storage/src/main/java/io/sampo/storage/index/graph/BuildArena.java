@@ -29,10 +29,7 @@ final class BuildArena implements AutoCloseable {
     this.maxInMemoryBytes = maxInMemoryBytes;
   }
 
-  /**
-   * Creates a workspace next to a graph file. Allocations above a quarter of the maximum heap are
-   * file-backed.
-   */
+  /** Creates a workspace beside a graph file. Allocations over 1/4 of max heap are file-backed. */
   static BuildArena beside(Disk disk, Path path) {
     return new BuildArena(
         disk,

@@ -1,8 +1,6 @@
 package io.sampo.storage.index.graph;
 
-/**
- * A graph traversal that finds a query's nearest rows. Reusable across queries; not thread-safe.
- */
+/** A graph traversal that finds a query's nearest rows. Reusable, but not thread-safe. */
 interface GraphWalk {
   /**
    * Searches for the rows most similar to a vector.

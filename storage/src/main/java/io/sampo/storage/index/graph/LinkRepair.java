@@ -13,9 +13,7 @@ final class LinkRepair {
   private final Graph graph;
   private final ReusableGraph inheritance;
 
-  /**
-   * Source for re-encoding link codes, needed if either space is centred; otherwise {@code null}.
-   */
+  /** The source for re-encoding link codes if either space is centered; otherwise null. */
   private final @Nullable QuantizedRows recodeFrom;
 
   private final LinkWriter writer;

@@ -28,9 +28,7 @@ final class NeighborSelector {
   /** The factor that scales each selected neighbor's similarities. */
   private final float[] scales;
 
-  /**
-   * The order in which selected neighbors are tested: the last to prune a candidate comes first.
-   */
+  /** The order for testing selected neighbors: the last to prune a candidate comes first. */
   private final int[] likely;
 
   /** Indexes of the selected candidates. */

@@ -10,9 +10,7 @@ interface PairScorer {
   /** Sets the current candidate. */
   void set(int row);
 
-  /**
-   * Stores the current candidate as selected neighbor {@code number}, replacing any previous one.
-   */
+  /** Stores the current candidate as selected neighbor {@code number}, replacing any other. */
   void keep(int number);
 
   /** Returns the similarity of the current candidate to a stored neighbor. */

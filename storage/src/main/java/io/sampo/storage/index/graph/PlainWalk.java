@@ -17,11 +17,7 @@ final class PlainWalk implements GraphWalk {
   private int[] near = new int[64];
   private float[] scores = new float[64];
 
-  /**
-   * Creates a search.
-   *
-   * @param outlook the 1-bit prefilter, or {@code null} if rows have no codes
-   */
+  /** Creates a search; {@code outlook} is the 1-bit prefilter, or null if rows have no codes. */
   PlainWalk(CodeSpace space, GraphQueryScorer comparison, @Nullable BitPrefilter outlook) {
     this.comparison = comparison;
     this.outlook = outlook;

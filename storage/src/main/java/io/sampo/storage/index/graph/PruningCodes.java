@@ -16,9 +16,7 @@ public final class PruningCodes {
   /** Maximum size relative to the original vectors, which is met from 192 dimensions upward. */
   private static final double MAX_SIZE_RATIO = 0.15;
 
-  /**
-   * Average row gap above which the hardware prefetcher fails and rows are prefetched explicitly.
-   */
+  /** The average row gap above which hardware prefetch fails, so rows are prefetched explicitly. */
   private static final int NEAR = 4;
 
   private final QuantizedRows rows;
@@ -27,11 +25,7 @@ public final class PruningCodes {
     this.rows = rows;
   }
 
-  /**
-   * Returns true if the codes are small enough to pay off.
-   *
-   * @param size dimension of rotated vectors
-   */
+  /** Returns true if codes for rotated dimension {@code size} are small enough to pay off. */
   static boolean areWorth(VectorRows rows, int size) {
     return QuantizedRows.supports(rows.distance())
         && QuantizedRows.limitedBytes(size, BITS) <= MAX_SIZE_RATIO * rows.strideBytes();

@@ -4,10 +4,7 @@ import io.sampo.storage.quantization.CodeSpace;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 
-/**
- * An older graph whose links a new build can reuse, with the mapping from old to new rows.
- * Immutable.
- */
+/** An older graph whose links a build can reuse, with its old-to-new row mapping. Immutable. */
 public final class ReusableGraph {
   private static final int GONE = -1;
 

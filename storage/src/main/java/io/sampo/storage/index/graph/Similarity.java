@@ -2,10 +2,7 @@ package io.sampo.storage.index.graph;
 
 import java.lang.foreign.MemorySegment;
 
-/**
- * A custom similarity to a query, different from the metric that the graph was built with. Not
- * thread-safe.
- */
+/** A custom similarity to a query, other than the graph's own metric. Not thread-safe. */
 public interface Similarity {
   /** Returns the row's similarity to the query. */
   float score(int row);

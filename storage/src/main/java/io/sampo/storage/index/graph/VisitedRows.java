@@ -2,10 +2,7 @@ package io.sampo.storage.index.graph;
 
 import java.util.Arrays;
 
-/**
- * The visited set of a graph search. Clearing takes time proportional to the marked rows. Not
- * thread-safe.
- */
+/** A graph search's visited set. Clearing is linear in the marked rows. Not thread-safe. */
 final class VisitedRows {
   private long[] words = new long[0];
   private int[] marked = new int[256];

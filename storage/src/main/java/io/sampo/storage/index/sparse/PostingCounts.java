@@ -4,9 +4,7 @@ import io.sampo.storage.model.Reservation;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/**
- * Counts the postings of each sparse dimension in an open-addressing hash table. Not thread-safe.
- */
+/** Counts postings per sparse dimension in an open-addressing hash table. Not thread-safe. */
 final class PostingCounts {
   private static final int INITIAL = 1 << 10;
 
