@@ -4,15 +4,15 @@ import java.util.Arrays;
 
 /**
  * A checksum of a shard's content, for comparing replicas. Collisions have a probability of about
- * 2^-64 per bucket. It ignores stamps, tombstones and the order of points, payload keys and vector
- * names.
+ * 2^-64 per bucket. It ignores write timestamps, tombstones and the order of points, payload keys
+ * and vector names.
  *
  * @param points the number of points
  * @param buckets sums of point hashes, bucketed by id so that a mismatch narrows down the differing
  *     points
  */
 public record Digest(long points, long[] buckets) {
-  /** Number of buckets: enough to localize a difference, in 2 KiB. */
+  /** Number of per-id hash sums in a digest: enough to localize a difference, in 2 KiB. */
   public static final int BUCKETS = 256;
 
   public Digest {

@@ -11,7 +11,7 @@ public final class DigestBuilder {
   private final long[] buckets = new long[Digest.BUCKETS];
   private long points;
 
-  /** Adds a point, with its vectors in stored representation. */
+  /** Adds a point. Its vectors must be as stored, so already normalized for cosine. */
   public void add(PointId id, Payload payload, Map<String, VectorValue> vectors) {
     long named = 0;
     for (var entry : vectors.entrySet()) {
@@ -40,7 +40,6 @@ public final class DigestBuilder {
     return bucket(hash(id));
   }
 
-  /** Returns the digest of the points added so far. */
   public Digest digest() {
     return new Digest(points, buckets.clone());
   }

@@ -22,7 +22,7 @@ record CompiledClause(
     boolean exact,
     Cardinality cardinality) {
 
-  /** A predicate on the current row. */
+  /** Tests whether a segment row matches a filter clause. */
   @FunctionalInterface
   interface Test {
     boolean test(CurrentRow row);
@@ -30,7 +30,7 @@ record CompiledClause(
 
   private static final int BITMAP_COST = 1;
 
-  /** Returns a clause that matches exactly these rows. */
+  /** Returns a filter clause that matches exactly the rows in this bitmap. */
   static CompiledClause exactly(RoaringBitmap rows) {
     return new CompiledClause(
         row -> rows.contains(row.number()),
@@ -44,7 +44,7 @@ record CompiledClause(
     return exactly(RoaringBitmap.bitmapOfRange(0, rows));
   }
 
-  /** Returns a clause without candidates, which must be tested on every row. */
+  /** Returns a clause that no index narrows down, so {@code test} must run on every row. */
   static CompiledClause tested(Test test, int cost, Cardinality cardinality) {
     return new CompiledClause(test, cost, null, false, cardinality);
   }
@@ -60,7 +60,7 @@ record CompiledClause(
         new Cardinality(0, (most + 1) / 2, most));
   }
 
-  /** Returns the conjunction of the clauses. */
+  /** Returns the AND of the clauses, for a segment with {@code rows} rows. */
   static CompiledClause and(List<CompiledClause> parts, int rows) {
     if (parts.isEmpty()) {
       return all(rows);
@@ -94,7 +94,7 @@ record CompiledClause(
         cardinalityOfAnd(cheapestFirst, rows));
   }
 
-  /** Returns the disjunction of the clauses, which matches nothing if there are none. */
+  /** Returns the OR of the clauses for a segment with {@code rows} rows; none match nothing. */
   static CompiledClause or(List<CompiledClause> parts, int rows) {
     if (parts.size() == 1) {
       return parts.getFirst();
@@ -125,7 +125,7 @@ record CompiledClause(
         cardinalityOfOr(cheapestFirst, rows));
   }
 
-  /** Returns clauses whose conjunction excludes all given ones. Exact ones share one bitmap. */
+  /** Compiles {@code must_not}: returns negated clauses to AND, for {@code rows} segment rows. */
   static List<CompiledClause> none(List<CompiledClause> parts, int rows) {
     var clauses = new ArrayList<CompiledClause>();
     var exact = parts.stream().filter(CompiledClause::exact).toList();
@@ -136,7 +136,6 @@ record CompiledClause(
     return clauses;
   }
 
-  /** Returns the negation of this clause. */
   private CompiledClause not(int rows) {
     if (exact && candidates != null) {
       return exactly(RoaringBitmap.flip(candidates, 0L, rows));
@@ -148,7 +147,7 @@ record CompiledClause(
             rows - cardinality.max(), rows - cardinality.expected(), rows - cardinality.min()));
   }
 
-  /** Returns a clause that holds if at least {@code wanted} of the given ones do. */
+  /** Returns a clause that matches if at least {@code wanted} parts do ({@code min_should}). */
   static CompiledClause atLeast(List<CompiledClause> parts, long wanted, int rows) {
     if (wanted <= 1) {
       return or(parts, rows);
@@ -185,7 +184,6 @@ record CompiledClause(
         new Cardinality(0, any.expected() / wanted, any.max()));
   }
 
-  /** Returns the rows that occur in at least {@code wanted} of the bitmaps. */
   private static RoaringBitmap countedAtLeast(List<RoaringBitmap> bitmaps, int wanted, int rows) {
     int[] counts = new int[rows];
     for (var bitmap : bitmaps) {

@@ -31,7 +31,7 @@ final class CurrentRow {
     }
   }
 
-  /** Counts work that is about to be done, and checks the timeout when enough has added up. */
+  /** Counts payload bytes about to be scanned, and checks the read's deadline every 256 KiB. */
   void addWork(long amount) {
     work += amount;
     if (work >= WORK_PER_CHECK) {

@@ -13,7 +13,7 @@ import java.util.List;
  * element, point-level conditions never match, and neither does an empty {@code should}.
  */
 final class ElementPredicates {
-  /** Above this {@link ConditionSize}, the timeout is checked for every element. */
+  /** Nested filter cost above which the read's deadline is checked for each array element. */
   private static final int MAX_UNCHECKED_SIZE = 64;
 
   private final FilterLimits limits;
@@ -22,7 +22,7 @@ final class ElementPredicates {
     this.limits = limits;
   }
 
-  /** Returns a predicate that holds if any object element satisfies the whole inner filter. */
+  /** Returns a predicate that holds if any object in the array satisfies the inner filter. */
   ObjectPredicate nested(Condition.Nested nested) {
     var path = new PathReader(nested.key().each());
     var test = filter(nested.filter());

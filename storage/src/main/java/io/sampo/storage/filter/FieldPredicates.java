@@ -66,7 +66,7 @@ final class FieldPredicates {
     };
   }
 
-  /** Tests a value, or each element if it is an array. Nested arrays are not flattened. */
+  /** Tests the CBOR value at offset {@code at}, or each direct element if it is an array. */
   private static boolean isOrHas(byte[] bytes, int at, ValuePredicate test) {
     if (!Cbor.isArray(bytes, at)) {
       return test.test(bytes, at);

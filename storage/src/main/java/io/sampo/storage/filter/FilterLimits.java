@@ -8,7 +8,7 @@ import org.roaringbitmap.RoaringBitmap;
  * may produce a bitmap over all rows, and a filter may have a million conditions. Not thread-safe.
  */
 final class FilterLimits {
-  /** Ordinary filters stay below this size, and so never touch the node's budget. */
+  /** Heap that a compiled filter may use before it reserves from the node's memory budget. */
   private static final long UNTRACKED_BYTES = 1 << 20;
 
   private static final long STEP_BYTES = 1 << 20;
@@ -28,18 +28,18 @@ final class FilterLimits {
     return deadline;
   }
 
-  /** Accounts for one more compiled condition, and checks the timeout. */
+  /** Charges one compiled condition to the request's memory, and checks its deadline. */
   void addCondition() {
     deadline.check();
     add(CONDITION_BYTES);
   }
 
-  /** Accounts for a bitmap that is held until the filter is compiled. */
+  /** Charges a row bitmap to the request's memory reservation during filter compilation. */
   void addBitmap(RoaringBitmap bitmap) {
     add(bitmap.getLongSizeInBytes());
   }
 
-  /** Releases the reservation, when the compiled filter has been reduced to a single bitmap. */
+  /** Releases the memory reserved for compiling a filter, once only one bitmap remains. */
   void release() {
     if (reservedBytes > 0) {
       deadline.memory().shrink(reservedBytes);

@@ -1,6 +1,6 @@
 package io.sampo.storage.filter;
 
-/** A predicate on one CBOR object: a payload or an array element. Immutable. */
+/** A predicate on the CBOR object at offset {@code at}: a payload or array element. Immutable. */
 @FunctionalInterface
 interface ObjectPredicate {
   boolean test(byte[] bytes, int at);

@@ -25,7 +25,7 @@ public final class RingHash {
     return hash ^ Long.MIN_VALUE;
   }
 
-  /** Returns true if a ring position is in one of the ranges. */
+  /** Returns true if the hash ring position {@code place} is in one of the ranges. */
   public static boolean isIn(long place, Condition.HashIn ranges) {
     int found = Arrays.binarySearch(ranges.bounds(), place);
     int below = found >= 0 ? found : -found - 1;

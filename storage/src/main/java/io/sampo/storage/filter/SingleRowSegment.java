@@ -11,8 +11,8 @@ import io.sampo.storage.schema.FieldSchema;
 import java.util.Map;
 
 /**
- * Presents one row as a segment. If an index is unloaded, each row is indexed on its own, so that a
- * condition matches exactly the rows that it would with the index.
+ * A one-row segment with temporary payload indexes. While a real index is not in memory, filters
+ * test each row through it, so that they match the same rows as with the index.
  */
 record SingleRowSegment(CurrentRow row, FieldIndexes indexes) implements SegmentRows {
   static boolean matches(Condition condition, CurrentRow row, Map<JsonPath, FieldSchema> schemas) {

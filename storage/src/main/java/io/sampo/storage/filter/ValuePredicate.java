@@ -1,6 +1,6 @@
 package io.sampo.storage.filter;
 
-/** A predicate on a single CBOR value; see {@link ValuePredicates}. Immutable. */
+/** A filter predicate on the CBOR value at offset {@code at} of {@code bytes}. Immutable. */
 @FunctionalInterface
 interface ValuePredicate {
   boolean test(byte[] bytes, int at);

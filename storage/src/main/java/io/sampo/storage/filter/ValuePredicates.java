@@ -19,7 +19,7 @@ import java.util.Set;
 final class ValuePredicates {
   private ValuePredicates() {}
 
-  /** Returns one predicate per value clause of a field condition. The caller ORs them. */
+  /** Returns one predicate per match, range or geo clause of the condition, to be ORed. */
   static List<ValuePredicate> of(Condition.Field field) {
     var tests = new ArrayList<ValuePredicate>();
     if (field.match() != null) {

@@ -3,6 +3,6 @@ package io.sampo.storage.formula;
 /** A compiled formula expression. Thread-safe. */
 @FunctionalInterface
 interface CompiledExpression {
-  /** Evaluates the expression. Throws if a value is missing or the result is not finite. */
+  /** Computes the value for a point. Throws if a variable is missing or the result not finite. */
   double of(FormulaPoint point);
 }

@@ -36,13 +36,13 @@ public final class Formula {
     return new Formula(expression, defaults);
   }
 
-  /** Returns the formula's conditions. Points refer to them by index. */
+  /** Returns the filter conditions that the formula uses; their list positions identify them. */
   public List<Condition> conditions() {
     return List.copyOf(conditions);
   }
 
   /**
-   * Evaluates the formula for a point.
+   * Computes the formula's score for a point.
    *
    * @throws io.sampo.storage.model.RejectedException if a value is missing or has the wrong type,
    *     or a result is not finite

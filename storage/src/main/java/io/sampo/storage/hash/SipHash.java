@@ -17,14 +17,12 @@ public final class SipHash {
 
   private SipHash() {}
 
-  /** Hashes one 8-byte word. */
   public static long of(long word) {
     var state = new SipHash();
     state.compress(word);
     return state.finish(8);
   }
 
-  /** Hashes two words (16 bytes). */
   public static long of(long first, long second) {
     var state = new SipHash();
     state.compress(first);
@@ -32,7 +30,6 @@ public final class SipHash {
     return state.finish(16);
   }
 
-  /** Hashes four words (32 bytes). */
   public static long of(long first, long second, long third, long fourth) {
     var state = new SipHash();
     state.compress(first);

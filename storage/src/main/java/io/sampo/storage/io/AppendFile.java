@@ -48,7 +48,7 @@ public final class AppendFile implements AutoCloseable {
         path, chunkBytes, disk.create(path), new Checksums(), new MemorySegment[0], 0);
   }
 
-  /** Opens a file for appending. Verifies it against {@code extent} and truncates any excess. */
+  /** Opens a file for appending, verifies its checksums and truncates it to the given length. */
   public static AppendFile open(Disk disk, Path path, long chunkBytes, FileExtent extent) {
     var file = disk.open(path);
     try {
@@ -65,7 +65,7 @@ public final class AppendFile implements AutoCloseable {
     }
   }
 
-  /** Opens a sealed file, with the same verification and truncation. */
+  /** Opens a finished file read-only, after verifying its checksums and truncating any excess. */
   public static AppendFile openSealed(Disk disk, Path path, long chunkBytes, FileExtent extent) {
     try (var file = disk.open(path)) {
       var checksums = Checksums.verify(file, extent);
@@ -114,7 +114,7 @@ public final class AppendFile implements AutoCloseable {
     mapUpTo(end);
   }
 
-  /** Preloads the huge page that an append starts but does not fill. Small files skip this. */
+  /** Preloads the huge page in which an append ends, at offset {@code end}. Skips small files. */
   private void fetchLargePage(long end) {
     long page = end / LargePages.SIZE * LargePages.SIZE;
     if (page >= Math.max(lengthBytes, LargePages.SIZE) && page < end) {
@@ -174,7 +174,7 @@ public final class AppendFile implements AutoCloseable {
     return chunks[index];
   }
 
-  /** Returns a sealed file as a single mapping. */
+  /** Returns one memory mapping of the entire file, once it is sealed against appends. */
   public MemorySegment whole() {
     return whole;
   }
@@ -197,7 +197,7 @@ public final class AppendFile implements AutoCloseable {
     }
   }
 
-  /** Seals the file and truncates it to its final length. The next {@link #force} closes it. */
+  /** Ends appending and truncates the file to its content. The next {@link #force} closes it. */
   public void seal() {
     writable().truncate(lengthBytes);
     dirty = true;

@@ -15,7 +15,7 @@ public final class FreeSpace {
     this.store = store;
   }
 
-  /** Returns the query for an existing directory. */
+  /** Creates a free space probe for the file system of an existing directory. */
   public static FreeSpace of(Path folder) {
     try {
       return new FreeSpace(folder, Files.getFileStore(folder));

@@ -44,7 +44,7 @@ public final class ReceivedFile implements AutoCloseable {
     }
   }
 
-  /** Returns true if the file exists and matches {@code extent}. */
+  /** Returns true if the file exists and has the checksums recorded in {@code extent}. */
   public static boolean isComplete(Disk disk, Path path, FileExtent extent) {
     if (!disk.exists(path)) {
       return false;
@@ -70,7 +70,7 @@ public final class ReceivedFile implements AutoCloseable {
   }
 
   /**
-   * Appends the next bytes, and renames the file once it is complete.
+   * Appends the next downloaded bytes, and gives the file its final name once it is complete.
    *
    * @return true if the file is complete
    * @throws StorageException {@code Corrupt} on a checksum mismatch; that block must be sent again

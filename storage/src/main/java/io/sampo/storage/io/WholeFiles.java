@@ -75,7 +75,7 @@ public final class WholeFiles {
     }
   }
 
-  /** Creates a hard link, or a copy if the file system cannot link. */
+  /** Hard-links {@code file} as {@code name}, or copies it if the file system cannot link. */
   public static void link(Path file, Path name) {
     try {
       Files.createLink(name, file);
@@ -122,7 +122,6 @@ public final class WholeFiles {
     LocalDisk.INSTANCE.forceFolder(name.toAbsolutePath().resolveSibling(""));
   }
 
-  /** Returns true if the path is a regular file. */
   public static boolean isFile(Path path) {
     return Files.isRegularFile(path);
   }
@@ -148,7 +147,6 @@ public final class WholeFiles {
     }
   }
 
-  /** Returns the last modification time. */
   public static Instant modified(Path file) {
     try {
       return Files.getLastModifiedTime(file).toInstant();

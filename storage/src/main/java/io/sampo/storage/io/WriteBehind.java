@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionException;
  * other fsyncs, such as the WAL's. Not thread-safe.
  */
 public final class WriteBehind {
-  /** Bytes per fsync, which a disk writes in a few tens of milliseconds. */
+  /** Bytes per incremental fsync of a large file, chosen so that each takes under 100 ms. */
   static final int STEP_BYTES = 8 << 20;
 
   private final Disk disk;
@@ -24,8 +24,8 @@ public final class WriteBehind {
   }
 
   /**
-   * Records written bytes and fsyncs them in the background. Blocks if the disk is two steps
-   * behind.
+   * Counts bytes written to a file, and starts a background fsync every 8 MiB, after waiting for
+   * the previous one.
    *
    * @param file the file's current path
    * @throws StorageException if an earlier fsync failed, which a repeated one would not report
@@ -58,7 +58,7 @@ public final class WriteBehind {
     };
   }
 
-  /** Fsyncs an already written large file in steps. */
+  /** Fsyncs a large file 8 MiB at a time, so that other fsyncs are not stalled behind it. */
   public static void force(DiskFile file) {
     long end = file.size();
     for (long at = 0; at < end; at += STEP_BYTES) {

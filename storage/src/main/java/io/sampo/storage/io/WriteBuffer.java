@@ -82,7 +82,7 @@ public final class WriteBuffer {
     position += lengthBytes;
   }
 
-  /** Reserves bytes that the caller must fill before the next put. */
+  /** Appends uninitialized bytes and returns them, for the caller to fill before the next put. */
   public MemorySegment reserve(long bytes) {
     ensure(bytes);
     position += bytes;

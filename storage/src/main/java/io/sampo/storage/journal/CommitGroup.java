@@ -11,17 +11,17 @@ final class CommitGroup {
   final List<Runnable> responses = new ArrayList<>();
   final List<IndexChange> changes = new ArrayList<>();
 
-  /** The highest sequence number that this group adds, per persistence id. */
+  /** The highest sequence number written in this group commit, per persistence id. */
   final Map<String, Long> highest = new HashMap<>();
 
-  /** The latest deletion that this group adds, per persistence id. */
+  /** The latest deletion of events in this group commit, per persistence id. */
   final Map<String, IndexChange.Delete> deletions = new HashMap<>();
 
   long freeBytes;
   int writes;
   int events;
 
-  /** Returns a fresh group for a retry, without the requests that are already completed. */
+  /** Returns a new group commit that retries the failed one's unfinished requests. */
   static CommitGroup again(CommitGroup failed) {
     var group = new CommitGroup();
     failed.members.stream()

@@ -67,16 +67,16 @@ final class CommitLoop implements Runnable {
     this.syncedSegment = log.activeSegment();
   }
 
-  /** Commits between reclaimer steps under constant load. */
+  /** Group commits between two steps of WAL compaction, when the log is never idle. */
   static final int COMMITS_PER_STEP = 16;
 
-  /** Minimum interval between attempts to reopen a broken index. */
+  /** Minimum interval between attempts to reopen the WAL's index after an error. */
   private static final long RESTORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Interval at which an idle journal with history checks for low disk space. */
+  /** Interval at which an idle WAL checks if low disk space must evict retained events. */
   private static final long DISK_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** History events evicted per step, which blocks commits for tens of milliseconds. */
+  /** Deleted but retained events evicted at once; commits pause for tens of ms meanwhile. */
   private static final int EVICTION_BATCH = 16_384;
 
   @Override
@@ -187,7 +187,7 @@ final class CommitLoop implements Runnable {
   /**
    * Appends and commits the group, adding any queued requests to it.
    *
-   * @return false if the disk was full and history was evicted, so the group should be retried
+   * @return false if the disk was full and old WAL events were evicted, so the caller should retry
    */
   private boolean log(CommitGroup group) throws IOException {
     try {
@@ -225,7 +225,7 @@ final class CommitLoop implements Runnable {
     }
   }
 
-  /** Evicts history, oldest first, until the disk has room for the reserve and one group. */
+  /** Evicts deleted but retained events, oldest first, until the disk has room for a commit. */
   private void makeRoom() throws IOException {
     lookAgainNanos = nanoTime.getAsLong() + DISK_CHECK_INTERVAL_NANOS;
     long needed = settings.reserveBytes() + settings.groupBytes();
@@ -236,9 +236,9 @@ final class CommitLoop implements Runnable {
   }
 
   /**
-   * Evicts the history of the oldest segment and deletes the segments that become empty.
+   * Evicts the oldest WAL segment's deleted but retained events, and removes emptied segments.
    *
-   * @return false if there was no history to evict
+   * @return false if there was nothing to evict
    */
   private boolean evictOldestHistory() throws IOException {
     int segment = reclaimer.oldestEvictableSegment(indexes.current());
@@ -403,7 +403,6 @@ final class CommitLoop implements Runnable {
         new StorageFailure.DiskFull(files.path(log.activeSegment()), Math.max(freeBytes, 0)));
   }
 
-  /** Logs a warning for the first rejected write only. */
   private void warnOnce(StorageException failure) {
     if (!rejecting) {
       rejecting = true;

@@ -13,13 +13,13 @@ sealed interface CommitRequest {
       List<List<LoggableEvent>> atomicWrites, CompletableFuture<List<Optional<Exception>>> response)
       implements CommitRequest {}
 
-  /** Deletes events up to a sequence number. */
+  /** Deletes a persistence id's WAL events with sequence numbers up to {@code upTo}. */
   record Delete(String persistenceId, long upTo, CompletableFuture<Void> response)
       implements CommitRequest {}
 
   /** Reads the highest sequence number, after all earlier requests are committed. */
   record Highest(String persistenceId, CompletableFuture<Long> response) implements CommitRequest {}
 
-  /** Syncs the log and stops the thread. */
+  /** Fsyncs the WAL and stops its commit thread. */
   record Close(CompletableFuture<Void> response) implements CommitRequest {}
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Appends a commit group's requests to the WAL, after checking them against its current state. */
 final class GroupAppender {
-  /** The deletion bound that removes a persistence id entirely, including its history. */
+  /** The deletion bound that drops all events of a persistence id and retains none of them. */
   private static final long DELETE_ALL = Long.MAX_VALUE;
 
   private final JournalSettings settings;
@@ -93,7 +93,7 @@ final class GroupAppender {
     group.responses.add(() -> request.response().complete(null));
   }
 
-  /** Returns the latest deletion of a persistence id, including those in this group. */
+  /** Returns how far a persistence id's events are deleted, counting this uncommitted group. */
   private IndexChange.Delete deletion(String pid, CommitGroup group) {
     var added = group.deletions.get(pid);
     if (added != null) {

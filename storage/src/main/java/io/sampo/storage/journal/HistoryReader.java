@@ -10,9 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the retained events of one persistence id, deleted and live, on the calling thread. It
- * holds no file open while the sink runs, so a slow sink cannot block eviction; evicted events are
- * detected before anything wrong is delivered.
+ * Reads one persistence id's WAL events, including deleted ones still on disk, on the calling
+ * thread. It holds no file open while the sink runs, so a slow sink cannot block eviction; evicted
+ * events are detected before anything wrong is delivered.
  */
 final class HistoryReader {
   /** Index entries fetched per lookup, so that the index is not locked for long. */
@@ -43,7 +43,7 @@ final class HistoryReader {
     boolean event(long sequenceNumber, EventMeta meta, ByteBuffer body) throws Exception;
   }
 
-  /** A copy of an immutable range of a segment. */
+  /** Bytes read ahead from a WAL segment file, starting at {@code offset}. */
   private record Window(int segment, int offset, ByteBuffer bytes) {
     boolean holds(RecordLocation location) {
       return location.segment() == segment
@@ -53,7 +53,7 @@ final class HistoryReader {
   }
 
   /**
-   * Delivers the events of an inclusive range to the sink.
+   * Passes the WAL events with sequence numbers {@code from..to}, inclusive, to the sink.
    *
    * @throws StorageException if an event is corrupt or the log is closed
    */
@@ -84,7 +84,7 @@ final class HistoryReader {
     return new HistoryReadResult.Complete(next - 1);
   }
 
-  /** Reads an event, or returns {@code null} if it has been evicted meanwhile. */
+  /** Reads the WAL event of list entry {@code at}, or returns {@code null} if it was evicted. */
   private @Nullable LogRecord read(List<LogIndex.Entry> chunk, int at) throws IOException {
     var entry = chunk.get(at);
     var location = entry.location();
@@ -110,8 +110,8 @@ final class HistoryReader {
   }
 
   /**
-   * Returns the length of one read that covers this entry and adjacent ones. It stays within
-   * indexed records, because later bytes may still be rolled back.
+   * Returns the byte length of one WAL read that covers list entry {@code at} and its successors.
+   * It ends at an indexed record, because later bytes may still be rolled back.
    */
   private static int together(List<LogIndex.Entry> chunk, int at) {
     var first = chunk.get(at).location();

@@ -13,11 +13,11 @@ sealed interface IndexChange {
       implements IndexChange {}
 
   /**
-   * Events up to {@code upTo} are deleted.
+   * A persistence id's events up to sequence number {@code upTo} are deleted.
    *
    * @param highest the highest sequence number at that time
-   * @param keptFrom first deleted event retained as history; {@code upTo + 1} if none is
-   * @param segment the segment that holds the deletion record
+   * @param keptFrom first deleted event that stays readable; {@code upTo + 1} if none does
+   * @param segment the WAL segment that holds the deletion record
    */
   record Delete(String persistenceId, long upTo, long highest, long keptFrom, int segment)
       implements IndexChange {}

@@ -71,7 +71,7 @@ final class IndexCodec {
         .array();
   }
 
-  /** Decodes the stored state of a persistence id. */
+  /** Decodes a persistence id's stored sequence numbers; {@code number} is its id in keys. */
   static PersistenceIdState state(int number, byte[] saved) {
     var state = new PersistenceIdState(number);
     var fields = ByteBuffer.wrap(saved);

@@ -114,8 +114,8 @@ final class Journal implements AutoCloseable {
   }
 
   /**
-   * Deletes events up to a sequence number, but remembers the highest one. They stay readable as
-   * {@link #history} while space allows, unless {@code upTo} is {@link Long#MAX_VALUE}.
+   * Deletes events up to a sequence number, but remembers the highest one. They stay readable for
+   * replica catch-up while space allows, unless {@code upTo} is {@link Long#MAX_VALUE}.
    */
   CompletableFuture<Void> deleteTo(String persistenceId, long upTo) {
     var response = new CompletableFuture<Void>();
@@ -130,18 +130,18 @@ final class Journal implements AutoCloseable {
     return response;
   }
 
-  /** Reads events on the calling thread; see {@link Replay#run}. */
+  /** Passes up to {@code max} undeleted events of an inclusive sequence range to the sink. */
   void replay(String persistenceId, long from, long to, long max, EventSink sink) throws Exception {
     new Replay(indexes, files, persistenceId).run(from, to, max, sink);
   }
 
-  /** Reads retained events on the calling thread; see {@link HistoryReader#run}. */
+  /** Passes the events {@code from..to} to the sink, including deleted ones still in the WAL. */
   HistoryReadResult history(String persistenceId, long from, long to, HistoryReader.Sink sink)
       throws Exception {
     return new HistoryReader(indexes, files, persistenceId).run(from, to, sink);
   }
 
-  /** Returns the first sequence number from which the log is gap-free. */
+  /** Returns the first sequence number from which the WAL still holds all of this id's events. */
   long firstRetained(String persistenceId) {
     return indexes.current().firstRetained(persistenceId);
   }

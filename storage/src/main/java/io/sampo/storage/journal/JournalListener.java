@@ -8,6 +8,6 @@ public interface JournalListener {
   /** Reports a group commit with its number of atomic writes, events and bytes. */
   void committed(int writes, int events, long bytes);
 
-  /** Reports the current size of the deleted events retained as history. */
+  /** Reports the bytes of deleted events that the WAL retains for replica catch-up. */
   void historyRetained(long bytes);
 }

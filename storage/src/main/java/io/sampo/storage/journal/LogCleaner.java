@@ -12,10 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reclaims WAL space in bounded steps on the commit thread. A closed segment without live events or
- * history is deleted, after its still-current deletion records are rewritten so that the index
- * stays rebuildable. A mostly dead old segment is compacted by copying its live events forward, so
- * one idle persistence id cannot pin it. History is never copied; it is evicted oldest first.
+ * Reclaims WAL space in bounded steps on the commit thread. A closed segment without needed events
+ * is deleted, after its still-current deletion records are rewritten so that the index stays
+ * rebuildable. A mostly dead old segment is compacted by copying its live events forward, so one
+ * idle persistence id cannot pin it. Deleted events retained for replica catch-up (the history) are
+ * never copied; they are evicted oldest first.
  */
 final class LogCleaner {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
@@ -27,12 +28,12 @@ final class LogCleaner {
   private final JournalSettings settings;
   private final ValueLog log;
 
-  /** Segments that are skipped because they cannot be read or deleted. */
+  /** WAL segments that cleanup skips because they cannot be read or deleted. */
   private final Set<Integer> kept = new HashSet<>();
 
   /**
-   * Limit on the space that history pins, including dead events in its segments, as a multiple of
-   * the history size. One more segment may be pinned.
+   * Limit on the disk space that deleted but retained events pin by keeping their WAL segments, as
+   * a multiple of the configured retention size. One more segment may be pinned.
    */
   private static final int HELD_SPACE = 2;
 
@@ -66,12 +67,12 @@ final class LogCleaner {
     }
   }
 
-  /** Signals that a write or deletion may have created work. */
+  /** Resumes WAL cleanup, as a write or deletion may have made space reclaimable. */
   void wake() {
     awake = true;
   }
 
-  /** Suspends reclamation until the next {@link #wake}. */
+  /** Suspends WAL compaction and segment deletion until the next {@link #wake}. */
   void pause() {
     awake = false;
     endDrop();
@@ -94,12 +95,12 @@ final class LogCleaner {
     return awake;
   }
 
-  /** Returns true if this step deletes a segment, which requires log and index to be durable. */
+  /** Returns true if cleanup is about to delete a WAL segment, so log and index need an fsync. */
   boolean isDropping() {
     return dropping != 0;
   }
 
-  /** Appends the records of the next step; {@link #settled} completes it. */
+  /** Does one bounded step of WAL compaction, and adds its index updates to {@code changes}. */
   void step(LogIndex index, List<IndexChange> changes) throws IOException {
     if (copying == null) {
       if (drop(index, changes)) {
@@ -115,7 +116,7 @@ final class LogCleaner {
     copy(index, copying, changes);
   }
 
-  /** Starts a step that deletes a dead segment. Returns false if there is none. */
+  /** Prepares to delete a WAL segment without needed events. Returns false if there is none. */
   boolean drop(LogIndex index, List<IndexChange> changes) throws IOException {
     dropping = deadSegment(index);
     if (dropping == 0) {
@@ -126,8 +127,8 @@ final class LogCleaner {
   }
 
   /**
-   * Returns the oldest segment with history if enough history remains without it, otherwise 0. This
-   * retains at least the configured size and at most one segment more.
+   * Returns the oldest WAL segment with deleted but retained events if the other segments meet the
+   * configured retention size without it, otherwise 0.
    */
   int segmentToEvict(LogIndex index) {
     var space = index.space();
@@ -145,19 +146,19 @@ final class LogCleaner {
     return enough ? oldest : 0;
   }
 
-  /** Returns the bytes that evicting this segment's history would make reclaimable. */
+  /** Returns a closed WAL segment's size minus its live events; 0 for the active segment. */
   private long held(int segment, LogSpace space) {
     var size = log.closedSegments().get(segment);
     return size == null ? 0 : size - space.live(segment);
   }
 
-  /** Returns the oldest segment with history if it is closed and so can be evicted, otherwise 0. */
+  /** Returns the oldest WAL segment with deleted but retained events; 0 if none or still open. */
   int oldestEvictableSegment(LogIndex index) {
     int oldest = index.space().oldestHistory();
     return log.closedSegments().containsKey(oldest) ? oldest : 0;
   }
 
-  /** Completes a step. Call it once the step's records are in the index. */
+  /** Deletes the WAL segment that cleanup chose, if any. Call it after the index is updated. */
   void settled(LogIndex index) {
     if (dropping == 0) {
       return;

@@ -1,8 +1,8 @@
 package io.sampo.storage.journal;
 
 /**
- * The index state of one persistence id. Written only by the commit thread; any thread may read the
- * volatile fields.
+ * The highest, deleted and retained sequence numbers of one persistence id in the WAL. Written only
+ * by the commit thread; any thread may read the volatile fields.
  */
 final class PersistenceIdState {
   /** The id's compact number in index keys. The log itself does not store it. */
@@ -11,13 +11,13 @@ final class PersistenceIdState {
   /** Highest sequence number ever written; survives deletion. */
   volatile long highest;
 
-  /** Events up to this one are deleted. */
+  /** Sequence number up to which the persistence id's events are deleted. */
   volatile long deletedTo;
 
-  /** First retained event. Those up to {@link #deletedTo} are history, and later ones are live. */
+  /** Sequence number of the first event still readable from the WAL, even if it is deleted. */
   volatile long keptFrom = 1;
 
-  /** Sequence number up to which index entries have been removed. */
+  /** Sequence number up to which evicted events have been removed from the WAL index. */
   long trimmedTo;
 
   /** Segment of the latest deletion record, or 0 if there is none. */

@@ -47,8 +47,8 @@ final class RecordWriter {
   }
 
   /**
-   * Writes a record that deletes events up to {@code upTo}, retains history from {@code keptFrom},
-   * and remembers the {@code highest} sequence number.
+   * Writes a WAL record that deletes events up to {@code upTo}, leaves those from {@code keptFrom}
+   * readable, and remembers the {@code highest} sequence number.
    */
   static RecordLocation deletion(
       ByteBuffer out,
@@ -68,7 +68,7 @@ final class RecordWriter {
     return seal(out, place, start);
   }
 
-  /** Copies an intact record, as an atomic write of its own. */
+  /** Copies a WAL record to {@code out}, updating its header to the new position {@code place}. */
   static RecordLocation copy(ByteBuffer out, RecordDestination place, LogRecord original) {
     int start = out.position();
     out.put(original.bytes());

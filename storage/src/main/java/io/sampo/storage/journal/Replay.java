@@ -29,7 +29,7 @@ final class Replay {
   }
 
   /**
-   * Delivers the first {@code max} events of an inclusive range to the sink.
+   * Passes up to {@code max} undeleted events of an inclusive sequence range to the sink.
    *
    * @throws StorageException if an event is corrupt
    */

@@ -22,7 +22,6 @@ import org.apache.pekko.serialization.SerializationExtension;
  * events, including deleted ones.
  */
 public final class ReplicaLog implements Extension {
-  /** The extension id. */
   public static final Id ID = new Id();
 
   /** The configuration path of the journal plug-in. */
@@ -41,7 +40,7 @@ public final class ReplicaLog implements Extension {
     return ID.get(system);
   }
 
-  /** Adds a listener for future journal activity. */
+  /** Adds a listener for the WAL's future commits, fsyncs and retained size. */
   public void listen(JournalListener listener) {
     listeners.add(listener);
   }
@@ -97,8 +96,8 @@ public final class ReplicaLog implements Extension {
   }
 
   /**
-   * Returns the first sequence number from which {@link #history} is gap-free, or the highest plus
-   * one if nothing is retained. It may grow at any time.
+   * Returns the first sequence number from which the WAL holds all of this id's events, or the
+   * highest plus one if it holds none. It may grow at any time.
    *
    * @throws StorageException if the log failed to start
    * @throws IllegalStateException if the log has not started yet
@@ -127,7 +126,7 @@ public final class ReplicaLog implements Extension {
     started.completeExceptionally(failure);
   }
 
-  /** The extension id; use {@link #ID}. */
+  /** The key under which Pekko creates and looks up the WAL's actor system extension. */
   public static final class Id extends AbstractExtensionId<ReplicaLog>
       implements ExtensionIdProvider {
     private Id() {}

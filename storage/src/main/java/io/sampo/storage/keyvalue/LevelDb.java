@@ -128,7 +128,7 @@ public final class LevelDb {
         .maxOpenFiles(MAX_OPEN_FILES);
   }
 
-  /** Returns true if the native library loads on this machine. Logs once if it does not. */
+  /** Returns true if the native LevelDB library loads on this machine. Logs once if not. */
   public static boolean nativeWorks() {
     return Native.WORKS;
   }

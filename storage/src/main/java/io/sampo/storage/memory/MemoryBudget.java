@@ -33,7 +33,7 @@ public final class MemoryBudget {
   private static final String REMEDY =
       "raise the heap (SAMPO_JAVA_OPTS=-Xmx...) or service.memory_budget_percent";
 
-  /** The purpose of a reservation. {@link MemoryLedger} defines each one's share of the budget. */
+  /** The purpose of a memory reservation, which determines its share of the heap budget. */
   public enum Use {
     /** The body, scratch space and response of one request. */
     REQUEST("the request"),
@@ -41,7 +41,7 @@ public final class MemoryBudget {
     WRITE_BACKLOG("the write"),
     /** Scratch space of a merge or an index build. */
     BUILD("the build"),
-    /** Indexes and other long-lived data on the heap. Never waits. */
+    /** Indexes and other long-lived heap data. Reserving it succeeds or fails without waiting. */
     INDEX("the index");
 
     private final String subject;
@@ -58,7 +58,7 @@ public final class MemoryBudget {
 
   private record Waiter(Share share, long bytes, boolean blocks, CompletableFuture<Void> result) {}
 
-  /** A dequeued waiter and its error, which is {@code null} if the bytes were granted. */
+  /** The result of waiting for memory: a rejection, or {@code null} if the bytes were granted. */
   private record Outcome(Waiter waiter, @Nullable Rejection error) {}
 
   private final long limitBytes;
@@ -66,10 +66,10 @@ public final class MemoryBudget {
   private final AtomicLong opened = new AtomicLong();
   private final AtomicLong rejections = new AtomicLong();
 
-  /** The usage accounting, which also serves as the lock for waiters and reservations. */
+  /** The reserved bytes per purpose. Also the lock that guards waiters and reservations. */
   private final MemoryLedger ledger;
 
-  /** Oldest reservation first. Bounded by the number of requests that the servers admit. */
+  /** Requests waiting for memory, oldest reservation first. Server admission bounds the size. */
   private final List<Waiter> waiters = new ArrayList<>();
 
   public MemoryBudget(long limitBytes, Duration maxWait) {
@@ -89,7 +89,7 @@ public final class MemoryBudget {
     return new MemoryBudget(Long.MAX_VALUE / 4, MAX_WAIT);
   }
 
-  /** Opens an empty reservation, which the caller must close. */
+  /** Opens an empty memory reservation, which the caller must close. */
   public Reservation open(Use use) {
     return new Share(use, opened.getAndIncrement());
   }
@@ -104,7 +104,7 @@ public final class MemoryBudget {
     }
   }
 
-  /** Returns the number of owners that are waiting for memory. */
+  /** Returns the number of requests, writes and builds that are waiting for memory. */
   public int waiting() {
     synchronized (ledger) {
       return waiters.size();
@@ -116,7 +116,7 @@ public final class MemoryBudget {
     return rejections.get();
   }
 
-  /** Grants or queues the bytes. The result is {@code null} if they were granted at once. */
+  /** Grows a reservation and returns {@code null}, or queues it and returns a future grant. */
   private @Nullable CompletableFuture<Void> request(Share share, long bytes, boolean blocks) {
     Waiter waiter;
     synchronized (ledger) {
@@ -167,7 +167,7 @@ public final class MemoryBudget {
     return null;
   }
 
-  /** Grants and rejects what the queue allows. Callbacks run outside the lock. */
+  /** Grants memory to the waiters that now fit, and rejects hopeless or deadlocked ones. */
   private void settle() {
     var outcomes = new ArrayList<Outcome>();
     synchronized (ledger) {
@@ -186,7 +186,7 @@ public final class MemoryBudget {
     outcomes.forEach(this::complete);
   }
 
-  /** Returns the youngest waiting request that blocks an older one, or {@code null}. */
+  /** Returns the memory waiter to reject to avoid a deadlock, or {@code null} if none. */
   private @Nullable Waiter victim() {
     var requests = waiters.stream().filter(waiter -> waiter.share.use == Use.REQUEST).toList();
     var blocking = requests.stream().filter(Waiter::blocks).toList();

@@ -17,13 +17,13 @@ public final class MemoryMeter {
     this(reservation, 0);
   }
 
-  /** Creates a meter that first uses {@code prepaidBytes}, which the reservation already holds. */
+  /** Creates a meter whose first {@code prepaidBytes} of allocations are already reserved. */
   public MemoryMeter(Reservation reservation, long prepaidBytes) {
     this.reservation = reservation;
     this.creditBytes = prepaidBytes;
   }
 
-  /** Returns the total of all charges minus refunds. */
+  /** Returns the bytes of allocations counted so far, minus those reported as freed. */
   public long chargedBytes() {
     return chargedBytes;
   }

@@ -32,12 +32,12 @@ public final class ReservationScope implements Reservation {
     this.isBuffered = isBuffered;
   }
 
-  /** Returns a scope that reserves from {@code parent} exactly what it needs. */
+  /** Returns a child memory reservation that takes from {@code parent} exactly what it needs. */
   public static Reservation within(Reservation parent) {
     return new ReservationScope(parent, false);
   }
 
-  /** Returns a scope that reserves from {@code parent} in large steps, for many small requests. */
+  /** Returns a child memory reservation that takes from {@code parent} in large steps. */
   public static Reservation buffered(Reservation parent) {
     return new ReservationScope(parent, true);
   }
@@ -94,11 +94,11 @@ public final class ReservationScope implements Reservation {
   }
 
   /**
-   * A pending request to the parent, which is made outside the lock because it may wait.
+   * A pending growth of the parent memory reservation, made outside the lock as it may wait.
    *
    * @param bytes to take from the parent
-   * @param claimedBytes spare bytes that are set aside for the same caller
-   * @param bufferBytes the part of {@code bytes} that becomes spare
+   * @param claimedBytes already reserved, unused bytes that are set aside for the same caller
+   * @param bufferBytes the part of {@code bytes} that is taken ahead for later use
    */
   private record Loan(long bytes, long claimedBytes, long bufferBytes) {}
 

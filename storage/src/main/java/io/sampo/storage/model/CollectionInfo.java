@@ -24,7 +24,6 @@ public record CollectionInfo(
     long updateQueueLength,
     long deferredPoints) {
 
-  /** Returns a copy with another point count. */
   public CollectionInfo withPoints(long counted) {
     return new CollectionInfo(
         status,
@@ -38,7 +37,7 @@ public record CollectionInfo(
         deferredPoints);
   }
 
-  /** Returns true if {@code prevent_unoptimized} is on, so that deferred points are reported. */
+  /** Returns true if {@code prevent_unoptimized} is on, which hides points until indexed. */
   public boolean defers() {
     return Objects.equals(config.optimizers().preventUnoptimized(), true);
   }

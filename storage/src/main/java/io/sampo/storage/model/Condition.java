@@ -60,7 +60,7 @@ public sealed interface Condition {
   /** A filter used as a condition of another filter. */
   record Sub(Filter filter) implements Condition {}
 
-  /** The {@code match} clause of a field condition. */
+  /** The {@code match} clause of a payload field condition. */
   sealed interface Match {
     /** Matches an equal string. */
     record Keyword(String value) implements Match {}

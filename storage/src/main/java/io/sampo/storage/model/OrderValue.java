@@ -5,6 +5,6 @@ public sealed interface OrderValue {
   /** An integer, or a datetime in epoch microseconds. */
   record Int(long value) implements OrderValue {}
 
-  /** A float. */
+  /** A floating-point sort value. */
   record Real(double value) implements OrderValue {}
 }

@@ -6,21 +6,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last-writer-wins timestamps of a point. Its registers are its existence and its <i>cells</i>:
- * each top-level payload key and each named vector. Some writes cover several registers:
+ * The last-writer-wins timestamps (stamps) of a point. Its existence, each top-level payload key
+ * and each named vector is a separate register. Some writes cover several registers:
  *
  * <ul>
- *   <li>An upsert or delete writes all cells; those that it does not set become absent.
+ *   <li>An upsert or delete writes all of them; those that it does not set become absent.
  *   <li>Overwriting the payload writes all payload keys.
  * </ul>
  *
- * <p>Most points therefore need one stamp, and only cells written later have their own, even if
- * absent. Joining stamps is commutative, associative and idempotent (a state-based CRDT, Shapiro et
- * al. 2011 §2.2).
+ * <p>Most points therefore need one stamp, and only keys and vectors written later have their own,
+ * even if absent. Joining stamps is commutative, associative and idempotent (a state-based CRDT,
+ * Shapiro et al. 2011 §2.2).
  *
  * @param existence stamp of the last upsert or delete
- * @param alive false after a delete; later cell writes are then retained but hidden, in case a
- *     delayed upsert arrives
+ * @param alive false after a delete; later key and vector writes are then retained but hidden, in
+ *     case a delayed upsert arrives
  * @param payload stamp of the last payload overwrite, if after {@code existence}
  * @param keys stamps of the payload keys written after the whole payload
  * @param vectors stamps of the vectors written after {@code existence}
@@ -31,7 +31,7 @@ public record PointStamps(
     @Nullable Stamp payload,
     Map<String, Stamp> keys,
     Map<String, Stamp> vectors) {
-  /** The stamps of a point that has never been written. */
+  /** The last-writer-wins timestamps of a point that has never been written. */
   public static final PointStamps UNKNOWN =
       new PointStamps(Stamp.BEGINNING, false, null, Map.of(), Map.of());
 
@@ -40,27 +40,27 @@ public record PointStamps(
     vectors = Map.copyOf(vectors);
   }
 
-  /** Returns the stamps of an upsert. */
+  /** Returns the last-writer-wins timestamps of a point upserted at the given time. */
   public static PointStamps put(Stamp at) {
     return new PointStamps(at, true, null, Map.of(), Map.of());
   }
 
-  /** Returns the stamps of a delete. */
+  /** Returns the last-writer-wins timestamps of a point deleted at the given time. */
   public static PointStamps deleted(Stamp at) {
     return new PointStamps(at, false, null, Map.of(), Map.of());
   }
 
-  /** Returns the stamps of a payload overwrite, which does not affect existence. */
+  /** Returns timestamps that record only an overwrite of the payload at the given time. */
   public static PointStamps payload(Stamp at) {
     return new PointStamps(Stamp.BEGINNING, false, at, Map.of(), Map.of());
   }
 
-  /** Returns the stamps of a write to these payload keys, which does not affect existence. */
+  /** Returns timestamps that record only a write to these payload keys at the given time. */
   public static PointStamps keys(Collection<String> names, Stamp at) {
     return new PointStamps(Stamp.BEGINNING, false, null, all(names, at), Map.of());
   }
 
-  /** Returns the stamps of a write to these vectors, which does not affect existence. */
+  /** Returns timestamps that record only a write to these named vectors at the given time. */
   public static PointStamps vectors(Collection<String> names, Stamp at) {
     return new PointStamps(Stamp.BEGINNING, false, null, Map.of(), all(names, at));
   }
@@ -71,17 +71,17 @@ public record PointStamps(
     return stamps;
   }
 
-  /** Returns true if the existence stamp covers all cells. */
+  /** Returns true if no payload or vector was written after the last upsert or delete. */
   public boolean isPlain() {
     return payload == null && keys.isEmpty() && vectors.isEmpty();
   }
 
-  /** Returns the stamp of the last write to a payload key. */
+  /** Returns the timestamp of the last write to a top-level payload key. */
   public Stamp ofKey(String name) {
     return keys.getOrDefault(name, ofPayload());
   }
 
-  /** Returns the stamp of the last write to a vector. */
+  /** Returns the timestamp of the last write to a named vector. */
   public Stamp ofVector(String name) {
     return vectors.getOrDefault(name, existence);
   }
@@ -90,7 +90,7 @@ public record PointStamps(
     return payload == null ? existence : payload;
   }
 
-  /** Returns the latest stamp of any register. */
+  /** Returns the timestamp of the last write to any part of the point. */
   public Stamp latest() {
     var latest = ofPayload();
     for (var stamp : keys.values()) {
@@ -102,7 +102,7 @@ public record PointStamps(
     return latest;
   }
 
-  /** Merges two sets of stamps, taking the later one per register. */
+  /** Merges a point's timestamps, taking the later one for existence and each key and vector. */
   public PointStamps joined(PointStamps others) {
     var exists = others.existence.isAfter(existence) ? others : this;
     var whole = Stamp.later(ofPayload(), others.ofPayload());
@@ -114,7 +114,7 @@ public record PointStamps(
         joined(vectors, others.vectors, exists.existence));
   }
 
-  /** Drops the cell stamps older than {@code hlt}, below which no conflicting write can arrive. */
+  /** Drops the payload and vector timestamps older than the hybrid logical time {@code hlt}. */
   public PointStamps since(long hlt) {
     if (isPlain()) {
       return this;

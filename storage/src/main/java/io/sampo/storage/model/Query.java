@@ -42,7 +42,10 @@ public sealed interface Query {
   /** Random sampling. */
   record Sample() implements Query {}
 
-  /** Relevance feedback: close to the target, adjusted by scored examples. */
+  /**
+   * Relevance feedback search: close to the target, adjusted by scored examples. {@code a}, {@code
+   * b} and {@code c} are the coefficients of Qdrant's {@code naive} strategy.
+   */
   record RelevanceFeedback(
       VectorInput target, List<Feedback> feedback, double a, double b, double c) implements Query {}
 

@@ -18,7 +18,6 @@ public record QueryRequest(
     @Nullable LookupLocation lookupFrom,
     @Nullable ShardKeySelector shardKey) {
 
-  /** Returns a copy with another limit. */
   public QueryRequest limitedTo(int other) {
     return new QueryRequest(
         prefetch,

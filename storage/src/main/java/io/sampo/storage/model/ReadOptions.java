@@ -51,7 +51,7 @@ public record ReadOptions(
     return new ReadOptions(consistency, timeout, affinity, readable, usage, reservation);
   }
 
-  /** Rejects a lookup in a collection that the client may not read. */
+  /** Throws {@code Forbidden} if the client may not read the collection that a query refers to. */
   public void checkLookup(String collection) {
     if (readable != null && !readable.contains(collection)) {
       throw new RejectedException(

@@ -30,7 +30,6 @@ public sealed interface ReadRequest {
       implements ReadRequest {
     private static final int DEFAULT_LIMIT = 10;
 
-    /** Returns a copy with another offset and page size. */
     public Scroll from(@Nullable PointId next, int limit) {
       return new Scroll(next, limit, filter, payload, vectors, orderBy, shardKey);
     }

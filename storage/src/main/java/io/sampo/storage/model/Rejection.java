@@ -112,7 +112,7 @@ public sealed interface Rejection {
     }
   }
 
-  /** A cluster operation was sent to a standalone server. */
+  /** The error for a cluster operation on a server that is not in a cluster. */
   record Standalone() implements Rejection {
     @Override
     public String text() {
@@ -120,7 +120,7 @@ public sealed interface Rejection {
     }
   }
 
-  /** The deadline passed. */
+  /** The error for an operation that did not finish within its timeout, {@code after}. */
   record Timeout(String operation, Duration after) implements Rejection {
     @Override
     public String text() {

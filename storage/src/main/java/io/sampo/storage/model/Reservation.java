@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
  * on the heap, and releases them when the objects become garbage. Thread-safe.
  */
 public interface Reservation extends AutoCloseable {
-  /** Grants everything and counts nothing; for work whose size has a small fixed bound. */
+  /** A memory reservation that grants everything and counts nothing, for small bounded work. */
   Reservation UNLIMITED = new Unlimited();
 
   /**
@@ -24,10 +24,10 @@ public interface Reservation extends AutoCloseable {
    */
   CompletableFuture<Void> growAsync(long bytes);
 
-  /** Reserves more bytes only if they are free now. */
+  /** Reserves more bytes if they are free now, without waiting. Returns true on success. */
   boolean tryGrow(long bytes);
 
-  /** Counts bytes that are already allocated, even beyond the limit. Other owners then wait. */
+  /** Reserves bytes that are already allocated, even if that exceeds the memory budget. */
   void force(long bytes);
 
   /** Releases bytes, at most as many as are reserved. */
@@ -40,7 +40,7 @@ public interface Reservation extends AutoCloseable {
   @Override
   void close();
 
-  /** The no-op implementation behind {@link #UNLIMITED}. */
+  /** A memory reservation that grants every request and counts nothing. */
   record Unlimited() implements Reservation {
     @Override
     public void grow(long bytes) {}

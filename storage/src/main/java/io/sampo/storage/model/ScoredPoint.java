@@ -33,7 +33,6 @@ public record ScoredPoint(
     return new ScoredPoint(id, version, score, null, null, shardKey, orderValue);
   }
 
-  /** Returns a copy with this payload and these vectors. */
   public ScoredPoint withContent(
       @Nullable Payload content, @Nullable Map<String, VectorValue> values) {
     return new ScoredPoint(id, version, score, content, values, shardKey, orderValue);
@@ -44,7 +43,6 @@ public record ScoredPoint(
     return new PointRecord(id, payload, vectors, shardKey, orderValue);
   }
 
-  /** Returns a copy with another score. */
   public ScoredPoint with(float other) {
     return new ScoredPoint(id, version, other, payload, vectors, shardKey, orderValue);
   }

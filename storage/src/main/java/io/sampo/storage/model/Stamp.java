@@ -1,8 +1,8 @@
 package io.sampo.storage.model;
 
 /**
- * The origin and time of an operation: the clock tag of the router that accepted it, and a hybrid
- * logical timestamp that orders operations across routers.
+ * The origin and time of a write: a clock tag from the peer that accepted it, and a hybrid logical
+ * timestamp that orders writes across peers.
  *
  * @param peer the peer that assigned the stamp
  * @param clock number of the clock on that peer
@@ -11,13 +11,13 @@ package io.sampo.storage.model;
  *     wins ties
  */
 public record Stamp(PeerId peer, int clock, long tick, long hlt) {
-  /** A stamp earlier than every operation. */
+  /** A timestamp earlier than that of any write. */
   public static final Stamp BEGINNING = new Stamp(new PeerId(0), 0, 0, Long.MIN_VALUE);
 
-  /** The pseudo-peer of move markers, which wins every tie against a real peer. */
+  /** The peer id in timestamps that mark a point as moved to another shard. It wins all ties. */
   private static final PeerId MOVE_MARKER_PEER = new PeerId(Long.MAX_VALUE);
 
-  /** Returns true if this stamp wins over {@code other}: by time, then by peer id. */
+  /** Returns true if this write timestamp is later than {@code other}; peer ids break ties. */
   public boolean isAfter(Stamp other) {
     return hlt != other.hlt ? hlt > other.hlt : peer.value() > other.peer.value();
   }
@@ -32,12 +32,12 @@ public record Stamp(PeerId peer, int clock, long tick, long hlt) {
     return tick == 0;
   }
 
-  /** Returns a stamp just after this one, which marks a point as moved to another shard. */
+  /** Returns a timestamp just after this one, which marks a point as moved to another shard. */
   public Stamp mark() {
     return new Stamp(MOVE_MARKER_PEER, 0, 0, hlt);
   }
 
-  /** Returns true if this is a {@link #mark} rather than a client's write. */
+  /** Returns true if this timestamp marks a point as moved to another shard, not a client write. */
   public boolean marksMove() {
     return peer.equals(MOVE_MARKER_PEER);
   }

@@ -59,7 +59,7 @@ public sealed interface UpdateRequest {
   record ClearPayload(PointSelector points, @Nullable ShardKeySelector shardKey)
       implements UpdateRequest {}
 
-  /** Restricts an upsert to new points, existing points or neither. */
+  /** Whether an upsert may insert and update points, only insert, or only update. */
   enum UpdateMode {
     UPSERT,
     INSERT_ONLY,

@@ -32,6 +32,6 @@ public interface UsageAccount {
   /** Adds bytes to a counter. */
   void add(Counter counter, long bytes);
 
-  /** Returns the counters, or an empty map if the account was never used. */
+  /** Returns the request's bytes per hardware usage counter; empty if nothing was counted. */
   Map<Counter, Long> sums();
 }

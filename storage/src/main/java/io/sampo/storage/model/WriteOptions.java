@@ -27,7 +27,7 @@ public record WriteOptions(
         : new WriteOptions(true, ordering, timeout, account.open());
   }
 
-  /** The write ordering guarantee, which determines the peer that stamps a write. */
+  /** Qdrant's write ordering level, which determines the peer that timestamps a write. */
   public enum Ordering {
     WEAK,
     MEDIUM,

@@ -4,7 +4,7 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 
 /**
- * A shard operation with its stamp and WAL position.
+ * A shard operation with its write timestamp and WAL position.
  *
  * @param number the operation number, ascending within one replica
  */

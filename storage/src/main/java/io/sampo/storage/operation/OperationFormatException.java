@@ -29,7 +29,7 @@ public final class OperationFormatException extends RuntimeException {
     /** Bytes are left over after the operation. */
     record TrailingBytes(int count) implements Problem {}
 
-    /** A string is not valid UTF-8. */
+    /** A string in the logged operation is not valid UTF-8. */
     record NotText() implements Problem {}
 
     /** Returns a one-line description for logs. */

@@ -137,7 +137,6 @@ final class OperationReader {
     };
   }
 
-  /** Reads named vectors in their written order. A single vector gets a compact map. */
   private Map<String, VectorValue> vectors() {
     int size = count("vectors");
     if (size == 0) {

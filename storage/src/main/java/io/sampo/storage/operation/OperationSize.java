@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /** Estimates the size of an operation in memory and in the WAL, for enforcing limits. */
 public final class OperationSize {
-  /** The fixed overhead of every operation. */
+  /** Estimated bytes that every logged operation takes in addition to its points. */
   public static final long FIXED_BYTES = 64;
 
   private static final long BYTES_PER_ID = 24;

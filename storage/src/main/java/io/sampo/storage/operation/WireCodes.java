@@ -43,10 +43,10 @@ final class WireCodes {
   static final int STEP_INDEX = 1;
   static final int STEP_EACH = 2;
 
-  /** Replaces the has-parameters flag of an index to mark it as BM25-scored. */
+  /** The byte that marks an encoded payload index schema as having BM25 scoring. */
   static final int SCORED = 2;
 
-  /** Precedes the has-parameters flag to mark a nested index; the array's path follows. */
+  /** The byte that marks an encoded index schema as per array element; the array's path follows. */
   static final int NESTED = 3;
 
   static final int NEW_DENSE = 0;

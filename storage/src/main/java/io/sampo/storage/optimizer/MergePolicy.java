@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The merge policy: a pure function that picks the next segments to vacuum, index or merge. It
- * ignores whether optimization is enabled.
+ * A pure function that picks the next segments to vacuum, index or merge. It ignores whether
+ * optimization is enabled.
  */
 public final class MergePolicy {
   /** Minimum segments per merge. With fewer, each new small segment would rewrite a large one. */
@@ -33,9 +33,7 @@ public final class MergePolicy {
         .or(() -> merge(segments, thresholds));
   }
 
-  /**
-   * Returns all due merges in order. It is an estimate, as each merge changes the remaining work.
-   */
+  /** Predicts all due merges in order. It is an estimate, as each merge changes the next. */
   public static List<MergeTask> all(List<SegmentMergeStats> segments, MergeThresholds thresholds) {
     var left = new ArrayList<>(segments);
     var all = new ArrayList<MergeTask>();
@@ -95,10 +93,7 @@ public final class MergePolicy {
     return Optional.of(new MergeTask(MergeTask.Reason.INDEX, chosen));
   }
 
-  /**
-   * Rebuilds the largest segment whose graph has outdated settings, even below the indexing
-   * threshold.
-   */
+  /** Plans a rebuild of the largest segment whose HNSW graph has outdated settings. */
   private static Optional<MergeTask> rebuild(List<SegmentMergeStats> segments) {
     return segments.stream()
         .filter(SegmentMergeStats::outdated)
@@ -106,7 +101,6 @@ public final class MergePolicy {
         .map(segment -> new MergeTask(MergeTask.Reason.SETTINGS, List.of(segment.number())));
   }
 
-  /** Returns the selected segments, smallest first. */
   private static List<SegmentMergeStats> bySize(
       List<SegmentMergeStats> segments, Predicate<SegmentMergeStats> which) {
     return segments.stream()

@@ -12,7 +12,7 @@ import static io.sampo.storage.payload.CborWriter.SHORT_AT;
 public final class Cbor {
   private Cbor() {}
 
-  /** Returns the type of the value. */
+  /** Returns the type of the CBOR value at offset {@code at}. */
   public static CborReader.Type type(byte[] bytes, int at) {
     int head = bytes[at] & 0xFF;
     return switch (head >>> 5) {
@@ -52,29 +52,29 @@ public final class Cbor {
     return (bytes[at] & 0xE0) == CborWriter.MAP;
   }
 
-  /** Returns the number of object members, array elements or string bytes. */
+  /** Returns the size of the CBOR map, array or string (in bytes) at offset {@code at}. */
   public static int count(byte[] bytes, int at) {
     return (int) argument(bytes, at);
   }
 
-  /** Returns the offset of the content of an object, array or string. */
+  /** Returns the offset just after the header of the CBOR value at offset {@code at}. */
   public static int content(byte[] bytes, int at) {
     int low = bytes[at] & 0x1F;
     return at + 1 + (low <= MAX_INLINE ? 0 : 1 << (low - 24));
   }
 
-  /** Reads an integer, or the raw 64 bits of an unsigned one. */
+  /** Reads the CBOR integer at offset {@code at}; an unsigned one as its raw 64 bits. */
   public static long integer(byte[] bytes, int at) {
     long argument = argument(bytes, at);
     return bytes[at] >= CborWriter.NEGATIVE ? ~argument : argument;
   }
 
-  /** Reads a float. */
+  /** Reads the CBOR double at offset {@code at}. */
   public static double real(byte[] bytes, int at) {
     return Double.longBitsToDouble((long) LONG_AT.get(bytes, at + 1));
   }
 
-  /** Reads any number as a double, or returns NaN for other types. */
+  /** Reads the CBOR number at offset {@code at} as a double; NaN if it is not a number. */
   public static double number(byte[] bytes, int at) {
     return switch (type(bytes, at)) {
       case INTEGER -> integer(bytes, at);
@@ -89,12 +89,12 @@ public final class Cbor {
     return value >= 0 ? value : (double) ((value >>> 1) | (value & 1)) * 2;
   }
 
-  /** Reads a string. */
+  /** Reads the CBOR string at offset {@code at}. */
   public static String string(byte[] bytes, int at) {
     return new CborReader(bytes, at).string();
   }
 
-  /** Returns the offset after the value. */
+  /** Returns the offset just after the CBOR value that starts at offset {@code at}. */
   public static int skip(byte[] bytes, int at) {
     long values = 1;
     while (values > 0) {

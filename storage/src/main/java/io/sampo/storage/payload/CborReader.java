@@ -104,12 +104,11 @@ public final class CborReader {
     at += octets;
   }
 
-  /** Skips the value at the cursor. */
   public void skip() {
     at = Cbor.skip(bytes, at);
   }
 
-  /** Reads the value at the cursor as a Java object; see {@link Payloads}. */
+  /** Reads the value at the cursor as a boxed primitive, string, list, map or {@code null}. */
   public @Nullable Object value() {
     return switch (type()) {
       case NULL -> {

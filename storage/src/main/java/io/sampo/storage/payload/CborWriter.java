@@ -64,7 +64,6 @@ public final class CborWriter {
     begin(MAP);
   }
 
-  /** Opens an array. */
   public void beginArray() {
     begin(ARRAY);
   }
@@ -170,7 +169,7 @@ public final class CborWriter {
     size += length;
   }
 
-  /** Writes a Java object as a JSON value; see {@link Payloads}. */
+  /** Writes a number, boolean, string, list, map or {@code null} as a CBOR value. */
   public void value(@Nullable Object value) {
     switch (value) {
       case null -> writeNull();
@@ -211,7 +210,6 @@ public final class CborWriter {
     }
   }
 
-  /** Returns the number of bytes written. */
   int size() {
     return size;
   }
@@ -335,7 +333,7 @@ public final class CborWriter {
     return count <= MAX_INLINE ? 1 : count <= 0xFF ? 2 : count <= 0xFFFF ? 3 : 5;
   }
 
-  /** Writes a header. The caller has reserved nine bytes. */
+  /** Writes a CBOR header: major type and value or length. Needs nine free buffer bytes. */
   private void head(int type, long value) {
     if (value >= 0 && value <= MAX_INLINE) {
       bytes[size++] = (byte) (type | (int) value);

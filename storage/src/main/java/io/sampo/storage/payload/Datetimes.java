@@ -107,7 +107,6 @@ public final class Datetimes {
       return micros;
     }
 
-    /** Reads exactly two digits. */
     private int pair(int max) {
       int start = at;
       int value = digits(2);
@@ -115,7 +114,7 @@ public final class Datetimes {
       return value;
     }
 
-    /** Reads one or two digits. */
+    /** Reads a number of one or two digits, and fails the parse if it exceeds {@code max}. */
     private int number(int max) {
       blanks();
       int value = digits(2);
@@ -123,7 +122,6 @@ public final class Datetimes {
       return value;
     }
 
-    /** Reads from one to {@code most} digits. */
     private int digits(int most) {
       int value = 0;
       int start = at;

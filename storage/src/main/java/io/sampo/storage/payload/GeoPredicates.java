@@ -88,7 +88,7 @@ public final class GeoPredicates {
     return 2 * EARTH_RADIUS_METRES * Math.asin(Math.min(1, Math.sqrt(a)));
   }
 
-  /** Returns true if the value is a valid geo point that passes the test. */
+  /** Returns true if the CBOR value at offset {@code at} is a geo point that passes the test. */
   public static boolean test(byte[] bytes, int at, GeoPredicate test) {
     if (!Cbor.isMap(bytes, at)) {
       return false;

@@ -20,12 +20,12 @@ public record NestedEdit(Payload set, List<String> removed) {
     removed = List.copyOf(removed);
   }
 
-  /** Resolves {@link PayloadEdit#set} at a nested key. The result is empty if nothing changes. */
+  /** Returns the top-level key changes that result from merging {@code changes} at {@code key}. */
   public static NestedEdit set(Payload payload, Payload changes, JsonPath key) {
     return of(payload, PayloadEdit.set(payload, changes, key), Set.of(key.root()), Set.of());
   }
 
-  /** Resolves {@link PayloadEdit#delete}. Top-level keys are listed as removed even if absent. */
+  /** Returns the top-level key changes that result from deleting these payload paths. */
   public static NestedEdit delete(Payload payload, List<JsonPath> keys) {
     var roots = new LinkedHashSet<String>();
     var whole = new LinkedHashSet<String>();

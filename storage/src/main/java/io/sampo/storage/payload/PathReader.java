@@ -14,7 +14,7 @@ public final class PathReader {
   /** Receives each value at the path. */
   @FunctionalInterface
   public interface Visitor {
-    /** Visits one value. Returns true to stop the traversal. */
+    /** Receives the CBOR value at offset {@code at}. Returns true to stop the traversal. */
     boolean visit(byte[] bytes, int at);
   }
 
@@ -52,7 +52,10 @@ public final class PathReader {
     return visit(bytes, at, 0, visitor);
   }
 
-  /** Returns the offset of the value at a path without {@code []}, or -1. */
+  /**
+   * Returns the offset of the value at this reader's path in the CBOR value at offset {@code at},
+   * or -1 if there is none. A path with {@code []} always gives -1.
+   */
   public int first(byte[] bytes, int at) {
     for (int step = 0; step < keys.length && at >= 0; step++) {
       at = descend(bytes, at, step);
@@ -73,7 +76,7 @@ public final class PathReader {
     return visitor.visit(bytes, at) ? Outcome.STOPPED : Outcome.SEEN;
   }
 
-  /** Follows one step and returns the offset of the value, or -1. */
+  /** Follows path step {@code step} from offset {@code at}. Returns an offset, or -1 if absent. */
   private int descend(byte[] bytes, int at, int step) {
     byte[] key = keys[step];
     if (key != null) {
@@ -99,7 +102,7 @@ public final class PathReader {
     return outcome;
   }
 
-  /** Returns the offset of a member's value, or -1. */
+  /** Returns the offset of {@code key}'s value in the map at offset {@code map}; -1 if absent. */
   private static int member(byte[] bytes, int map, byte[] key) {
     int count = Cbor.count(bytes, map);
     int at = Cbor.content(bytes, map);

@@ -28,8 +28,8 @@ public final class PayloadEdit {
   }
 
   /**
-   * Rejects changes that would be nested deeper at that key than the JSON of a request may be. An
-   * edit never moves a value down, so repeated edits stay within the limit too.
+   * Throws if setting {@code changes} at {@code key} would nest a payload deeper than a JSON
+   * request may. An edit never moves a value down, so repeated edits stay within the limit too.
    */
   public static void checkDepth(Payload changes, JsonPath key) {
     int depth = key.steps().size() + depth(new CborReader(changes));
@@ -95,7 +95,7 @@ public final class PayloadEdit {
     return writer.toPayload();
   }
 
-  /** Returns the value offsets of the accepted top-level members. */
+  /** Maps the top-level keys that {@code accepted} selects to their values' CBOR offsets. */
   static Map<String, Integer> valuesByName(Payload payload, Predicate<String> accepted) {
     var bytes = payload.cbor();
     var values = new LinkedHashMap<String, Integer>();

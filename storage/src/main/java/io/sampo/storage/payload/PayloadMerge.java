@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Implements one {@link PayloadEdit#set}. Values off the path are copied without decoding, so
- * recursion is only as deep as the path.
+ * Merges changes into a CBOR payload at a path ({@code set_payload}). Values off the path are
+ * copied without decoding, so recursion is only as deep as the path.
  */
 final class PayloadMerge {
   /**

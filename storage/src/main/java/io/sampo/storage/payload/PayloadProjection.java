@@ -80,9 +80,7 @@ public final class PayloadProjection {
     return writer.toPayload();
   }
 
-  /**
-   * Writes the parts of the value that the patterns include. Returns the offset after the value.
-   */
+  /** Copies the included paths of the CBOR value at offset {@code at}; returns its end offset. */
   private static int include(byte[] bytes, int at, List<Pattern> patterns, CborWriter writer) {
     boolean isArray = Cbor.isArray(bytes, at);
     if ((!isArray && !Cbor.isMap(bytes, at)) || patterns.stream().anyMatch(Pattern::isWalked)) {
@@ -105,7 +103,7 @@ public final class PayloadProjection {
     return next;
   }
 
-  /** Writes the value without the parts that the patterns exclude. Returns the offset after it. */
+  /** Copies the CBOR value at offset {@code at} minus excluded paths; returns its end offset. */
   private static int exclude(byte[] bytes, int at, List<Pattern> patterns, CborWriter writer) {
     boolean isArray = Cbor.isArray(bytes, at);
     if ((!isArray && !Cbor.isMap(bytes, at)) || patterns.isEmpty()) {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Implements one {@link PayloadEdit#delete} with a trie of the paths. Values off the paths are
- * copied without decoding, so recursion is only as deep as the paths.
+ * Removes paths from a CBOR payload, using a trie of the paths. Values off the paths are copied
+ * without decoding, so recursion is only as deep as the paths.
  */
 final class PayloadRemoval {
   private final Map<Step, PayloadRemoval> below = new HashMap<>();
@@ -34,7 +34,7 @@ final class PayloadRemoval {
     return writer.toPayload();
   }
 
-  /** Copies the value without the parts that the given trie nodes remove. */
+  /** Copies the CBOR value at offset {@code at} without the paths in these trie nodes. */
   private static void write(byte[] bytes, int at, List<PayloadRemoval> nodes, CborWriter writer) {
     boolean isArray = Cbor.isArray(bytes, at);
     if (nodes.isEmpty() || !(isArray || Cbor.isMap(bytes, at))) {

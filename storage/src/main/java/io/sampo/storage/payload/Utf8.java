@@ -15,7 +15,7 @@ import java.util.OptionalInt;
 public final class Utf8 {
   private Utf8() {}
 
-  /** Returns true if the text starts with two ASCII characters, so {@link #of} will not copy it. */
+  /** Returns true if the text starts with two ASCII bytes, so it needs no conversion to UTF-8. */
   public static boolean isPlain(byte[] text) {
     return text.length > 1 && text[0] > 0 && text[1] > 0;
   }

@@ -16,7 +16,6 @@ public record CollectionConfig(
     @Nullable QuantizationConfig quantization,
     @Nullable StrictModeConfig strictMode,
     @Nullable Map<String, @Nullable Object> metadata) {
-  /** Returns a copy with another number of shards. */
   public CollectionConfig withShardNumber(int shards) {
     return new CollectionConfig(
         params.withShardNumber(shards), hnsw, optimizers, wal, quantization, strictMode, metadata);

@@ -35,7 +35,7 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
   }
 
   /**
-   * Returns a schema of this type that is nested in an array.
+   * Returns the schema of a payload index that indexes each element of an array separately.
    *
    * @param nested the array's path, or empty for an ordinary index
    */
@@ -62,7 +62,7 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
     public static final Params UNSET =
         new Params(null, null, null, null, null, null, null, null, null, null);
 
-    /** Returns a copy nested in {@code array}, or not nested if it is {@code null}. */
+    /** Returns a copy that indexes per element of the array at this path; {@code null} for none. */
     public Params within(@Nullable String array) {
       return new Params(
           onDisk, memory, enableHnsw, isTenant, prefix, lookup, range, isPrincipal, text, array);

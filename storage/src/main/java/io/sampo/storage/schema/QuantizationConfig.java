@@ -41,7 +41,7 @@ public sealed interface QuantizationConfig {
     ONE_AND_HALF_BITS
   }
 
-  /** How a query is encoded against binary codes. */
+  /** The precision of a query vector that is compared with binary-quantized vectors. */
   enum QueryEncoding {
     DEFAULT,
     BINARY,

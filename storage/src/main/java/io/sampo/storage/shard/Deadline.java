@@ -24,7 +24,7 @@ public record Deadline(
     @Nullable UsageAccount usage,
     Reservation memory,
     long maxContentBytes) {
-  /** Value of {@code maxContentBytes} that loads the content of every point. */
+  /** Limit on the bytes of payloads and vectors that a read loads, meaning no limit. */
   public static final long ALL_CONTENT = Long.MAX_VALUE;
 
   /** Upper limit for timeouts, so that their nanoseconds fit in a {@code long}. */
@@ -55,7 +55,7 @@ public record Deadline(
     return new Deadline(operation, allowed, atNanos, usage, memory, bytes);
   }
 
-  /** Returns a copy extended by a period that does not count against the timeout. */
+  /** Returns a copy that expires {@code nanos} later, to exclude a pause from the timeout. */
   public Deadline postponed(long nanos) {
     return new Deadline(operation, allowed, atNanos + nanos, usage, memory, maxContentBytes);
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap size of read results, for memory reservations. */
 public final class HeapSizes {
-  /** Size of a hit or record with its id and list slot, excluding payload and vectors. */
+  /** Heap size of one search hit or retrieved point, excluding payload and vectors. */
   public static final long HIT_BYTES = 88;
 
   /** Size of a hit during ranking, including its entries in the collections that merge results. */

@@ -9,12 +9,12 @@ public interface LocalView extends ShardView {
    */
   <A> A readSync(ShardRead.SingleThreaded<A> request, Deadline deadline);
 
-  /** Returns a view that includes deferred points, which updates must see. */
+  /** Returns a view that includes points hidden from clients until indexed, as updates need. */
   default LocalView stored() {
     return this;
   }
 
-  /** Returns the operation up to which this view is visible to clients. Cheap and thread-safe. */
+  /** Returns how far client reads lag behind applied operations. Cheap and thread-safe. */
   default ReadWatermark visibility() {
     return ReadWatermark.ALL;
   }

@@ -27,11 +27,7 @@ public record OptimizerReport(
     idle = List.copyOf(idle);
   }
 
-  /**
-   * A segment's number and size.
-   *
-   * @param points live points; 0 for a tombstone segment
-   */
+  /** A segment's number and its count of live points, which is 0 if it holds only tombstones. */
   public record SegmentSize(int number, long points) {}
 
   /** A merge that is due but has not started. */

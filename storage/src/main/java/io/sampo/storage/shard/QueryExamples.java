@@ -22,7 +22,10 @@ public sealed interface QueryExamples {
   /** Scores by how far a point is on the wrong side of the pairs; 0 is best. */
   record Context(List<Pair> pairs) implements QueryExamples {}
 
-  /** Scores by similarity to the target, adjusted by the differences between rated examples. */
+  /**
+   * Relevance feedback: scores by similarity to the target, adjusted by the rated examples. {@code
+   * a}, {@code b} and {@code c} are the coefficients of Qdrant's {@code naive} strategy.
+   */
   record Feedback(VectorValue target, List<Rated> rated, double a, double b, double c)
       implements QueryExamples {}
 

@@ -5,13 +5,13 @@ package io.sampo.storage.shard;
  * points. Operation numbers are comparable only within one replica.
  *
  * @param applied the last applied operation
- * @param visible the last operation up to which no point is deferred
+ * @param visible the last operation up to which no point is hidden
  */
 public record ReadWatermark(long applied, long visible) {
-  /** The watermark of a replica without deferred points. */
+  /** The read watermark of a replica on which all applied writes are visible. */
   public static final ReadWatermark ALL = new ReadWatermark(0, 0);
 
-  /** The watermark when points are deferred since an unknown operation. */
+  /** The read watermark when unindexed points are hidden, but it is unknown since which write. */
   public static final ReadWatermark UNKNOWN = new ReadWatermark(Long.MAX_VALUE, 0);
 
   /** Returns true if everything that was applied at the time of {@code earlier} is now visible. */

@@ -9,7 +9,7 @@ import io.sampo.storage.model.PointId;
 public final class SampleOrder {
   private SampleOrder() {}
 
-  /** Returns a point's sort key, lowest first. Collisions are very rare. */
+  /** Returns a point's pseudo-random sort key for sampling with this seed. Collisions are rare. */
   public static long place(long seed, PointId id) {
     return switch (id) {
       case PointId.Num(var value) -> mixed(seed ^ mixed(value));

@@ -20,15 +20,15 @@ import java.util.concurrent.CompletionStage;
  */
 public interface ShardEngine extends AutoCloseable {
 
-  /** Returns the last operation that is durable without the WAL, or 0. */
+  /** Returns the number of the last operation that is durable without the WAL; 0 if none is. */
   long flushedOperation();
 
-  /** Returns the replica state stored by the last flush; empty for a new shard. */
+  /** Returns the opaque replication metadata that the last flush stored; empty for a new shard. */
   byte[] replicaState();
 
   /**
-   * Applies one operation and makes it visible atomically. Point operations commute: the write with
-   * the later stamp wins in each register of a point (see {@link
+   * Applies one operation and makes it visible atomically. Point operations commute: the later
+   * timestamp wins for a point's existence and each payload key and vector (see {@link
    * io.sampo.storage.model.PointStamps}). Operations on vector names and payload indexes, and those
    * documented as order-dependent, must be applied in the same order on all replicas.
    *

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A read request to one shard. {@link MatchingIds}, {@link ReadPointStates} and {@link
- * ComputeDigest} see all stored data; the others serve clients and exclude deferred points.
+ * ComputeDigest} see all stored data; the others skip points that are hidden until indexed.
  *
  * @param <A> the response type
  */
@@ -52,7 +52,7 @@ public sealed interface ShardRead<A> {
       OrderBy order, int limit, Filter filter, PayloadSelector payload, VectorSelector vectors)
       implements SingleThreaded<List<PointRecord>> {}
 
-  /** Fetches the first {@code limit} matching points in the seed's {@link SampleOrder}. */
+  /** Fetches a random sample of up to {@code limit} matching points, determined by the seed. */
   record Sample(long seed, Filter filter, int limit) implements SingleThreaded<List<ScoredPoint>> {}
 
   /**
@@ -64,8 +64,8 @@ public sealed interface ShardRead<A> {
   record MatchingIds(Filter filter) implements SingleThreaded<List<PointId>> {}
 
   /**
-   * Fetches the replicated state of up to {@code limit} ids after {@code after}, including
-   * tombstones, in id order. Merging all states into another replica brings it up to this view.
+   * Fetches the content and write timestamps of up to {@code limit} ids after {@code after},
+   * including tombstones, in id order. Merging them all brings another replica up to date.
    *
    * @param among a filter on ids only
    */

@@ -24,7 +24,6 @@ public record VectorSearch(
     return new VectorSearch(using, query, filter.and(others), params, scoreThreshold, limit);
   }
 
-  /** Returns a copy with another limit. */
   public VectorSearch withLimit(int other) {
     return new VectorSearch(using, query, filter, params, scoreThreshold, other);
   }

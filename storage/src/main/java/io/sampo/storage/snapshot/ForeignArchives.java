@@ -19,7 +19,7 @@ final class ForeignArchives {
   private ForeignArchives() {}
 
   /**
-   * Throws if the file is a Qdrant snapshot or gzip-compressed. Otherwise it reads nothing.
+   * Throws if the file is a Qdrant snapshot or gzip-compressed; only gzip input is read further.
    *
    * @param block the first bytes of the file
    * @param rest the remaining bytes; not closed

@@ -28,7 +28,6 @@ public final class Sha256 {
     return HexFormat.of().formatHex(digest.digest());
   }
 
-  /** Formats a line as {@code sha256sum} prints it. */
   static String line(String sum, String name) {
     return sum + "  " + name + '\n';
   }

@@ -28,7 +28,7 @@ public final class SnapshotReader {
   /** A valid entry name: relative, with no element that starts with a dot. */
   private static final Pattern NAME = Pattern.compile("\\w[\\w.-]*(/\\w[\\w.-]*)*");
 
-  /** Heap per entry: a 100-byte name and its checksum, held in the map and two lists. */
+  /** Estimated heap per archive entry, for its name and checksum. */
   private static final int BYTES_PER_NAME = 1 << 10;
 
   private final InputStream in;
@@ -51,9 +51,7 @@ public final class SnapshotReader {
     this.in = in;
   }
 
-  /**
-   * Reads the first file, which must have this name. Its checksum is verified during extraction.
-   */
+  /** Returns the content of the archive's first file, which must have this name. */
   public byte[] first(String name) throws BadSnapshotException {
     try {
       var block = in.readNBytes(Tar.BLOCK);
@@ -112,7 +110,7 @@ public final class SnapshotReader {
     throw new BadSnapshotException("files lack in it");
   }
 
-  /** Validates the name of a file, and creates its folder. */
+  /** Validates an archive entry's name, creates its parent directory and returns its path. */
   private Path place(Path root, String name) throws BadSnapshotException {
     if (!NAME.matcher(name).matches()) {
       throw new BadSnapshotException("a file in it is named `" + name + "`");

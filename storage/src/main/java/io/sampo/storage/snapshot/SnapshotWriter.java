@@ -30,18 +30,17 @@ public final class SnapshotWriter implements AutoCloseable {
   /** The size and checksum of a finished snapshot. */
   public record WrittenSnapshot(long sizeBytes, String sha256) {}
 
-  /** Creates the snapshot file. */
   public SnapshotWriter(Path file) {
     this.file = file;
     this.out = new WriteBehind(LocalDisk.INSTANCE).write(file);
   }
 
-  /** Adds a small file. */
+  /** Adds a file with this name and in-memory content to the archive. */
   public void add(String name, byte[] content) {
     add(name, new ByteArrayInputStream(content), content.length);
   }
 
-  /** Adds a prefix of a file. */
+  /** Adds the first {@code lengthBytes} of a file to the archive under this name. */
   public void add(String name, Path content, long lengthBytes) {
     try (var in = WholeFiles.read(content)) {
       add(name, in, lengthBytes);

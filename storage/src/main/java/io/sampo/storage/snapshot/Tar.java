@@ -48,7 +48,7 @@ final class Tar {
     return header;
   }
 
-  /** Whether this block ends an archive. */
+  /** Returns true for the all-zero block that ends a tar archive. */
   static boolean isEnd(byte[] block) {
     return Arrays.equals(block, new byte[BLOCK]);
   }

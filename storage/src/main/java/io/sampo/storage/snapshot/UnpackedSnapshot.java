@@ -25,25 +25,25 @@ public record UnpackedSnapshot(Path folder) {
 
   private static final Disk DISK = LocalDisk.INSTANCE;
 
-  /** Returns the unpacked snapshot at this path, if there is one. */
+  /** Returns the snapshot stored as a directory at this path, or empty if there is none. */
   public static Optional<UnpackedSnapshot> at(Path place) {
     return Optional.of(new UnpackedSnapshot(place))
         .filter(_ -> WholeFiles.isFile(place.resolve(CONTENTS)));
   }
 
-  /** Returns true if the path is a file or an unpacked snapshot. */
+  /** Returns true if the path is a regular file or a snapshot stored as a directory. */
   public static boolean canOpen(Path place) {
     return WholeFiles.isFile(place) || at(place).isPresent();
   }
 
-  /** Opens a snapshot file or an unpacked snapshot as an archive stream. */
+  /** Opens the snapshot at this path, a tar file or a directory, as a tar stream. */
   public static InputStream open(Path place) {
     return at(place)
         .<InputStream>map(UnpackedSnapshot::archive)
         .orElseGet(() -> WholeFiles.read(place));
   }
 
-  /** Durably turns these files of the directory into a snapshot. */
+  /** Fsyncs the named files and writes the list that marks their directory as a snapshot. */
   public void seal(List<String> names) {
     for (var name : names) {
       try (var file = DISK.open(folder.resolve(name))) {

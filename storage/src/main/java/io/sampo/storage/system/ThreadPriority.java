@@ -14,7 +14,7 @@ import java.lang.foreign.Linker;
  * a normal slice can preempt it. Has no effect if the OS denies the change.
  */
 public enum ThreadPriority {
-  /** A normal CPU share, with only the longer time slice. */
+  /** A thread priority with a normal CPU share but a long time slice, so requests preempt it. */
   BULK(0),
 
   /**
@@ -38,7 +38,7 @@ public enum ThreadPriority {
   private static final int SCHED_OTHER = 0;
   private static final long RESET_ON_FORK = 1;
 
-  /** The system call number, or 0 if unknown. Few C libraries have a wrapper for it. */
+  /** The system call number of {@code sched_setattr}, or 0 on an unknown architecture. */
   private static final long SCHED_SETATTR =
       switch (System.getProperty("os.arch")) {
         case "amd64" -> 314;

@@ -13,7 +13,7 @@ final class CodeTokenizer {
   /** Receives the tokens of a document. */
   interface Document {
     /**
-     * Receives one token.
+     * Receives one token of the source code tokenizer.
      *
      * @param isPart false for the whole camelCase word, which is emitted after its parts
      */
