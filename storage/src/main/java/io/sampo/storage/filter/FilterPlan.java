@@ -77,7 +77,7 @@ public final class FilterPlan {
   }
 
   /**
-   * Creates a single-thread predicate that evaluates the complete filter on a row.
+   * Creates a single-thread predicate that is true for rows that match the whole filter.
    *
    * @param payloads loads a row's payload on the calling thread
    */

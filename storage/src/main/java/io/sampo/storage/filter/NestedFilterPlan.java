@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Evaluates a nested filter with indexes. Nested indexes on the array distinguish elements, and
- * decide the filter without reading payloads if they cover all conditions. Ordinary indexes only
- * narrow down the candidate rows.
+ * Finds the rows for a {@code nested} filter from payload indexes. Indexes with an entry per array
+ * element decide the filter without reading payloads if they cover all conditions. Ordinary indexes
+ * only narrow down the candidate rows.
  */
 final class NestedFilterPlan {
   private final SegmentRows rows;
@@ -32,7 +32,7 @@ final class NestedFilterPlan {
   /** The candidate rows from indexes; {@code exact} if all of them match. */
   record IndexedRows(RoaringBitmap rows, boolean exact) {}
 
-  /** Returns the candidate rows, or {@code null} if no index applies. */
+  /** Returns the rows below {@code bound} that may match, or {@code null} if no index applies. */
   static @Nullable IndexedRows of(
       Condition.Nested nested, SegmentRows rows, int bound, FilterLimits limits) {
     var plan = new NestedFilterPlan(rows, bound, nested.key().each(), limits);
@@ -61,7 +61,7 @@ final class NestedFilterPlan {
     return all == null ? null : new IndexedRows(all, false);
   }
 
-  /** Returns true if an index's result for this condition includes every row that a scan finds. */
+  /** Returns true if a payload index of any type finds every row that matches this condition. */
   private static boolean isSeenByAnyIndex(Condition.Field field) {
     return hasOneClause(field)
         && switch (field.match()) {
@@ -84,7 +84,7 @@ final class NestedFilterPlan {
         };
   }
 
-  /** Returns true if the condition has exactly one clause, and that clause tests values. */
+  /** Returns true if the condition sets exactly one match, range or geo clause, and no other. */
   static boolean hasOneClause(Condition.Field field) {
     int clauses = 0;
     clauses += field.match() == null ? 0 : 1;
@@ -113,7 +113,7 @@ final class NestedFilterPlan {
         field.isNull());
   }
 
-  /** Evaluates a filter like {@link ElementPredicates}, but on bitmaps of elements. */
+  /** Matches a nested filter by combining index bitmaps with one bit per array element. */
   private record ByElement(NestedFilterPlan plan, NestedIndexView elements, int count) {
 
     @Nullable IndexedRows filter(Filter filter) {
@@ -171,7 +171,7 @@ final class NestedFilterPlan {
       return part == null || !part.exact ? null : exactly(RoaringBitmap.flip(part.rows, 0L, count));
     }
 
-    /** Intersects the parts. An unknown part is skipped and makes the result inexact. */
+    /** ANDs bitmaps. A {@code null} part (no index) is skipped, making the result a superset. */
     private @Nullable IndexedRows all(List<@Nullable IndexedRows> parts) {
       if (parts.isEmpty()) {
         return exactly(RoaringBitmap.bitmapOfRange(0, count));
@@ -202,7 +202,7 @@ final class NestedFilterPlan {
     }
   }
 
-  /** Returns true if a nested index gives the same result for this condition as a scan. */
+  /** Returns true if a per-element index finds the same matches as reading the payloads. */
   private static boolean isExact(Condition.Field field) {
     if (field.isEmpty() != null || field.isNull() != null) {
       return field.valuesCount() == null && isSingle(field.key());

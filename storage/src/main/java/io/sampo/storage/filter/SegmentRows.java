@@ -9,7 +9,7 @@ import org.roaringbitmap.RoaringBitmap;
 
 /** A segment as filters see it: rows 0..{@link #rows()}, including deleted ones. Thread-safe. */
 public interface SegmentRows {
-  /** Returns the exclusive upper bound of this view's rows. */
+  /** Returns the number of rows in this view of the segment, including deleted ones. */
   int rows();
 
   PointId id(int row);

@@ -30,7 +30,7 @@ final class VariableResolver {
     this.defaults = defaults.cbor();
   }
 
-  /** Decodes a payload value, or returns {@code null} if it has another type. */
+  /** Decodes the CBOR value at offset {@code at}, or returns {@code null} for another type. */
   private interface ValueDecoder<T> {
     @Nullable T read(byte[] bytes, int at);
   }
@@ -105,8 +105,8 @@ final class VariableResolver {
   }
 
   /**
-   * Returns the offset of the single value at the path, counting array elements individually, or a
-   * marker for none or several.
+   * Returns the offset of the only non-null value or array element at the path that {@code counts}
+   * accepts: -1 if there is none, -2 if there are several.
    */
   private static int only(PathReader reader, byte[] payload, IntPredicate counts) {
     int[] found = {NOTHING};

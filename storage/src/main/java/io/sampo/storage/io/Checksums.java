@@ -18,7 +18,7 @@ final class Checksums {
   private final CRC32C last = new CRC32C();
   private int inLast;
 
-  /** Verifies a file against {@code extent} and returns its checksums. */
+  /** Reads a file and returns its checksums. Throws if they differ from {@code extent}'s. */
   static Checksums verify(DiskFile file, FileExtent extent) {
     var length = extent.lengthBytes();
     if (file.size() < length) {
@@ -66,7 +66,6 @@ final class Checksums {
     return inLast != 0 || block < 0 || full.get(block).equals(extent.blockCrcs().get(block));
   }
 
-  /** Discards the checksum of the last completed block. */
   void dropLastBlock() {
     full.removeLast();
   }

@@ -1,6 +1,6 @@
 package io.sampo.storage.journal;
 
-/** The outcome of reading WAL history. The events delivered until then are correct and gap-free. */
+/** The outcome of reading a range of retained WAL events. Those delivered are always gap-free. */
 public sealed interface HistoryReadResult {
   /**
    * All requested events that exist were delivered.

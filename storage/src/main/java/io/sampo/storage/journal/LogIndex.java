@@ -49,7 +49,7 @@ final class LogIndex implements AutoCloseable {
   private static final byte[] CHECKPOINT = {'p'};
   private static final byte[] DURABLE = {'d'};
 
-  /** Entries read or deleted per step, which bounds memory for long histories. */
+  /** Index entries read or deleted at a time, which bounds memory when events are deleted. */
   private static final int CHUNK = 4096;
 
   private final Path folder;
@@ -122,7 +122,7 @@ final class LogIndex implements AutoCloseable {
         });
   }
 
-  /** Returns the index's checkpoint, or empty for a new index. */
+  /** Returns the WAL position up to which records are indexed, or empty for a new index. */
   Optional<Checkpoint> checkpoint() {
     return guarded(
         () ->
@@ -137,7 +137,7 @@ final class LogIndex implements AutoCloseable {
         () -> Optional.ofNullable(db.get(DURABLE)).map(ByteBuffer::wrap).map(IndexCodec::position));
   }
 
-  /** Returns the state of a persistence id, or {@code null} if it has never written. */
+  /** Returns a persistence id's sequence numbers, or {@code null} if it has never written. */
   @Nullable PersistenceIdState state(String persistenceId) {
     return pids.get(persistenceId);
   }
@@ -151,21 +151,21 @@ final class LogIndex implements AutoCloseable {
     return pids;
   }
 
-  /** Returns the first sequence number from which the log is gap-free. */
+  /** Returns the first sequence number from which the WAL still holds all of this id's events. */
   long firstRetained(String persistenceId) {
     var state = pids.get(persistenceId);
     return state == null ? 1 : state.keptFrom;
   }
 
-  /** Returns the space accounting per segment. */
+  /** Returns the bytes of live and of deleted but retained events in each WAL segment. */
   LogSpace space() {
     return space;
   }
 
   /**
-   * Recomputes space usage and drops stale entries that a machine crash may leave. History restarts
-   * after its last gap, which reveals evictions that were not recorded. Reads, and thereby
-   * verifies, the whole index, which must be up to date with the log.
+   * Recomputes space usage per WAL segment and drops stale entries that a machine crash may leave.
+   * Deleted but retained events before a gap are evicted. Reads, and thereby verifies, the whole
+   * index, which must be up to date with the log.
    *
    * @param segments the existing segments
    */
@@ -185,8 +185,8 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Applies changes in order, atomically with the checkpoint, except that deletions are visible
-   * early.
+   * Writes changes to the WAL index in order, atomically with its new log position {@code next},
+   * except that deletions are visible early.
    *
    * @param sync true to make the index durable up to {@code next.forced()}
    */
@@ -275,10 +275,9 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Evicts the history in a segment, and all older history of the same persistence ids.
+   * Evicts a WAL segment's deleted but retained events, and older ones of the same persistence ids.
    *
-   * @param maxEvents approximate limit per call; {@link LogSpace#history} shows whether more
-   *     remains
+   * @param maxEvents approximate limit per call; the caller repeats it while events remain
    */
   void evictHistory(int segment, int maxEvents) {
     run(
@@ -298,8 +297,8 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Evicts events below {@code keptFrom}. The new start is published first, so a reader that checks
-   * it after reading entries detects any gap.
+   * Unindexes up to {@code maxEvents} WAL events below {@code keptFrom}, and returns how many. The
+   * bound is published first, so a reader that checks it after reading detects any gap.
    */
   private int evictBelow(
       IndexBatch pending, PersistenceIdState state, long keptFrom, int maxEvents) {
@@ -329,7 +328,7 @@ final class LogIndex implements AutoCloseable {
   /** An event's sequence number and location. */
   record Entry(long sequenceNumber, RecordLocation location) {}
 
-  /** Returns the first {@code max} live events of an inclusive range. */
+  /** Locates the first {@code max} undeleted events with sequence numbers {@code from..to}. */
   List<Entry> entries(String persistenceId, long from, long to, int max) {
     return guarded(
         () -> {
@@ -341,8 +340,9 @@ final class LogIndex implements AutoCloseable {
   }
 
   /**
-   * Returns the first {@code max} retained events of a range, including history. Some may be
-   * missing if {@link #firstRetained} exceeds {@code from} afterwards.
+   * Locates the first {@code max} WAL events in {@code from..to}, including deleted but retained
+   * ones. A concurrent eviction may leave a gap, so the caller must then check {@link
+   * #firstRetained}.
    */
   List<Entry> kept(String persistenceId, long from, long to, int max) {
     return guarded(

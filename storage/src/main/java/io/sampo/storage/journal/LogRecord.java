@@ -56,12 +56,12 @@ final class LogRecord {
     this.start = start;
   }
 
-  /** Returns the record at this offset, which {@link #problem} must have validated. */
+  /** Returns the WAL record at offset {@code start}, which must have been validated. */
   static LogRecord at(ByteBuffer file, int start) {
     return new LogRecord(file, start);
   }
 
-  /** Validates the record at this offset. Returns the defect, or {@code null} if it is intact. */
+  /** Describes the defect of the WAL record at offset {@code start}; {@code null} if intact. */
   static @Nullable String problem(ByteBuffer file, int segment, int start) {
     return problem(file, segment, start, start);
   }
@@ -122,18 +122,17 @@ final class LogRecord {
     return file.getLong(start + AT_SEQUENCE);
   }
 
-  /** Returns the highest sequence number at the time of this deletion record. */
+  /** Returns the highest sequence number that had been logged when this deletion was written. */
   long highest() {
     return file.getLong(start + AT_TIME);
   }
 
-  /** Returns the first sequence number that this deletion record retains as history. */
+  /** Returns the first sequence number that stays readable in spite of this deletion record. */
   long retainedFrom() {
     var body = body();
     return body.remaining() < Long.BYTES ? sequenceNumber() + 1 : body.getLong(0);
   }
 
-  /** Returns true if this record is the given event. */
   boolean isEvent(String pid, long sequenceNumber) {
     return isEvent() && sequenceNumber() == sequenceNumber && persistenceId().equals(pid);
   }
@@ -161,7 +160,6 @@ final class LogRecord {
     return file.slice(start + at, length() - at).order(file.order());
   }
 
-  /** Returns the whole record, including its header. */
   ByteBuffer bytes() {
     return file.slice(start, length());
   }

@@ -45,7 +45,7 @@ final class LogRecoveryScanner {
   record TornTail(LogPosition from, int bytes, int badOffset, String problem) {}
 
   /**
-   * Scans the segments from {@code start}.
+   * Adds the WAL records from {@code start} to the end of the log to the index.
    *
    * @return the position after the last complete atomic write; marked as durable, so the caller
    *     must fsync

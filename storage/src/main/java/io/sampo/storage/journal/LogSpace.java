@@ -13,7 +13,7 @@ import java.util.TreeMap;
 final class LogSpace {
   private final Map<Integer, Long> live = new HashMap<>();
 
-  /** History size by segment and then by persistence id number. */
+  /** Bytes of deleted but retained events, by WAL segment and then by persistence id number. */
   private final NavigableMap<Integer, Map<Integer, Part>> history = new TreeMap<>();
 
   private final Map<Integer, Long> historyOf = new HashMap<>();
@@ -77,22 +77,22 @@ final class LogSpace {
     return live.keySet();
   }
 
-  /** Returns the bytes of history in a segment. */
+  /** Returns the bytes of deleted but retained events in a WAL segment. */
   long history(int segment) {
     return historyOf.getOrDefault(segment, 0L);
   }
 
-  /** Returns the bytes of history in all segments. */
+  /** Returns the bytes of deleted but retained events in the whole WAL. */
   long historyBytes() {
     return historyBytes;
   }
 
-  /** Returns the segments that hold history, oldest first. */
+  /** Returns the WAL segments that hold deleted but retained events, oldest first. */
   Iterable<Integer> historySegments() {
     return history.keySet();
   }
 
-  /** Returns the oldest segment that holds history, or 0. */
+  /** Returns the oldest WAL segment with deleted but retained events, or 0 if there is none. */
   int oldestHistory() {
     return history.isEmpty() ? 0 : history.firstKey();
   }
@@ -100,7 +100,7 @@ final class LogSpace {
   /** The highest sequence number of one persistence id's history in a segment. */
   record HistoryEnd(int pidNumber, long last) {}
 
-  /** Returns the last history event of each persistence id in a segment. */
+  /** Returns each persistence id's last deleted but retained event in a WAL segment. */
   List<HistoryEnd> lastOf(int segment) {
     return history.getOrDefault(segment, Map.of()).entrySet().stream()
         .map(part -> new HistoryEnd(part.getKey(), part.getValue().last))

@@ -32,7 +32,7 @@ final class LogSpaceScanner {
     this.pending = pending;
   }
 
-  /** Processes the next index entry, in key order. */
+  /** Counts a WAL index entry's bytes, or deletes it if it is stale. Call it in key order. */
   void read(byte[] key, byte[] value) {
     var fields = ByteBuffer.wrap(key);
     var state = byNumber.get(fields.getInt(1));
@@ -59,7 +59,7 @@ final class LogSpaceScanner {
     expected.put(state, number + 1);
   }
 
-  /** Returns the first sequence number of the persistence id's gap-free history. */
+  /** Returns the first sequence number from which the WAL holds all of this id's events. */
   long retainedFrom(PersistenceIdState state) {
     boolean reachesTheEnd = expected.getOrDefault(state, state.keptFrom) == state.deletedTo + 1;
     return reachesTheEnd ? retainedFrom.getOrDefault(state, state.keptFrom) : state.deletedTo + 1;

@@ -121,7 +121,7 @@ final class ValueLog implements AutoCloseable {
     return new IndexChange.Delete(persistenceId, upTo, highest, keptFrom, location.segment());
   }
 
-  /** Appends a copy of a record. */
+  /** Copies a record to the end of the WAL for compaction, and returns its new location. */
   RecordLocation appendCopy(LogRecord original) throws IOException, RejectedWriteException {
     return appendSmall(() -> RecordWriter.copy(buffer, place(), original));
   }
@@ -241,7 +241,7 @@ final class ValueLog implements AutoCloseable {
     return new LogPosition(segment, writtenOffset + buffer.position());
   }
 
-  /** Returns the checkpoint that covers all flushed records. */
+  /** Returns the WAL positions up to which records are written and fsynced. */
   Checkpoint checkpoint() {
     return new Checkpoint(
         new LogPosition(segment, writtenOffset),

@@ -39,16 +39,16 @@ public final class LevelDbStore implements KeyValueStore {
   /** Free disk space that writes must leave, as a margin against other writers. */
   private static final long RESERVE_BYTES = 64L << 20;
 
-  /** Limits the reserve to one part in this many of a small disk. */
+  /** Caps the free space that writes must leave at the disk's size divided by this. */
   private static final int DISK_RESERVE_DIVISOR = 20;
 
   /**
-   * Opening needs only the reserve divided by this, as it writes a few MiB at most. A store that
-   * rejected a write can thus still be opened.
+   * Divisor of the free disk space required for writes, giving the space required to open the
+   * store. A store that rejected a write can thus still be opened.
    */
   private static final int OPENING_SHARE_OF_RESERVE = 4;
 
-  /** Size of unsynced changes that forces a sync, which limits how much each write repeats. */
+  /** Size of unsynced changes that forces an fsync, since each write logs all of them again. */
   private static final long MAX_UNSYNCED_BYTES = 64L << 10;
 
   private static final String NATIVE = "native";

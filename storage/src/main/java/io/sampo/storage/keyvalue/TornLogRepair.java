@@ -66,7 +66,7 @@ final class TornLogRepair {
     return end;
   }
 
-  /** Returns true if data follows the complete batches but no later batch starts in it. */
+  /** Returns true if the log has data after offset {@code end}, but no further intact batch. */
   private boolean isTorn(int end) {
     int at = chunkFrom(end);
     if (isUnwritten(at)) {
@@ -98,7 +98,7 @@ final class TornLogRepair {
     return false;
   }
 
-  /** Returns the next fragment offset, skipping a block's padding if no header fits. */
+  /** Returns offset {@code at}, or the next log block's start if no header fits before it. */
   private static int chunkFrom(int at) {
     return BLOCK_BYTES - at % BLOCK_BYTES < HEAD_BYTES ? blockAfter(at) : at;
   }

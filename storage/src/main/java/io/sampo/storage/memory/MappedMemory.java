@@ -25,7 +25,7 @@ public final class MappedMemory {
     }
   }
 
-  /** Reverts {@link #cool} and {@link #pin}. */
+  /** Unlocks a mapped file from RAM and restores the OS's default read-ahead. */
   public static void reset(MemorySegment mapped) {
     if (mapped.byteSize() > 0) {
       SystemCalls.unlock(mapped);

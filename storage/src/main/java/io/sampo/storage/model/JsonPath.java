@@ -12,10 +12,10 @@ import java.util.Optional;
  */
 public record JsonPath(String text, List<Step> steps) {
 
-  /** Bounds the recursion of everything that follows a path, and the memory of its steps. */
+  /** Maximum keys and subscripts in a payload path, which bounds recursion and memory. */
   public static final int MAX_STEPS = 2048;
 
-  /** One step of a path. */
+  /** One element of a payload path: a key, an array index or {@code []}. */
   public sealed interface Step {
     /** Selects an object member by name. */
     record Key(String name) implements Step {}

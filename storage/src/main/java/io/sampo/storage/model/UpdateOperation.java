@@ -54,13 +54,11 @@ public sealed interface UpdateOperation {
   record DeleteVectorName(String name) implements UpdateOperation {}
 
   /**
-   * Merges point states from another replica, as if replaying the operations behind them.
-   * Idempotent; this operation's own stamp is not used.
+   * Merges points copied from another replica by last-writer-wins, using their own timestamps and
+   * not this operation's. Idempotent.
    */
   record MergePoints(List<PointState> points) implements UpdateOperation {}
 
-  /**
-   * Drops all points and tombstones regardless of stamps. Vector names and payload indexes remain.
-   */
+  /** Drops all points and tombstones, however recent. Vector names and payload indexes remain. */
   record Reset() implements UpdateOperation {}
 }
