@@ -100,7 +100,7 @@ final class DownloadResponses {
     return new BigInteger(digits).min(BigInteger.valueOf(max)).longValue();
   }
 
-  /** The stream is opened when the client reads, and closed when it is sent or cancelled. */
+  /** Sets the response body to a stream that is opened only when the client starts reading. */
   private static HttpResponse with(HttpResponse response, long bytes, Supplier<InputStream> open) {
     return bytes == 0
         ? response

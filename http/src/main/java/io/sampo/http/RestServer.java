@@ -37,10 +37,7 @@ public final class RestServer {
   /** Requests that a client may pipeline on one connection before it reads the responses. */
   private static final int PIPELINED_REQUESTS = 16;
 
-  /**
-   * Enough for the keep-alive connections of many clients, and far below the open-file limit. Each
-   * connection costs a few KiB.
-   */
+  /** Connection limit: enough for many keep-alive clients, and far below the open-file limit. */
   private static final int MAX_CONNECTIONS = 4096;
 
   private RestServer() {}

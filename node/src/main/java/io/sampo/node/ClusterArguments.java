@@ -24,19 +24,18 @@ record ClusterArguments(
 
   /** How a peer enters its cluster at startup. */
   sealed interface StartMode {
-    /** It forms a new cluster as its first peer. */
+    /** The peer forms a new cluster as its first member. */
     record First(PeerUri uri) implements StartMode {}
 
     /**
-     * It joins an existing cluster, with no consensus state or after discarding it.
+     * The peer joins an existing cluster, with no consensus state or after discarding it.
      *
      * @param uri if empty, the local address of its connection to the bootstrap peer
      */
     record Joining(PeerUri bootstrap, Optional<PeerUri> uri) implements StartMode {}
 
     /**
-     * It restarts as an existing member, and rejoins only if it was removed and has a bootstrap
-     * peer.
+     * The peer restarts as a member, and rejoins only if it was removed and has a bootstrap peer.
      *
      * @param uri if empty, the stored address
      */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class FileAuditLog implements AuditLog {
   private static final int MAX_WAITING = 1024;
 
-  /** Holds any valid collection name: 255 characters of up to four bytes. */
+  /** Length limit of a logged field; fits any collection name of 255 four-byte characters. */
   private static final int MAX_FIELD_BYTES = 1024;
 
   private static final String FORWARDED = "x-forwarded-for";

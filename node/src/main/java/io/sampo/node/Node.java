@@ -45,7 +45,7 @@ final class Node {
   /** Time between unbinding the ports and closing idle connections. */
   private static final Duration LAST_REQUESTS = Duration.ofMillis(200);
 
-  /** Timeout of each shutdown step, shorter than the usual grace period of a supervisor. */
+  /** Timeout of each shutdown step, shorter than the usual grace period before SIGKILL. */
   private static final Duration STOP_STEP_TIMEOUT = Duration.ofSeconds(20);
 
   private final StorageLock storageLock;

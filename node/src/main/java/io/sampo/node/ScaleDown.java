@@ -27,7 +27,7 @@ final class ScaleDown {
   private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
-  /** How long each drain request waits for the drain to finish. */
+  /** How long each request to move this peer's replicas away waits for that to finish. */
   private static final int WAIT_SECONDS = 10;
 
   private static final int MAX_FAILURES = 60;

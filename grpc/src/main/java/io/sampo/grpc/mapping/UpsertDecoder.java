@@ -66,7 +66,7 @@ public final class UpsertDecoder {
 
   private static final int MAX_OTHER_BYTES = 1024;
 
-  /** Bounds the scratch space for one point, which is not reserved. */
+  /** Largest point that the fast path decodes, because its scratch memory is not reserved. */
   private static final int MAX_POINT_BYTES = 64 << 10;
 
   private static final int MAX_DEPTH = 8;
@@ -88,9 +88,9 @@ public final class UpsertDecoder {
   }
 
   /**
-   * Returns the request, or {@code null} if it needs the generated parser.
+   * Decodes an upsert on the fast path, or returns {@code null} if it needs the generated parser.
    *
-   * @param reserve tries to raise the reservation for the decoded request to a total in bytes
+   * @param reserve tries to raise the request's memory reservation to a total in bytes
    */
   public static @Nullable UpsertMessage tryDecode(ByteBuffer message, LongPredicate reserve) {
     try {
@@ -185,7 +185,7 @@ public final class UpsertDecoder {
     return values;
   }
 
-  /** Transcodes one map entry. The keys of its object start at {@code firstKey} in the stack. */
+  /** Transcodes a map entry to CBOR; {@code firstKey} is its object's start in the key stack. */
   private void member(CborWriter out, int firstKey, int depth) throws IOException {
     int outer = enter();
     require(in.readTag() == MAP_KEY && keyCount < MAX_OPEN_KEYS);

@@ -173,7 +173,7 @@ public final class VectorMapper {
         use);
   }
 
-  /** Handles an image or object input, for which no model is available. */
+  /** Rejects an image or object input, because no embedding model is available for it. */
   private static VectorValue inferred(String model, Use use) {
     return InferenceModels.infer(model, null, Map.of(), use);
   }

@@ -38,20 +38,20 @@ public enum VectorOutputFormat {
     return this != DENSE;
   }
 
-  /** Reserves memory for a response with records, and builds it through {@link #fit}. */
+  /** Reserves memory and builds a response, with the dense vector fields that suit the client. */
   public static <A extends MessageLite> A ofRecords(
       Call<?> call, List<PointRecord> records, Function<VectorOutputFormat, A> buildResponse) {
     ResponseHeapEstimator.reserveRecords(call.memory(), records);
     return fit(call, records.stream().map(PointRecord::vectors), buildResponse);
   }
 
-  /** Reserves memory for a response with hits, and builds it through {@link #fit}. */
+  /** Reserves memory and builds a response, with the dense vector fields that suit the client. */
   public static <A extends MessageLite> A ofHits(
       Call<?> call, List<ScoredPoint> hits, Function<VectorOutputFormat, A> buildResponse) {
     return ofBatch(call, List.of(hits), buildResponse);
   }
 
-  /** Reserves memory for a batch response, and builds it through {@link #fit}. */
+  /** Reserves memory and builds a response, with the dense vector fields that suit the client. */
   public static <A extends MessageLite> A ofBatch(
       Call<?> call, List<List<ScoredPoint>> batch, Function<VectorOutputFormat, A> buildResponse) {
     ResponseHeapEstimator.reserveHits(call.memory(), batch);

@@ -31,7 +31,7 @@ final class DecimalParser {
 
   private static final long MIDPOINT = 1L << 28;
 
-  /** Exceeds the error of the estimate, in ulps of a double. */
+  /** Error bound in double ulps: closer than this to a float midpoint, the JDK parser decides. */
   private static final long MARGIN = 8;
 
   private DecimalParser() {}

@@ -58,7 +58,7 @@ public final class JsonFields {
     return value == null || value.isNull() ? null : read(name, value, reader);
   }
 
-  /** Reads and validates a field that may be absent or {@code null}. */
+  /** Reads a field that may be absent or null, and records rule violations under {@code at}. */
   public <T> @Nullable T optional(
       String name, JsonValues.Converter<T> reader, ValidationPath at, Rule<T> rule) {
     return at.check(optional(name, reader), name, rule);

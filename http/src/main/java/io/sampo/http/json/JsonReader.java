@@ -29,7 +29,7 @@ public final class JsonReader {
     NULL
   }
 
-  /** Below this vector length, the arrays discarded while growing are too small to charge. */
+  /** Vector length from which growing its array is charged to the memory budget. */
   private static final int LONG_VECTOR = 1 << 14;
 
   private final JsonCursor text;
@@ -46,10 +46,7 @@ public final class JsonReader {
     return of(body, Reservation.UNLIMITED);
   }
 
-  /**
-   * Returns a reader that charges a request's reservation. Bytes reserved beyond the body's size
-   * count as already charged.
-   */
+  /** Returns a reader that charges its allocations to the request's memory reservation. */
   public static JsonReader of(byte[] body, Reservation memory) {
     var meter = new MemoryMeter(memory, Math.max(0, memory.bytes() - body.length));
     if (!Utf8.isPlain(body)) {
@@ -272,10 +269,7 @@ public final class JsonReader {
     };
   }
 
-  /**
-   * Reads the next value and converts it to a compact form. Three quarters of the memory charged
-   * for the tree are refunded.
-   */
+  /** Parses the next value as a tree, converts it, and refunds 3/4 of the tree's memory charge. */
   public <T> T convert(Function<Json, T> conversion) {
     long before = memory.chargedBytes();
     var result = conversion.apply(value());
@@ -283,7 +277,7 @@ public final class JsonReader {
     return result;
   }
 
-  /** Charges memory that the caller allocates for parsed values; see {@link JsonHeapCost}. */
+  /** Charges bytes that the caller allocates for parsed values to the request's memory budget. */
   public void charge(long bytes) {
     memory.charge(bytes);
   }
@@ -310,7 +304,7 @@ public final class JsonReader {
     }
   }
 
-  /** A position to rewind to, at the start of a value found by {@link #peek}. */
+  /** A position to rewind to: the byte offset and nesting depth at the start of a value. */
   public record Mark(int at, int depth) {}
 
   public Mark mark() {

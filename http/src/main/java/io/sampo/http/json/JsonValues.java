@@ -69,7 +69,7 @@ public final class JsonValues {
     return (int) Math.min(value, Integer.MAX_VALUE);
   }
 
-  /** Reads a nonzero {@link #u32}. As in Qdrant, zero is a format error, not a validation error. */
+  /** Reads a nonzero unsigned 32-bit integer. As in Qdrant, zero is a format error. */
   public static int nonZeroU32(Json json) {
     int value = u32(json);
     if (value == 0) {
@@ -181,7 +181,7 @@ public final class JsonValues {
         "unknown variant `" + text + "`, expected " + EnumNames.listOf(words));
   }
 
-  /** Reads an untagged union, replacing any format error with the given message. */
+  /** Reads an untagged union, replacing any format error with the message {@code text}. */
   public static <T> T variant(String text, Json json, Converter<T> reader) {
     try {
       return reader.read(json);

@@ -46,11 +46,7 @@ final class PrometheusText {
       return this;
     }
 
-    /**
-     * Writes a sample whose name has a suffix, such as {@code _bucket}.
-     *
-     * @param value formatted by {@link #text(double)}
-     */
+    /** Writes a sample with a preformatted value, under a name suffix such as {@code _bucket}. */
     Family sample(String suffix, String value, List<String> labels) {
       if (!announced) {
         out.append("# HELP ").append(name).append(' ').append(help).append('\n');

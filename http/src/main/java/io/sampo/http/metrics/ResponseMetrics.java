@@ -41,10 +41,7 @@ final class ResponseMetrics {
         });
   }
 
-  /**
-   * Selects the endpoints that get metrics. Each adds about twenty lines, so rarely used ones
-   * appear only in telemetry.
-   */
+  /** Returns true for the endpoints that get metrics: those on points, indexes and facets. */
   private static boolean isAboutPoints(String path) {
     var collection = "/collections/{collection_name}";
     return path.startsWith(collection + "/points")

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param path the dotted key
  * @param builtIn the default value, or {@code null} for none
  * @param nullable whether {@code null} in a file unsets the key instead of restoring the default
+ * @param use whether this version implements the key
  */
 record ConfigKey(
     String path,

@@ -51,10 +51,10 @@ public final class PekkoConfig {
   /** The Artery handshake interval can be long: a restarted peer starts its own handshake. */
   private static final String HANDSHAKE_INTERVAL = "10s";
 
-  /** Bounds the buffers of connections to the control port; a member needs about six. */
+  /** Connection limit of the control plane's port; a member needs about six. */
   private static final int MAX_CONTROL_CONNECTIONS = 512;
 
-  /** The actors that members address by path: those of the cluster and of the two singletons. */
+  /** The actor paths that remote peers may address in Pekko's untrusted mode. */
   private static final List<String> TRUSTED_PATHS =
       List.of(
           "/system/cluster/core/daemon",

@@ -28,17 +28,17 @@ public final class QueryReader {
 
   private QueryReader() {}
 
-  /** Reads one query request. */
+  /** Reads one query request; validation errors go to {@code at}. */
   public static QueryRequest query(Json json, ValidationPath at) {
     return request(JsonFields.of(json, "QueryRequest"), at.member("internal"));
   }
 
-  /** Reads a batch of query requests. */
+  /** Reads a batch of query requests; validation errors go to {@code at}. */
   public static List<QueryRequest> batch(Json json, ValidationPath at) {
     return searches(json, at, QueryReader::query);
   }
 
-  /** Reads each element of {@code searches}. */
+  /** Parses one request of a batch, and reports validation errors to {@code at}. */
   @FunctionalInterface
   interface Search<T> {
     T read(Json json, ValidationPath at);

@@ -102,7 +102,7 @@ final class VectorConfigReader {
         fields.optional("memory", VectorConfigReader::memory));
   }
 
-  /** Reads the configuration of sparse vectors by name. */
+  /** Reads the configuration of sparse vectors by name; validation errors go to {@code at}. */
   static Map<String, SparseVectorParams> sparse(Json json, ValidationPath at) {
     var sparse = new LinkedHashMap<String, SparseVectorParams>();
     JsonValues.map(json, params -> sparseParams(params, at.element(sparse.size())))

@@ -30,7 +30,7 @@ final class VectorReader {
     return InferenceReader.query(json, at);
   }
 
-  /** Reads a dense vector or a multivector. */
+  /** Reads a dense vector or a multivector; validation errors go to {@code at}. */
   static VectorValue array(Json json, ValidationPath at) {
     var elements = JsonValues.array(json);
     return !elements.isEmpty() && elements.getFirst() instanceof Json.Arr
