@@ -88,8 +88,8 @@ final class MetadataBootstrap {
   }
 
   /**
-   * Starts the metadata plane. Throws a {@link JoinFailure}, or a {@code StorageException} if the
-   * log is corrupt.
+   * Starts Raft and access to the coordinator. Throws a {@link JoinFailure}, or a {@code
+   * StorageException} if the log is corrupt.
    */
   static MetadataPlane start(
       ActorSystem<?> system, LocalNode.Settings settings, PeerId self, Disk disk, Executor joins) {
@@ -225,8 +225,8 @@ final class MetadataBootstrap {
   }
 
   /**
-   * Joins as a new member, unless this peer is already a member and {@code --reinit} is not set.
-   * The disk is changed only after the admission.
+   * Joins the cluster, unless this peer is already a member and {@code --reinit} is not set;
+   * returns empty then. The disk is changed only after the cluster has accepted the peer.
    */
   private Optional<RaftStartMode> joinIfNeeded(
       ClusterSetup setup, PeerAddress bootstrap, PeerNetwork network) {

@@ -29,7 +29,7 @@ record NodeExecutors(
     ExecutorService copies,
     ExecutorService moves) {
 
-  /** Flushes mostly wait for the disk, which gains little from more concurrent fsyncs. */
+  /** The limit on flush threads; the disk gains little from more concurrent fsyncs. */
   private static final int MAX_FLUSH_THREADS = 8;
 
   /** Threads for statistics and admin requests; two, as a report on large shards can be slow. */

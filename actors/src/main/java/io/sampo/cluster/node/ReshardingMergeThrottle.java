@@ -5,14 +5,14 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * Pauses segment merges for a few seconds while resharding moves points. Together they would starve
- * searches of CPU, and early points would be indexed twice. Thread-safe.
+ * Pauses segment merges for up to 5 seconds while resharding moves points. Together they would
+ * starve searches of CPU, and early points would be indexed twice. Thread-safe.
  */
 final class ReshardingMergeThrottle {
-  /** A move counts as finished after this long without a batch of points. */
+  /** Resharding counts as idle, and merges resume, after this long without a batch of points. */
   static final Duration QUIET = Duration.ofMillis(300);
 
-  /** Merges resume after this long even if the move continues. */
+  /** Segment merges resume after this long even if resharding still moves points. */
   static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
   private final LongSupplier nanoTime;

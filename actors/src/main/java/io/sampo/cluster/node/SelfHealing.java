@@ -46,7 +46,7 @@ final class SelfHealing {
   }
 
   /**
-   * Starts the balancer's liveness tracking.
+   * Creates and starts the replica balancer, which begins tracking which peers are down.
    *
    * @param uses fetches replica sizes and search load from all peers
    */

@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
 final class DirectChannel extends NioSocketChannel implements Outbox.Socket {
   private static final Logger LOG = LoggerFactory.getLogger(DirectChannel.class);
 
-  /** Creates an unconnected channel. */
   DirectChannel() {}
 
   private DirectChannel(Channel server, SocketChannel socket) {

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * blamed on other peers. Thread-safe.
  */
 final class FailureDetector {
-  /** The age at which a request is first checked; nearly all complete sooner. */
+  /** How long a request is pending before its peer's liveness is checked; most complete sooner. */
   private static final Duration FIRST_CHECK_DELAY = Duration.ofMillis(150);
 
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);

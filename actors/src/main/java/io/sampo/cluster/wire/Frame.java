@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
  * The unit of transmission between peers: a message, or one part of a large message.
  *
  * @param service the code of the {@link Service}; in a greeting, the version of the frame layout
- * @param number the correlation id, which the response and all parts repeat; in a greeting and an
- *     echo, the sender's {@link Protocol} version
+ * @param number the correlation id, which the response and all parts repeat; in a greeting and its
+ *     reply, the sender's {@link Protocol} version
  * @param part the zero-based index of this part
  * @param content the body, whose position must not be changed; may be a mapped file
  */
@@ -40,7 +40,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     PROBE('p'),
     /** The response to a keep-alive request or a greeting. */
     ECHO('e'),
-    /** Responds to a challenge, see {@link Handshake}. */
+    /** An HMAC that proves knowledge of the API key in response to a handshake challenge. */
     PROOF('k');
 
     private final byte letter;
@@ -96,7 +96,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     return echo(NOTHING);
   }
 
-  /** Returns a response to a greeting that carries an authentication challenge. */
+  /** Returns the reply to a connection's first frame, with an authentication challenge. */
   static Frame echo(byte[] challenge) {
     return new Frame(Kind.ECHO, (byte) 0, Protocol.CURRENT, 0, 1, challenge);
   }
@@ -154,7 +154,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     return new Frame(kind, service, number, part, parts, content);
   }
 
-  /** Splits a message into frames of its lane's maximum size. */
+  /** Splits a message into frames of the maximum size for its traffic class ({@code lane}). */
   static List<Frame> parts(
       Frame.Kind kind, byte service, Service.Lane lane, long number, ByteBuffer body) {
     int size = lane.partBytes();

@@ -58,7 +58,7 @@ final class Handshake {
     return stage == Stage.UNAUTHENTICATED && (otherEnforces || auth.isEnforced());
   }
 
-  /** Returns the acceptor's response to the greeting. */
+  /** Returns the reply to a connection's first frame, with a nonce if this peer has an API key. */
   Frame challenge() {
     if (auth.keys().isEmpty() || stage != Stage.BEGUN) {
       return Frame.echo();
@@ -67,7 +67,9 @@ final class Handshake {
     return Frame.echo(concat(new byte[] {(byte) (auth.isEnforced() ? 1 : 0)}, ownNonce));
   }
 
-  /** Handles an echo and returns the frame to send. Only the initiator's first echo matters. */
+  /**
+   * Reads the acceptor's challenge and returns the initiator's proof of the API key, if one is due.
+   */
   Optional<Frame> onEcho(byte[] body, PeerAddress other) {
     if (!initiates || stage != Stage.BEGUN) {
       return Optional.empty();

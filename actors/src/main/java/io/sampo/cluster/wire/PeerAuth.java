@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether this peer's two cluster ports require the API key. Thread-safe.
  *
- * <p>Peers of efaf6ca cannot authenticate, so enforcement starts only when all other members have
- * authenticated, or one that already enforces has. It then lasts until the process ends.
+ * <p>Peers of release efaf6ca cannot authenticate, so enforcement starts only when all other
+ * members have authenticated, or one that already enforces has. It then lasts until the process
+ * ends.
  */
 public final class PeerAuth {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAuth.class);
@@ -49,7 +50,7 @@ public final class PeerAuth {
   private @Nullable Set<PeerAddress> others;
 
   /**
-   * Starts without enforcement.
+   * Creates the policy, which at first accepts unauthenticated peers.
    *
    * @param enabled {@code service.enforce_internal_auth}; if false, this peer still authenticates
    */
@@ -74,12 +75,12 @@ public final class PeerAuth {
     return enforced.isDone();
   }
 
-  /** Completes when enforcement begins. */
+  /** Completes when this peer starts rejecting unauthenticated peer connections. */
   public CompletionStage<Void> whenEnforced() {
     return enforced.minimalCompletionStage();
   }
 
-  /** Begins enforcement, if it is enabled. */
+  /** Starts rejecting unauthenticated peer connections, if the configuration enables that. */
   public void enforce() {
     if (enabled && enforced.complete(null)) {
       LOG.info("The peer ports demand the API key");
@@ -99,7 +100,9 @@ public final class PeerAuth {
     return all.contains(Outcome.ENFORCING) || !all.contains(Outcome.UNAUTHENTICATED);
   }
 
-  /** Sets the addresses of all other members. */
+  /**
+   * Sets the addresses of the other peers, which must all authenticate before the key is required.
+   */
   public synchronized void members(Set<PeerAddress> addresses) {
     others = Set.copyOf(addresses);
     review();

@@ -44,14 +44,16 @@ public record PeerKeys(List<String> keys) {
     return keys.isEmpty();
   }
 
-  /** Returns a new challenge. */
+  /** Returns random bytes for an authentication challenge. */
   public static byte[] nonce() {
     var nonce = new byte[NONCE_BYTES];
     new SecureRandom().nextBytes(nonce);
     return nonce;
   }
 
-  /** Returns a proof of {@link #PROOF_BYTES} bytes; a single key is used twice. Requires a key. */
+  /**
+   * Returns two HMACs of the challenge, one per API key; a single key is used twice. Needs a key.
+   */
   public byte[] prove(Purpose purpose, byte[] challenge) {
     var proof = ByteBuffer.allocate(PROOF_BYTES);
     for (int i = 0; i < MAX_KEYS; i++) {

@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outgoing connection to one peer for one lane. It connects on demand and reconnects after a
- * failure. Pending requests fail as soon as the connection closes. Thread-safe.
+ * The outgoing connection to one peer for one class of traffic. It connects on demand and
+ * reconnects after a failure. Pending requests fail as soon as the connection closes. Thread-safe.
  */
 final class PeerLink {
   /** The backoff after a refused connection. */
@@ -24,7 +24,7 @@ final class PeerLink {
   private static final Duration MIN_CONNECTION_LIFETIME = Duration.ofSeconds(1);
 
   /**
-   * The dependencies that all links share.
+   * The dependencies that all outgoing peer connections share.
    *
    * @param maxBytes the size limit of the send queue
    * @param connects runs connection attempts, which may block on DNS
@@ -97,7 +97,7 @@ final class PeerLink {
     return conversation.send(frames); // outside the lock, because it may copy them into the socket
   }
 
-  /** Stops tracking a response that has arrived or timed out. */
+  /** Stops tracking the response with this correlation id, which has arrived or timed out. */
   void forget(long number) {
     var now = connection();
     if (now != null) {

@@ -158,8 +158,8 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Sends a request to another peer and receives the response into {@code place} if it fits. The
-   * buffer may still be written to after a failure.
+   * Sends a request to another peer and receives the response into the buffer {@code place} if it
+   * fits. The buffer may still be written to after a failure.
    */
   public CompletionStage<ByteBuffer> askInto(
       ByteBuffer place, PeerAddress to, Service service, byte[] body, Duration limit) {
@@ -171,7 +171,7 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Sends a request that has two responses. It fails like a plain request.
+   * Sends a request that has two responses, such as "logged" and then "applied".
    *
    * @param both whether to wait for the second response; if false, that stage never completes
    */
@@ -281,7 +281,9 @@ public final class PeerNetwork implements AutoCloseable {
                 this::lost));
   }
 
-  /** Handles incoming frames, on the event loops. */
+  /**
+   * Dispatches incoming messages to services and responses to their callers, on the event loops.
+   */
   private final class Inbound implements ConnectionHandler.Listener {
     @Override
     public void recordActivity(PeerAddress peer) {

@@ -12,8 +12,8 @@ public final class Protocol {
   public static final int MIN_SUPPORTED = 9;
 
   /**
-   * The protocol version of this build. It adds requests that wait until a write is visible, the
-   * Resharding replica states, and Raft entries with integers up to 2^64 - 1 and keys of any
+   * The protocol version of this build. It adds requests for a replica's last searchable operation,
+   * the Resharding replica states, and Raft entries with integers up to 2^64 - 1 and keys of any
    * length.
    */
   public static final int CURRENT = 10;

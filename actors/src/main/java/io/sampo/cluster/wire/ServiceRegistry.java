@@ -51,9 +51,8 @@ final class ServiceRegistry {
   }
 
   /**
-   * Handles a request for a service that is not registered yet. Most callers retry, so they get an
-   * error. Requests for replicas wait, because an error would make the caller treat the replica as
-   * failed.
+   * Fails a request for a service that is not registered yet, since most callers retry. Requests
+   * for replicas wait instead, because an error would make the caller treat the replica as failed.
    */
   private Responses notYet(Service asked, PeerAddress from, byte[] body) {
     if (!asked.isWatched()) {

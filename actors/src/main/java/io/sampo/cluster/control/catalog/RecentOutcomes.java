@@ -10,7 +10,7 @@ import java.util.UUID;
  * stored result instead of running again. Immutable.
  */
 public record RecentOutcomes(List<Known> latest) {
-  /** Exceeds the number of commands that can complete while one is being retried. */
+  /** Command results retained; more than can complete while one command is being retried. */
   private static final int MAX_RETAINED = 64;
 
   public static final RecentOutcomes NONE = new RecentOutcomes(List.of());

@@ -43,7 +43,10 @@ final class MajorityGate {
     this.state = node.state();
   }
 
-  /** Forwards the response and any progress it releases. Returns true if part is withheld. */
+  /**
+   * Passes a follower's response to MicroRaft, capping its match index at what a majority has
+   * reached. Returns true if it was capped.
+   */
   boolean pass(AppendEntriesSuccessResponse response) {
     if (state.leaderState() == null || !state.isVotingMember(response.getSender())) {
       node.handle(response);

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class MicroRaftGroup implements RaftGroup {
   private static final Logger LOG = LoggerFactory.getLogger(MicroRaftGroup.class);
 
-  /** Only a stalled Raft thread fills the queue, and further items would be stale anyway. */
+  /** The limit on queued requests and messages. Only a stalled Raft thread reaches it. */
   private static final int MAX_WAITING = 1024;
 
   private static final long MAX_BACKOFF_SECONDS = 5;
@@ -165,7 +165,7 @@ public final class MicroRaftGroup implements RaftGroup {
     }
   }
 
-  /** Publishes the view before completing futures, so that callers see their own effects. */
+  /** Publishes the Raft status before completing futures, so callers see their own effects. */
   private void afterTurn(MicroRaftInstance of) {
     var failure = of.failure();
     if (failure != null) {

@@ -227,7 +227,10 @@ final class MicroRaftInstance implements ScaledExecutor.TaskRunner {
     return failure;
   }
 
-  /** Returns true if a received snapshot requires a node with another snapshot interval. */
+  /**
+   * Returns true if an installed snapshot is too close to the next automatic one, so that the node
+   * must be rebuilt with another snapshot interval.
+   */
   boolean needsNewSnapshotInterval() {
     return guards.contains(MicroRaftWorkaround.CLOSE_SNAPSHOTS)
         && !SnapshotInterval.leavesNoGap(interval, state.log().snapshotIndex());

@@ -18,7 +18,7 @@ final class PendingRaftRequests {
   private final AtomicLong asked = new AtomicLong();
   private volatile boolean closed;
 
-  /** A pending request and its future, numbered in submission order. */
+  /** A Raft request, numbered in submission order; {@code begun} means it may take effect. */
   record PendingRequest<T>(long number, CompletableFuture<T> response, AtomicBoolean begun)
       implements Comparable<PendingRequest<?>> {
     @Override

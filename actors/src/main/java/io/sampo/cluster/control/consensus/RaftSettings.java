@@ -14,7 +14,7 @@ public record RaftSettings(Duration leaderTimeout, int compactEntries) {
   private static final Duration MIN_LEADER_TIMEOUT = Duration.ofMillis(100);
   private static final Duration MAX_LEADER_TIMEOUT = Duration.ofSeconds(60);
 
-  /** The in-memory log is preallocated and takes 4 MiB at this snapshot interval. */
+  /** The most entries between snapshots. The preallocated in-memory log then takes 4 MiB. */
   static final int MAX_COMPACT_ENTRIES = 1 << 20;
 
   public RaftSettings {

@@ -17,7 +17,7 @@ record RaftTiming(int heartbeats, long heartbeatNanos) {
   private static final long SECOND_NANOS = 1_000_000_000;
   private static final long SECOND_MILLIS = 1_000;
 
-  /** A voting round takes milliseconds, so elections can be retried quickly. */
+  /** Election attempts per leader timeout; many, because a vote takes only milliseconds. */
   private static final int ELECTIONS_PER_LEADER_TIMEOUT = 8;
 
   private static final long MAX_ELECTION_MILLIS = 300;

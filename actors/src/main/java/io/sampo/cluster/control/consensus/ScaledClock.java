@@ -7,7 +7,7 @@ import java.time.ZoneOffset;
 
 /** MicroRaft's clock: monotonic, and scaled so that one second is one heartbeat interval. */
 final class ScaledClock extends Clock {
-  /** The start value is large because MicroRaft expects timestamp 0 to mean long ago. */
+  /** The clock's start value; large, because MicroRaft takes timestamp 0 to mean long ago. */
   private static final long FIRST_MILLIS = 1_000_000_000_000L;
 
   private final RaftThread thread;

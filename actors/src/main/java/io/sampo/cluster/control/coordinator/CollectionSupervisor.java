@@ -63,7 +63,7 @@ public final class CollectionSupervisor {
   private final Consumer<ActorRef<Command>> passivate;
   private final RecoveryScheduler recoveries;
 
-  /** Returns true if the collection needs a supervisor. Transfers count, as they may fail. */
+  /** Returns true if the collection has a resharding, a Dead replica or a running transfer. */
   static boolean hasWork(CollectionEntry entry) {
     return entry.resharding() != null
         || !entry.transfers().isEmpty()

@@ -16,7 +16,7 @@ import java.util.Optional;
 final class ControlClusterMachine {
   private ControlClusterMachine() {}
 
-  /** A join takes two or three round trips. On timeout it restarts with a new actor system. */
+  /** Timeout for joining the Pekko cluster, after which a new actor system tries again. */
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(8);
 
   /** This peer's membership state in the Pekko cluster that hosts the coordinator. */
@@ -87,7 +87,7 @@ final class ControlClusterMachine {
     return seen.stage() == Stage.UP && !seen.isOutdated();
   }
 
-  /** Returns another known member of the current generation, preferring the Raft leader. */
+  /** Returns another member of the current Pekko cluster, preferably the Raft leader, if any. */
   static Optional<MemberId> relayPeer(Observation seen) {
     var self = seen.raft().self();
     return seen.raft()

@@ -9,7 +9,7 @@ import java.util.Set;
 final class DowningRule {
   private DowningRule() {}
 
-  /** How long an unknown peer's member may be unreachable; about the failure detector's delay. */
+  /** How long a Pekko member that no heartbeat has named may be unreachable until downed. */
   private static final Duration UNKNOWN_UNREACHABLE = Duration.ofSeconds(4);
 
   /**

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class HeartbeatSender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatSender.class);
 
-  /** Several heartbeats must fit in the failure timeout, but each costs a message per peer. */
+  /** The heartbeat interval. Several must fit in the failure timeout. */
   private static final Duration PERIOD = Duration.ofMillis(250);
 
   /** The delay that coalesces several early heartbeat requests into one. */
@@ -74,7 +74,7 @@ public final class HeartbeatSender implements AutoCloseable {
             .start(() -> run(beat));
   }
 
-  /** Sends a heartbeat early, for peers awaiting its content. Thread-safe and non-blocking. */
+  /** Sends a heartbeat early, to spread a new catalog index. Thread-safe and non-blocking. */
   public void soon() {
     news.release();
   }

@@ -22,7 +22,7 @@ public final class Liveness {
   /** After a pause of this process, no peer is declared failed for this long. */
   private static final Duration GRACE = Duration.ofMillis(700);
 
-  /** How long after a start or pause this peer waits for news before assuming a partition. */
+  /** How long after a start or pause this peer awaits heartbeats before assuming a partition. */
   private static final Duration WAKING = Duration.ofSeconds(3);
 
   /** A peer whose Raft thread has not run for this long is declared failed. */

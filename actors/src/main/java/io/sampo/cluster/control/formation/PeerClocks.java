@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
  * clock is changed and while no peer is reachable.
  */
 public final class PeerClocks {
-  /** Far above heartbeat latency, so that NTP-synchronized clocks are never corrected. */
+  /** The tolerated clock skew; so large that NTP-synchronized clocks are never corrected. */
   public static final Duration MAX_SKEW = Duration.ofSeconds(10);
 
   /**

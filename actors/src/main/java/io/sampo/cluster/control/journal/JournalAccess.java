@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * coordinator's fencing epoch.
  */
 public final class JournalAccess implements Extension {
-  /** A journal operation's timeout: longer than an election, below the circuit breaker's. */
+  /** Timeout of a journal write: above a Raft election's time, below Pekko's circuit breaker. */
   private static final Duration LIMIT = Duration.ofSeconds(6);
 
   /**

@@ -63,7 +63,7 @@ public interface ClusterApi {
   /** Returns this peer's view of a collection's replicas and transfers. Works standalone too. */
   CompletionStage<CollectionClusterInfo> collection(String collection);
 
-  /** Returns a content digest per local shard. Identical replicas have equal digests. */
+  /** Returns a hash of the points of each local shard, by shard id, for comparing replicas. */
   CompletionStage<Map<Integer, Digest>> digests(String collection);
 
   /** Waits up to the given time for this peer to become ready, and returns whether it is. */

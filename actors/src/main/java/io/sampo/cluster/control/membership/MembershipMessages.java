@@ -76,7 +76,7 @@ final class MembershipMessages {
     }
   }
 
-  /** The status of one replica. Older peers report {@code searchedBytes} as 0. */
+  /** A replica's state and size. {@code searchedBytes} is its search load; 0 from older peers. */
   record ReplicaReport(
       int shard,
       String state,
