@@ -48,7 +48,7 @@ public final class ApiKeys {
     return all.isEmpty() ? NONE : new ApiKeys(all, tokens ? new JwtAuthenticator(full) : null);
   }
 
-  /** Returns true if JWTs are accepted. */
+  /** Returns true if clients may authenticate with a JWT. */
   public boolean admitTokens() {
     return tokens != null;
   }
@@ -62,9 +62,8 @@ public final class ApiKeys {
    * Authenticates a client by its request headers.
    *
    * @param apiKey the {@code api-key} header
-   * @param authorization the {@code Authorization} header; schemes other than {@code Bearer} are
-   *     ignored
-   * @param existence evaluates a token's {@code value_exists} claim
+   * @param authorization the {@code Authorization} header; only {@code Bearer} is supported
+   * @param existence checks that the point required by a JWT's {@code value_exists} claim exists
    */
   public CompletionStage<AuthResult> authenticate(
       Optional<String> apiKey, Optional<String> authorization, ValueExistsLookup existence) {

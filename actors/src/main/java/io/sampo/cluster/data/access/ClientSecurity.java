@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The security and accounting settings shared by the REST and gRPC listeners.
  *
  * @param keys authenticates clients
- * @param existence evaluates the {@code value_exists} claim of JWTs
+ * @param existence checks that the point required by a JWT's {@code value_exists} claim exists
  * @param tls creates an engine per connection; empty means plaintext
  * @param audit records every request except health checks
  * @param reportsUsage true if responses include hardware usage
@@ -37,13 +37,13 @@ public record ClientSecurity(
         false);
   }
 
-  /** Authenticates a client with {@link ApiKeys#authenticate}. */
+  /** Authenticates a client by its {@code api-key} or {@code Authorization} header. */
   public CompletionStage<AuthResult> authenticate(
       Optional<String> apiKey, Optional<String> authorization) {
     return keys.authenticate(apiKey, authorization, existence);
   }
 
-  /** Returns a usage account for one request, or {@code null} if usage reporting is off. */
+  /** Returns new hardware usage counters for a request; {@code null} if reporting is off. */
   public @Nullable UsageAccount newAccount() {
     return reportsUsage ? new InMemoryUsageAccount() : null;
   }

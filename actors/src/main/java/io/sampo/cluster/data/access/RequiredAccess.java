@@ -42,7 +42,7 @@ public enum RequiredAccess {
     return everywhere;
   }
 
-  /** Returns true if the request requires more than access to points. */
+  /** Returns true if the request needs access to shards, indexes or snapshots, not only points. */
   boolean isBeyondPoints() {
     return beyondPoints;
   }

@@ -35,7 +35,7 @@ final class CollectionSizeCache {
     this.shards = shards;
   }
 
-  /** Admits a write that may add up to {@code growth}, or fails if the collection is full. */
+  /** Adds a write's {@code growth} to the estimated size; fails if a size limit is reached. */
   CompletionStage<Void> admit(CollectionEntry entry, StrictMode mode, DataSize growth) {
     var last = known.get(entry.uuid());
     if (last != null

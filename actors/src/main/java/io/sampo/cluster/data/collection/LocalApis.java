@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Builds the collections and points APIs of this peer over one routing table.
+ * This peer's implementations of the collections and points APIs, sharing one routing table.
  *
  * @param internalPoints for the node's own reads, which bypass strict mode and quotas
  */

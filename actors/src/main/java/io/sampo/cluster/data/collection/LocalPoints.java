@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements the points API by routing each request to local or remote shards. */
 final class LocalPoints implements PointsApi {
-  /** Points fetched per step of a streamed scroll in id order. */
+  /** The number of points fetched at a time while a scroll in id order is streamed. */
   private static final int SCROLL_STEP = 500;
 
   private final RoutingTable routes;
@@ -283,7 +283,6 @@ final class LocalPoints implements PointsApi {
     return filter == null ? Filter.ALL : filter;
   }
 
-  /** Runs the work and converts a synchronous rejection into a failed stage. */
   private static <T> CompletionStage<T> refusable(Supplier<CompletionStage<T>> work) {
     try {
       return work.get();

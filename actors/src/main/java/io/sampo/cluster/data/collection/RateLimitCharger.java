@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Charges queries and updates against strict mode's rate limits. If the cost depends on stored
  * data, that data is read first; a failed read costs nothing, and the request itself reports the
- * error. Methods throw or fail with a {@code RefusedException} when the limit is exceeded.
+ * error. Methods throw or fail with a {@code RejectedException} when the limit is exceeded.
  *
  * @param points a points API that bypasses strict mode
  */
@@ -54,7 +54,7 @@ record RateLimitCharger(PointsApi points, RateLimits rates) {
     return dense == null || dense.multivector();
   }
 
-  /** Looks up a vector referenced by point id and returns its cost beyond the first token. */
+  /** Fetches a vector referenced by point id; returns its rate limit cost minus the token paid. */
   private CompletionStage<Long> extra(
       CollectionEntry entry, StoredVector vector, QueryRequest query, ReadOptions options) {
     var lookup =
@@ -75,7 +75,7 @@ record RateLimitCharger(PointsApi points, RateLimits rates) {
         : point.vectors().values().stream().mapToLong(vector -> QueryCost.of(vector) - 1).sum();
   }
 
-  /** Charges all updates of a request atomically. */
+  /** Charges the total cost of the updates to the write rate limit, all or nothing. */
   CompletionStage<?> updates(CollectionEntry entry, StrictMode mode, List<UpdateRequest> updates) {
     if (mode.writesPerMinute() == null) {
       return NOTHING;

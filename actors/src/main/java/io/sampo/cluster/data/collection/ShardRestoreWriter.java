@@ -151,7 +151,9 @@ public final class ShardRestoreWriter {
     } while (next != null);
   }
 
-  /** Builds a scroll for one page plus one point, whose id is the next page's offset. */
+  /**
+   * Builds a scroll of one page plus the next page's first point; only ids unless {@code whole}.
+   */
   private static ShardRead.Scroll page(@Nullable PointId from, boolean whole) {
     return new ShardRead.Scroll(
         from,

@@ -41,8 +41,8 @@ public final class DepartingReplicas {
   private static final Duration RESHARDING_PAUSE = Duration.ofMillis(300);
 
   /**
-   * A replica idle for longer than this hands over nothing. Other replicas expire tombstones after
-   * ten minutes, so its points could resurrect deleted ones.
+   * A removed replica whose last write is older than this is deleted without syncing. Other
+   * replicas expire tombstones after ten minutes, so its points could resurrect deleted ones.
    */
   private static final Duration MAX_IDLE_TIME = Duration.ofMinutes(8);
 
@@ -59,13 +59,13 @@ public final class DepartingReplicas {
   private final Executor executor;
   private final Map<ReplicaId, Leaving> leaving = new HashMap<>();
 
-  /** The replicas assigned in the previous call, or {@code null} before the first. */
+  /** The replicas last assigned to this peer, or {@code null} before the first assignment. */
   private @Nullable Map<ReplicaId, DesiredReplica> wanted;
 
   private CatalogState state = CatalogState.EMPTY;
 
   /**
-   * A replica that is handing over its operations.
+   * A removed replica that stays open until another replica has all its operations.
    *
    * @param since the catalog index at which it was removed
    * @param found true if it was found on disk at startup
@@ -194,7 +194,10 @@ public final class DepartingReplicas {
             });
   }
 
-  /** Sends missing operations from the WAL, or all points if the WAL has been truncated. */
+  /**
+   * Syncs a removed replica to a peer, by WAL or else by points; yields true once it has
+   * everything.
+   */
   private CompletionStage<Boolean> handOver(Leaving leaves, PeerId to) {
     var id = leaves.replica().id();
     return line.requestCatchUp(to, id, REQUEST_TIMEOUT)

@@ -32,10 +32,10 @@ public record DesiredReplicas(
     DepartingReplicas departing,
     Predicate<DesiredReplica> isOnDisk) {
   /**
-   * Sends the assigned and departing replicas to the host. Synchronized, because the host follows
-   * the last message that it receives.
+   * Sends the replica host the replicas that it must keep open. Synchronized, because the host
+   * follows the last message that it receives.
    *
-   * @param outcome see {@link ReplicaHost.Command.SetDesired}
+   * @param outcome completed by the host once it has opened and removed replicas accordingly
    */
   public synchronized void publish(CompletableFuture<Void> outcome) {
     var state = catalog.state();

@@ -30,7 +30,7 @@ public final class FolderMigration {
     this.state = state;
   }
 
-  /** Runs the migration durably, or throws a {@code StorageException}. */
+  /** Renames collection folders of older releases durably, or throws a {@code StorageException}. */
   public static void run(ShardFolders folders, CatalogState state) {
     if (DISK.exists(folders.collections())) {
       var migration = new FolderMigration(folders, state);

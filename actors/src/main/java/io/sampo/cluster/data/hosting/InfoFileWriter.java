@@ -90,8 +90,8 @@ public final class InfoFileWriter {
   }
 
   /**
-   * Runs {@link ShardOwnership#claim} under the lock, so that removing another shard cannot delete
-   * the parent folder meanwhile.
+   * Marks a shard folder as owned by the collection. Holds the lock, so that removing another shard
+   * cannot delete the parent folder meanwhile.
    */
   synchronized void claim(Path shard, UUID collection) {
     new ShardOwnership(disk, folders).claim(shard, collection);
@@ -148,7 +148,7 @@ public final class InfoFileWriter {
     }
   }
 
-  /** Builds the JSON with the same fields and order as Qdrant. */
+  /** Builds {@code replica_state.json} with the same fields and order as Qdrant. */
   private byte[] json(Map<Long, ReplicaState> replicas) {
     var peers = new TreeMap<Long, String>();
     replicas.forEach((peer, state) -> peers.put(peer, state.label()));

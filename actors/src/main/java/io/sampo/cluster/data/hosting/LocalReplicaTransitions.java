@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 final class LocalReplicaTransitions {
   private LocalReplicaTransitions() {}
 
-  /** Returns the next transition for a collection, covering all shards that need the same one. */
+  /** Returns the next state change that this peer's replicas of a collection need, if any. */
   static Optional<SetReplicaStates> due(
       CollectionEntry entry, PeerId self, boolean listener, Predicate<ShardId> isBroken) {
     return change(entry, self, ReplicaState.INITIALIZING, ReplicaState.ACTIVE, _ -> true)

@@ -81,7 +81,7 @@ public final class RaftStateFileWriter {
     }
   }
 
-  /** Builds the JSON with the same fields and order as Qdrant. */
+  /** Builds {@code raft_state.json} with the same fields and order as Qdrant. */
   private Map<String, Object> content() {
     var view = group.view();
     var state = metadata.state();

@@ -58,7 +58,7 @@ public final class ReplicaReporter {
     this.executor = executor;
   }
 
-  /** Submits the due transitions of all collections. Call it after every catalog change. */
+  /** Proposes pending state changes of the local replicas. Call it after every catalog change. */
   public void reportAll() {
     catalog.state().collections().values().forEach(this::report);
   }
@@ -106,7 +106,6 @@ public final class ReplicaReporter {
     return opened;
   }
 
-  /** Checks the collection again, for shards that were created while a report was in flight. */
   private void again(UUID collection) {
     catalog.state().collection(collection).ifPresent(this::report);
   }

@@ -24,7 +24,7 @@ public final class DistanceMatrixComputer {
   /** Estimated heap for one {@link Cell} and its list slots. */
   public static final long CELL_BYTES = 32;
 
-  /** A matrix up to this size is computed completely before its first cell is returned. */
+  /** The number of matrix cells computed and held in memory at a time. */
   private static final int BLOCK_CELLS = 1 << 20;
 
   private static final int PAGE_CELLS = 1 << 14;
@@ -68,7 +68,7 @@ public final class DistanceMatrixComputer {
     return (long) ids.size() * cellsPerRow;
   }
 
-  /** Returns all ids and one page of cells, starting at cell number {@code from}. */
+  /** Returns all point ids and one page of cells, starting at the row-major index {@code from}. */
   public DistanceMatrix page(long from, Deadline deadline) {
     var cells = new ArrayList<Cell>();
     if (from < size()) {

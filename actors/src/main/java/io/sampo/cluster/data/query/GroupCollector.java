@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * of rounds is bounded as in Qdrant. Not thread-safe.
  */
 public final class GroupCollector {
-  /** The factor by which the limit grows in each round. */
+  /** The factor by which the query limit grows from one round of grouping to the next. */
   private static final int GROWTH = 4;
 
   private static final int MAX_LIMIT = Integer.MAX_VALUE - 1;
@@ -56,7 +56,6 @@ public final class GroupCollector {
   private int limit;
   private int rounds;
 
-  /** The number of rounds spent filling groups rather than discovering them. */
   private int fillRounds;
 
   private boolean isFilling;
@@ -78,17 +77,19 @@ public final class GroupCollector {
     return (int) Math.min(MAX_LIMIT, (long) one * other);
   }
 
-  /** Returns the query limit for the current round. */
+  /** Returns how many hits the next query for groups must fetch. */
   public int limit() {
     return limit;
   }
 
-  /** Returns true if another round cannot change the result. */
+  /** Returns true if querying again cannot change the groups. */
   public boolean isDone() {
     return isExhausted || ((isFilling || groups.size() >= wanted) && unfilled().isEmpty());
   }
 
-  /** Returns the filter that the current round adds to the query's own. */
+  /**
+   * Returns the extra filter for the next query, which skips hits that cannot improve the groups.
+   */
   public Filter filter() {
     return seen.isEmpty()
         ? groupFilter()
@@ -134,7 +135,7 @@ public final class GroupCollector {
     return groups.get(id);
   }
 
-  /** Ends the round, for which the query returned {@code found} hits. */
+  /** Records that a query has ended with {@code found} hits, and prepares the next one. */
   public void endRound(int found) {
     rounds++;
     fillRounds += isFilling ? 1 : 0;

@@ -59,9 +59,9 @@ public final class QueryPlan {
   }
 
   /**
-   * Rewrites a query for one round of grouping.
+   * Rewrites a grouped query into one of the plain queries that collect its hits.
    *
-   * @param filter an additional filter for this round
+   * @param filter an additional filter
    * @param groupSize the factor applied to prefetch limits
    */
   public static QueryRequest round(QueryRequest request, Filter filter, int limit, int groupSize) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * off-heap. Confined to one thread.
  */
 final class VectorSet implements AutoCloseable {
-  /** Sparse comparisons between deadline checks. One costs little more than reading the clock. */
+  /** Sparse vectors compared per deadline check; a comparison costs about as much as a check. */
   private static final int SPARSE_CHECK_EVERY = 64;
 
   private final Arena arena = Arena.ofConfined();
@@ -45,7 +45,7 @@ final class VectorSet implements AutoCloseable {
     return rows;
   }
 
-  /** Computes the internal similarity of every vector to the one at index {@code with}. */
+  /** Fills {@code similarities} (higher is closer) for every vector against vector {@code with}. */
   void compare(int with, float[] similarities, Deadline deadline) {
     deadline.check();
     if (rows != null && vectors.get(with) instanceof VectorValue.Dense(var values)) {

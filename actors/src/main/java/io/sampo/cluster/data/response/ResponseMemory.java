@@ -18,8 +18,8 @@ public final class ResponseMemory {
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * Memory is released if sending has not started by then. The server silently skips the response
-   * of a disconnected client.
+   * A response's memory is released if sending has not started within this time, because the server
+   * silently skips the response of a disconnected client.
    */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(2);
 

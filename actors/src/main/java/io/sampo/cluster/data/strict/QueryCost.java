@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * point that is looked up by id costs one more.
  */
 public final class QueryCost {
-  /** Qdrant counts this many dimensions of a sparse vector like one dense vector. */
+  /** Each this many dimensions of a sparse vector cost one rate limit token, as in Qdrant. */
   private static final int SPARSE_DIMENSIONS_PER_TOKEN = 64;
 
   private final Set<PointId> lookedUp = new HashSet<>();
@@ -39,7 +39,7 @@ public final class QueryCost {
     return cost;
   }
 
-  /** Returns the tokens for searching with this vector. */
+  /** Returns the rate limit tokens that a search with this vector costs. */
   public static long of(VectorValue vector) {
     return switch (vector) {
       case VectorValue.Dense _ -> 1;
@@ -49,7 +49,7 @@ public final class QueryCost {
     };
   }
 
-  /** Returns the cost, counting one token for each {@link #stored} vector. */
+  /** Returns the query's rate limit cost, counting one token per vector referenced by point id. */
   public long tokens() {
     // Each search gets one more condition, which excludes the points that were looked up.
     return searchTokens + (lookedUp.isEmpty() ? 0 : lookedUp.size() + searches);

@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class RequestCost {
   private RequestCost() {}
 
-  /** Returns the cost of a read: one token per stage, plus one per filter condition. */
+  /** Returns a read's rate limit cost: one token per filter in {@code stages} and per condition. */
   public static long of(List<Filter> stages) {
     return stages.stream().mapToLong(filter -> 1 + FilterLimits.conditions(filter)).sum();
   }

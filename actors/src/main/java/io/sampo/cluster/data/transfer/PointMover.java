@@ -57,7 +57,8 @@ public final class PointMover {
   }
 
   /**
-   * Migrates points for a few seconds.
+   * Sends the next points that resharding moves out of {@code source} to their new shards. Each
+   * call is time-limited and resumes where the previous one ended.
    *
    * @return true if the new shards have every write that preceded the call
    */
@@ -100,16 +101,16 @@ public final class PointMover {
   }
 
   /**
-   * Deletes, for a few seconds, the points that the current hash ring assigns to other shards.
+   * Deletes points that the hash ring assigns to other shards, stopping after about ten seconds.
    *
-   * @return true if none remain
+   * @return true if none remain; otherwise the caller must call again
    */
   public CompletionStage<Boolean> clean(ReplicaId shard) {
     long untilNanos = nanoTime.getAsLong() + STEP_DURATION.toNanos();
     return feed.settled(shard).thenCompose(_ -> new Cleanup(shard, untilNanos).forget(null));
   }
 
-  /** Throws while points migrate, because the shard then holds points that it is about to own. */
+  /** Returns true if the resharding's migration is over; throws if points are still migrating. */
   private static boolean isHandedOver(ReshardingRings division) {
     if (!division.change().stage().mayEnd()) {
       throw new RejectedException(
@@ -127,7 +128,7 @@ public final class PointMover {
         .orElseGet(() -> Filter.mustNot(new HashRing(all).owns(shard)));
   }
 
-  /** One cleanup step. It ends early if the hash ring changes. */
+  /** One time-limited pass that deletes other shards' points. It ends early if the ring changes. */
   private final class Cleanup {
     private final ReplicaId shard;
     private final long untilNanos;

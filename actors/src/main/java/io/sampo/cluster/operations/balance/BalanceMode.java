@@ -18,7 +18,7 @@ public enum BalanceMode {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Parses a label. */
+  /** Returns the mode with this lower-case name, or empty if there is none. */
   public static Optional<BalanceMode> of(String label) {
     return Arrays.stream(values()).filter(auto -> auto.label().equals(label)).findFirst();
   }

@@ -122,7 +122,9 @@ record ClusterObservation(
         .toList();
   }
 
-  /** Returns the target or else current replica count of each shard on a peer. */
+  /**
+   * Maps each shard on a peer to its target replica count, or to its current count if it has none.
+   */
   Map<ReplicaId, Integer> heldBy(PeerId peer) {
     var held = new HashMap<ReplicaId, Integer>();
     for (var entry : catalog.collections().values()) {
@@ -138,8 +140,8 @@ record ClusterObservation(
   }
 
   /**
-   * Returns the names of the replica targets that are met: each shard has exactly that many healthy
-   * replicas or was deleted.
+   * Returns the collection UUIDs and peer ids whose target replica counts are met: each shard has
+   * exactly that many healthy replicas or was deleted.
    */
   List<String> completedTargets() {
     if (balancerState.orders().isEmpty()) {

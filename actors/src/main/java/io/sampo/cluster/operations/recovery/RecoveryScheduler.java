@@ -103,7 +103,7 @@ public final class RecoveryScheduler {
     }
   }
 
-  /** Returns the number of shards being tracked. */
+  /** Returns the number of shards whose recovery backoff state is held in memory. */
   synchronized int remembered() {
     return shards.size();
   }

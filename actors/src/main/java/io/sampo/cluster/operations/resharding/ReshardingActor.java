@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 public final class ReshardingActor {
   private ReshardingActor() {}
 
-  /** Starts with the current stage of the collection's resharding. */
+  /** Creates an actor that resumes the collection's resharding at its current stage. */
   public static Behavior<ReshardingEvent> create(CollectionEntry entry, ReshardingPort port) {
     return Behaviors.setup(
         context ->

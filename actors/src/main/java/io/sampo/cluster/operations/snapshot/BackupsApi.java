@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Incremental, cluster-wide backups of collections. Backups share the snapshot store, and a file
- * that an earlier backup contains is not stored again. Stages fail with {@link
+ * that an earlier backup contains is not stored again. Futures fail with {@link
  * io.sampo.storage.model.RejectedException}. Thread-safe.
  */
 public interface BackupsApi {

@@ -102,7 +102,8 @@ record SnapshotDownload(Duration timeout) {
   }
 
   /**
-   * Wraps a stream with the free space check and error redaction.
+   * Wraps a download so that it fails before the disk of {@code onto} is full, and hides the
+   * credentials in {@code from} in its errors.
    *
    * @param end called before the stream is closed
    */

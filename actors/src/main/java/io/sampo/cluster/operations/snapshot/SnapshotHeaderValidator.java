@@ -12,7 +12,7 @@ import java.util.Set;
 
 /** Validates the header of a snapshot or backup, independently of the restore target. */
 final class SnapshotHeaderValidator {
-  /** The same limit as for a request that creates a shard key. */
+  /** The most shards that a restored shard key may have, the same as for a new key. */
   private static final int MAX_SHARDS_PER_KEY = 10_000;
 
   private final Violations violations = new Violations();

@@ -43,10 +43,10 @@ public enum Anonymization {
     }
   };
 
-  /** Returns a user-defined name as it is to be reported. */
+  /** Returns a user-defined name, or its hash if anonymization is on. */
   public abstract String name(String name);
 
-  /** Returns a non-negative count of user data as it is to be reported. */
+  /** Returns a non-negative count, rounded to one significant digit if anonymization is on. */
   public abstract long count(long count);
 
   /** Returns the mode for a request's {@code anonymize} flag. */

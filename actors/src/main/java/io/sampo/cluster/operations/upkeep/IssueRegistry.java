@@ -39,7 +39,7 @@ public final class IssueRegistry {
   private final InstantSource clock;
   private final Duration slow;
 
-  /** The number of collections when the issues were last cleared. */
+  /** The collection count when issues were last cleared; only a higher one is reported again. */
   private volatile int accepted;
 
   private volatile Supplier<Map<PeerId, Duration>> clockSkews = Map::of;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The collection operations shared by REST and gRPC. Callers validate ranges and names first;
- * stages fail with {@link io.sampo.storage.model.RejectedException}. Every method except {@link
+ * futures fail with {@link io.sampo.storage.model.RejectedException}. Every method except {@link
  * #delete} accepts an alias as the collection name. Thread-safe.
  *
  * @see PointsApi

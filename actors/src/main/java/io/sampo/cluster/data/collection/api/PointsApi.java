@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The point operations shared by REST and gRPC. Callers validate requests first; stages fail with
+ * The point operations shared by REST and gRPC. Callers validate requests first; futures fail with
  * {@link io.sampo.storage.model.RejectedException}. Collection names may be aliases. Thread-safe.
  *
  * @see CollectionsApi
@@ -64,7 +64,7 @@ public interface PointsApi {
   CompletionStage<List<List<ScoredPoint>>> queryBatch(
       String collection, List<QueryRequest> requests, ReadOptions options);
 
-  /** Streams the result of {@link #retrieve} in pages. */
+  /** Retrieves points by id, as pages that are loaded on demand. */
   default CompletionStage<ResultPage<List<PointRecord>>> retrievePages(
       String collection, ReadRequest.Retrieve request, ReadOptions options) {
     return retrieve(collection, request, options).thenApply(ResultPage::of);
@@ -76,13 +76,13 @@ public interface PointsApi {
     return scroll(collection, request, options).thenApply(ResultPage::of);
   }
 
-  /** Streams the result of {@link #query} in pages. */
+  /** Runs a query and returns its top hits as pages that are loaded on demand. */
   default CompletionStage<ResultPage<List<ScoredPoint>>> queryPages(
       String collection, QueryRequest request, ReadOptions options) {
     return query(collection, request, options).thenApply(ResultPage::of);
   }
 
-  /** Streams the result of {@link #queryGroups} in pages. */
+  /** Runs a query and returns its hits, grouped by a payload field, as pages loaded on demand. */
   default CompletionStage<ResultPage<PageItems<PointGroup>>> queryGroupsPages(
       String collection, GroupRequest request, ReadOptions options) {
     return queryGroups(collection, request, options)
@@ -95,7 +95,7 @@ public interface PointsApi {
     return matrix(collection, request, options).thenApply(ResultPage::of);
   }
 
-  /** Streams the result of {@link #queryBatch} in pages. */
+  /** Runs several queries and returns their hits as pages that are loaded on demand. */
   default CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> queryBatchPages(
       String collection, List<QueryRequest> requests, ReadOptions options) {
     return queryBatch(collection, requests, options)

@@ -57,7 +57,10 @@ public final class RequestLimits {
 
   private RequestLimits() {}
 
-  /** Validates the row lengths of a multivector that has at least one row. */
+  /**
+   * Returns an error message if a multivector's rows (at least one) are empty, unequal or too
+   * large.
+   */
   public static Optional<String> multivectorError(int rows, IntUnaryOperator rowLength) {
     int dimension = rowLength.applyAsInt(0);
     int other = dimension;

@@ -35,7 +35,7 @@ public record ResultPage<T>(T content, @Nullable Supplier<CompletionStage<Result
         content, more == null ? rest : () -> more.get().thenApply(page -> page.followedBy(rest)));
   }
 
-  /** Wraps the loading of each later page with {@code around}. */
+  /** Returns a copy that loads each later page by passing its loader to {@code around}. */
   public ResultPage<T> intercept(
       Function<Supplier<CompletionStage<ResultPage<T>>>, CompletionStage<ResultPage<T>>> around) {
     var more = next;

@@ -29,7 +29,7 @@ public interface Rule<T> {
     return (violations, path, value) -> violations.between(path, value, min, max);
   }
 
-  /** Forbids one value, with a custom message. */
+  /** Returns a rule that reports the error {@code text} if the value equals {@code bad}. */
   static <T> Rule<T> not(T bad, String text) {
     return (violations, path, value) -> {
       if (value.equals(bad)) {

@@ -39,7 +39,7 @@ public final class Violations {
     }
   }
 
-  /** Adds an error in the format of Qdrant's custom validators. */
+  /** Adds an error as {@code path: Validation error: message [{}]}, which is Qdrant's format. */
   public void custom(String path, String message) {
     add(path, "Validation error: " + message + " [{}]");
   }

@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles resharding requests. Resharding advances automatically, so a request for a later stage
- * only waits for that stage.
+ * Starts and aborts resharding for clients. Resharding advances automatically, so a request for a
+ * later stage only waits for that stage.
  *
  * @param isAllowed true if resharding is enabled
  */
@@ -124,8 +124,8 @@ public record ReshardingRequestHandler(
   }
 
   /**
-   * Waits briefly until the other peers have the same catalog, so that the client does not see an
-   * older stage there.
+   * Returns {@code response} once the other peers have applied this peer's catalog, or after two
+   * seconds, so that the client does not see an older resharding stage there.
    */
   private <T> CompletionStage<T> whenKnown(T response) {
     return peers

@@ -9,7 +9,7 @@ record ContentSelection(PayloadSelector payload, VectorSelector vectors) {
   static final ContentSelection NONE =
       new ContentSelection(PayloadSelector.NONE, VectorSelector.NONE);
 
-  /** Returns true if the hit's selected payload or vectors are not loaded yet. */
+  /** Returns true if the hit lacks a payload or vectors that the client requested. */
   boolean isMissingIn(ScoredPoint hit) {
     return (hit.payload() == null && !(payload instanceof PayloadSelector.None))
         || (hit.vectors() == null && !(vectors instanceof VectorSelector.None));

@@ -31,7 +31,7 @@ public final class FacetAndMatrixReads {
   private final Executor reads;
 
   /**
-   * Creates the executor over a routing table.
+   * Creates a runner of facet and distance matrix requests.
    *
    * @param seeds supplies seeds for random sampling
    * @param reads the executor for distance computations

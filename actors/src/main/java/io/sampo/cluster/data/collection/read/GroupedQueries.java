@@ -84,7 +84,7 @@ public final class GroupedQueries {
                     : gather(grouping, prepared, request, deadline));
   }
 
-  /** Loads each group's hits, followed by its lookup point. */
+  /** Loads the content of each group's hits and {@code with_lookup} point, page by page. */
   private CompletionStage<ResultPage<PageItems<PointGroup>>> pages(
       List<PointGroup> groups,
       Prepared prepared,
@@ -124,8 +124,8 @@ public final class GroupedQueries {
   }
 
   /**
-   * Converts a page of rankings to groups. Ranking 2n holds the hits of group n, and 2n + 1 its
-   * lookup point.
+   * Converts a page of hit lists to groups. List 2n holds the hits of group n, and list 2n + 1 its
+   * {@code with_lookup} point.
    */
   private static PageItems<PointGroup> parts(List<PointGroup> groups, HitLoader.Slices slices) {
     var lists = slices.lists().items();

@@ -32,7 +32,7 @@ final class HitLoader {
   /** The first window's size. It also bounds older peers, which ignore the byte limit. */
   private static final int FIRST_WINDOW = 1024;
 
-  /** The factor by which a window shrinks if even its first hit was not loaded. */
+  /** Divides the number of hits requested when not even the first of them fit the byte limit. */
   private static final int BACKOFF = 8;
 
   private final List<Ranking> rankings;
@@ -46,9 +46,9 @@ final class HitLoader {
   private long reservedBytes;
 
   /**
-   * One page of hits from consecutive rankings, without points that were deleted meanwhile.
+   * One page of hits from consecutive result lists, without points deleted meanwhile.
    *
-   * @param first the index of the ranking that the first list belongs to
+   * @param first the index, among all result lists, of the one that this page starts in
    */
   record Slices(int first, PageItems<List<ScoredPoint>> lists) {}
 
@@ -63,14 +63,14 @@ final class HitLoader {
     return new HitLoader(rankings, deadlines).nextPage();
   }
 
-  /** Loads the first page of one ranking. */
+  /** Loads payloads and vectors for the first page of one hit list. */
   static CompletionStage<ResultPage<List<ScoredPoint>>> pages(
       Ranking ranking, Supplier<Deadline> deadlines) {
     return pages(List.of(ranking), deadlines)
         .thenApply(page -> page.map(slices -> slices.lists().items().getFirst()));
   }
 
-  /** Loads all hits of a ranking into one list. */
+  /** Loads the payloads and vectors of all hits and returns them as one list. */
   static CompletionStage<List<ScoredPoint>> all(Ranking ranking, Deadline deadline) {
     return pages(ranking, () -> deadline)
         .thenCompose(page -> ResultPageJoiner.hits(page, deadline.memory()));
@@ -119,7 +119,6 @@ final class HitLoader {
         .thenCompose(_ -> page(spans, loaded, deadline));
   }
 
-  /** Returns the next {@link #window} hits, grouped by ranking. */
   private List<Ranking> window() {
     var spans = new ArrayList<Ranking>();
     int left = window;
@@ -132,7 +131,7 @@ final class HitLoader {
     return spans;
   }
 
-  /** Takes hits from the window until the page is full or a hit was not loaded. */
+  /** Builds a page from the hits in {@code spans}, until it is full or a hit is not loaded. */
   private CompletionStage<ResultPage<Slices>> page(
       List<Ranking> spans, Map<ScoredPoint, ScoredPoint> loaded, Deadline deadline) {
     int first = ranking;

@@ -56,7 +56,7 @@ final class InputVectorResolver {
             });
   }
 
-  /** Returns true if the lookup targets the queried collection itself. */
+  /** Returns true if the input vectors are looked up in the queried collection itself. */
   boolean isOwn(LookupTarget place) {
     return holder(place).entry().name().equals(asked.entry().name());
   }

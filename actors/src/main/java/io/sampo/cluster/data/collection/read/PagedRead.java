@@ -27,7 +27,7 @@ public final class PagedRead {
     return deadline;
   }
 
-  /** Reserves headroom and makes the timeout pause between pages, for a consumer of any speed. */
+  /** Prepares a result for a slow client: reserves memory and stops the timeout between pages. */
   public <T> CompletionStage<ResultPage<T>> stream(ResultPage<T> first) {
     if (first.next() == null) {
       return CompletableFuture.completedFuture(first);

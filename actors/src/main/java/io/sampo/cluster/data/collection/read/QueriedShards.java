@@ -25,7 +25,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The shards that one query reads, with local shards pinned as of its start. Use identity
+ * The shards that one query reads; local ones are point-in-time views from its start. Use identity
  * comparison: instances are never equal and are expensive to hash.
  */
 record QueriedShards(CollectionRoutes collection, ScatterGather all, Deadline deadline) {

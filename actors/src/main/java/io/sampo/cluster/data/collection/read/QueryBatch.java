@@ -28,10 +28,12 @@ import org.jspecify.annotations.Nullable;
  * the pages of those hits have been consumed. Never blocks.
  */
 final class QueryBatch {
-  /** A wave runs queries concurrently as long as their shards cannot return more hits than this. */
+  /**
+   * Queries of a batch run concurrently only while their shards can return at most this many hits.
+   */
   private static final long MAX_WAVE_HITS = 50_000;
 
-  /** No further wave starts while this many ranked hits wait to be loaded. */
+  /** No more queries of a batch start while this many hits wait for their payloads and vectors. */
   private static final long MAX_WAITING_HITS = 100_000;
 
   private final QueryExecutor queries;

@@ -53,7 +53,7 @@ public final class QueryExecutor {
   }
 
   /**
-   * A query with its input ids resolved to vectors and its shards pinned.
+   * A query ready to plan: its input point ids are resolved to vectors and its shards are open.
    *
    * @param without a filter that excludes the input points from the results
    */
@@ -108,7 +108,9 @@ public final class QueryExecutor {
                 target, ScatterGather.over(target.readers(request.shardKey()), options), deadline));
   }
 
-  /** Prepares a query on the supplied shards, which are resolved only after validation. */
+  /**
+   * Validates a query, then opens its shards through {@code queried} and fetches its input vectors.
+   */
   CompletionStage<Prepared> prepare(
       CollectionRoutes target,
       QueryRequest request,

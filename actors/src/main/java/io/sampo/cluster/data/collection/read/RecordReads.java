@@ -36,7 +36,7 @@ public record RecordReads(RoutingTable routes, ReshardingAwareReads divided) {
                 .thenCompose(found -> pages(found, read::deadline)));
   }
 
-  /** Retrieves points from the lookup collection of a grouped query. */
+  /** Retrieves the {@code with_lookup} points of a grouped query from {@code collection}. */
   CompletionStage<Ranking> lookUp(
       String collection, ReadRequest.Retrieve request, ReadOptions options, Deadline deadline) {
     return divided.read(

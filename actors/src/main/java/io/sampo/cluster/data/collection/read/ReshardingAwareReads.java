@@ -85,8 +85,8 @@ public record ReshardingAwareReads(RoutingTable routes, PeerView peers, Schedule
   }
 
   /**
-   * Waits while this peer may have missed metadata. Resharding does not wait for peers that are
-   * paused or down.
+   * Polls up to {@code polls} times until this peer is sure that its catalog is current. Resharding
+   * does not wait for peers that are paused or down.
    */
   private CompletionStage<Void> informed(int polls) {
     return polls > 0 && peers.mayHaveMissedMetadata()

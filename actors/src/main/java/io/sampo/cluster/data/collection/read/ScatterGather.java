@@ -19,7 +19,10 @@ public record ScatterGather(List<Source> sources) {
   /** Estimated heap for the request, task and futures of one shard's read. */
   private static final long PENDING_READ_BYTES = 512;
 
-  /** Points are spread unevenly, so a shard may load this many times its even share. */
+  /**
+   * A shard may load this multiple of its even share of a page's bytes, since points spread
+   * unevenly.
+   */
   private static final int SHARE_SLACK = 4;
 
   /** A shard and the view through which it is read. */

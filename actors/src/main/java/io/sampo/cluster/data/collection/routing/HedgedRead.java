@@ -26,7 +26,6 @@ public final class HedgedRead<T> {
   private final List<String> failures = new ArrayList<>();
   private int started;
 
-  /** The number of failures from replicas that were temporarily not serving. */
   private int notServing;
 
   private HedgedRead(List<Supplier<CompletionStage<T>>> candidates, int needed, ReadFanOut spread) {
@@ -40,6 +39,7 @@ public final class HedgedRead<T> {
    *
    * @param candidates one call per replica, in order of preference
    * @param needed the number of responses required; at most the number of candidates
+   * @param spread how many extra replicas to query at once, and the delay before hedging
    */
   public static <T> CompletionStage<List<T>> ask(
       List<Supplier<CompletionStage<T>>> candidates, int needed, ReadFanOut spread) {

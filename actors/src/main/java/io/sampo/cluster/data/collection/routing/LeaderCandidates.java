@@ -23,7 +23,6 @@ record LeaderCandidates(List<PeerId> waiting, Set<PeerId> deferred) {
     return new LeaderCandidates(leaders, Set.of());
   }
 
-  /** Returns the next candidate. */
   PeerId first() {
     return waiting.getFirst();
   }

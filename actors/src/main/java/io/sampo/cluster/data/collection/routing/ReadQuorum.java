@@ -28,7 +28,7 @@ public record ReadQuorum(int responses, boolean majority) {
     };
   }
 
-  /** Returns how many of {@code came} responses must match. */
+  /** Returns how many responses must agree, given that {@code came} responses arrived. */
   public int threshold(int came) {
     return majority ? came / 2 + 1 : came;
   }

@@ -38,7 +38,9 @@ public record ReadRetries(Scheduler scheduler, long endNanos) {
     return of(attempt, attempt);
   }
 
-  /** Runs {@code first}, and uses {@code next} for the retries. */
+  /**
+   * Runs a read with retries: {@code first} makes the first attempt, {@code next} all later ones.
+   */
   <A> CompletionStage<A> of(Supplier<CompletionStage<A>> first, Supplier<CompletionStage<A>> next) {
     return attempt(first, next, INITIAL_BACKOFF_NANOS);
   }

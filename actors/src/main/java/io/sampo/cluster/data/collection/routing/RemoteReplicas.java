@@ -20,8 +20,8 @@ public interface RemoteReplicas {
   CompletionStage<ShardStats> stats(PeerId peer, ReplicaId replica);
 
   /**
-   * Fetches which of a replica's writes are visible. The default uses its statistics, which only
-   * show whether any point is deferred.
+   * Fetches up to which operation a replica's writes are visible to reads. The default uses its
+   * statistics, which only show whether any point is hidden until it is indexed.
    */
   default CompletionStage<ReadWatermark> visibility(PeerId peer, ReplicaId replica) {
     return stats(peer, replica)
@@ -37,7 +37,7 @@ public interface RemoteReplicas {
   ShardView view(PeerId peer, ReplicaId replica);
 
   /**
-   * Forwards a write to a peer that is to lead it.
+   * Forwards a write to the peer that is to apply and replicate it as leader.
    *
    * @param hops how many more times the write may be forwarded
    * @param handover the deadline by which the peer must start the write

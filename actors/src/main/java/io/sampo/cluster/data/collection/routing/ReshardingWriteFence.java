@@ -26,7 +26,7 @@ public final class ReshardingWriteFence {
   private final Catalog catalog;
   private volatile CachedRings known = new CachedRings(-1, Map.of());
 
-  /** The collections that are or were resharded, cached for one catalog index. */
+  /** The hash ring state of all collections that are or were resharded, at one catalog index. */
   private record CachedRings(long index, Map<UUID, RingState> collections) {}
 
   private record RingState(long ring, Optional<ReshardingRings> division) {}

@@ -75,7 +75,9 @@ final class ShardKeyResolver {
     return selector.keys().stream().distinct().toList();
   }
 
-  /** Returns true if every shard has an enabled replica in an acceptable state. */
+  /**
+   * Returns true if every shard has a replica in a {@code good} state that is not locally disabled.
+   */
   private static boolean isUsable(Optional<List<ReplicaSet>> shards, Predicate<ReplicaState> good) {
     return shards
         .filter(sets -> !sets.isEmpty())
@@ -89,8 +91,8 @@ final class ShardKeyResolver {
   }
 
   /**
-   * Returns true if the key is receiving the last points from its fallback. A write must then wait
-   * at the target, because a write to the fallback would miss the copy.
+   * Returns true if a transfer is copying the last points from the fallback shard key to these
+   * shards. A write must then wait for them, because a write to the fallback would miss the copy.
    */
   private static boolean isAboutToLead(Optional<List<ReplicaSet>> shards) {
     return shards.orElse(List.of()).stream()

@@ -31,7 +31,7 @@ public sealed interface ShardWrite {
   /** Points, with their versions, that the numbered resharding migrates to the shard. */
   record Moved(long resharding, List<PointState> points) implements ShardWrite {}
 
-  /** Converts the write to the draft that a replica accepts. */
+  /** Converts the write to the input that a replica resolves, logs and applies. */
   default UpdateInput draft() {
     return switch (this) {
       case Points(var part, _) -> UpdateDrafts.of(part);

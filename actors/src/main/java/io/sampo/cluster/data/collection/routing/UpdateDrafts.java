@@ -26,9 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates an update request into a draft operation for one shard. If the operation depends on
- * stored data (a filter, an upsert mode or a nested payload path), the draft resolves it later
- * against the replica.
+ * Translates an update request into the input for one shard's replica. If the operation depends on
+ * stored data (a filter, an upsert mode or a nested payload path), the replica resolves it later.
  */
 final class UpdateDrafts {
   /** Timeout for resolving a filter on a shard. Slower updates are rejected, not partly applied. */
@@ -36,7 +35,7 @@ final class UpdateDrafts {
 
   private UpdateDrafts() {}
 
-  /** Returns the draft for a request that contains only this shard's points. */
+  /** Converts a request, already restricted to one shard's points, to the input for its replica. */
   static UpdateInput of(UpdateRequest request) {
     return switch (request) {
       case UpdateRequest.Upsert(var points, var mode, var filter, _) ->

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * safe because writes are idempotent. {@link WriteRetryRules} decides what follows a failure.
  */
 final class WritePath {
-  /** Timeout of a forwarded write. */
+  /** How long to wait for the response to a write that was forwarded to another peer. */
   private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(60);
 
   /**
@@ -54,7 +54,7 @@ final class WritePath {
   private final Optional<ForwardingDeadline> handover;
   private final long begunNanos;
 
-  /** The error from another peer since the leader candidates were last resolved. */
+  /** The error that a remote leader candidate returned in the current routing attempt, if any. */
   private volatile Optional<Rejection> failedElsewhere = Optional.empty();
 
   /**
@@ -155,7 +155,7 @@ final class WritePath {
     return perform(action, leaders, new RejectedException(error));
   }
 
-  /** Handles an error or a missing response from the peer that the write was forwarded to. */
+  /** Retries or fails a forwarded write after the remote peer returned an error or timed out. */
   private CompletionStage<UpdateResult> onRemoteError(
       LeaderCandidates leaders, Optional<ForwardingDeadline> deadline, Throwable error) {
     var action = decide(Failure.ofRemote(error), leaders);

@@ -58,7 +58,7 @@ final class WriteRetryRules {
     }
   }
 
-  /** The candidate's replica according to the catalog. */
+  /** The state of a candidate leader's replica in the catalog. */
   enum LeaderState {
     /** The replica may lead writes. */
     ACTIVE,
@@ -68,15 +68,15 @@ final class WriteRetryRules {
     REMOVED
   }
 
-  /** The next step of the write. */
+  /** What to do with a write after a candidate leader failed to apply it. */
   enum Action {
-    /** Tries the next candidate, and this one once more after all others. */
+    /** Tries the next candidate leader, and the failed one once more after all others. */
     DEFER,
-    /** Tries the next candidate, and drops this one. */
+    /** Tries the next candidate leader, and never the failed one again. */
     SKIP,
     /** Tries the local replica again after a pause, but not the peers that have failed. */
     AWAIT_LOCAL,
-    /** Looks up the candidates again after a pause. */
+    /** Pauses, then routes the write again with a fresh list of candidate leaders. */
     RESTART,
     /**
      * Forwards the write with medium ordering. All strong writes pass through this peer, so the
@@ -90,7 +90,7 @@ final class WriteRetryRules {
   }
 
   /**
-   * Returns the action of the first matching row.
+   * Decides how a write continues after a candidate leader has failed to apply it.
    *
    * @param hasNext whether more candidates remain
    * @param failedElsewhere whether another peer has returned an error for this write

@@ -26,7 +26,10 @@ public final class LocalUpdates {
     this.replicas = replicas;
   }
 
-  /** Continues a write that another peer has forwarded. */
+  /**
+   * Routes a forwarded write, which has {@code hops} forwards left and must start by {@code
+   * handover}.
+   */
   public CompletionStage<UpdateResult> write(
       ReplicaId id,
       ShardWrite write,

@@ -28,8 +28,8 @@ import java.util.concurrent.CompletionStage;
  */
 public record ShardedUpdates(RoutingTable routes, Scheduler scheduler) {
   /**
-   * How long a write waits at the resharding fence. The switch usually takes under a second, or a
-   * few seconds if a peer dies.
+   * How long a write is retried while resharding blocks it. Switching hash rings usually takes
+   * under a second, or a few seconds if a peer dies.
    */
   private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -80,8 +80,8 @@ public record ShardedUpdates(RoutingTable routes, Scheduler scheduler) {
   }
 
   /**
-   * Retries a fenced part. It is split again only if the hash ring has changed, because a filter
-   * would be resent to every shard.
+   * Retries a shard's part of an update that resharding blocked. It is split again only if the hash
+   * ring has changed, because a filter would be resent to every shard.
    */
   private CompletionStage<UpdateResult> later(
       CollectionRoutes before,

@@ -51,7 +51,9 @@ final class VisibilityPoll {
     startNanos = scheduler.nanoTime();
   }
 
-  /** Polls at least once, and completes with {@code false} on timeout. */
+  /**
+   * Polls the replicas at least once; yields true when the writes are visible, false on timeout.
+   */
   CompletionStage<Boolean> start() {
     poll(MIN_BACKOFF);
     return result;

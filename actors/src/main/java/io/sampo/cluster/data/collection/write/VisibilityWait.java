@@ -19,12 +19,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Delays the response to a write with {@code wait=true} until its points are no longer deferred
- * ({@code prevent_unoptimized}). The wait begins after all replicas have applied the write, and
- * holds no thread, lock or update permit, so other writes go on.
+ * Delays the response to a write with {@code wait=true} while {@code prevent_unoptimized} hides its
+ * unindexed points. The wait begins after all replicas have applied the write, and holds no thread,
+ * lock or update permit, so other writes go on.
  */
 public record VisibilityWait(RoutingTable routes, Scheduler scheduler) {
-  /** Timeout for requests that set none, the same as in Qdrant. */
+  /**
+   * How long to wait for a write to become visible if the request sets no timeout, as in Qdrant.
+   */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
   /** Runs the updates, and reports those that are not visible in time as {@code wait_timeout}. */
@@ -77,7 +79,7 @@ public record VisibilityWait(RoutingTable routes, Scheduler scheduler) {
     return new VisibilityPoll(shard::readers, shard::visibility, scheduler, timeout).start();
   }
 
-  /** Returns the shards in which the update may have left deferred points. */
+  /** Returns the shards in which the update may have left points hidden until they are indexed. */
   private List<ReplicaId> shards(CollectionEntry entry, UpdateRequest update) {
     if (update instanceof UpdateRequest.Delete) {
       return List.of(); // deletions are visible at once

@@ -74,7 +74,7 @@ public final class PeerReplicas implements RemoteReplicas, ShardTransport {
     return FilterCodec.write(filter);
   }
 
-  /** Merges point states into a replica on another peer. */
+  /** Merges versioned points and tombstones into a peer's replica, by last-write-wins. */
   public CompletionStage<Void> merge(PeerId peer, ReplicaId replica, List<PointState> points) {
     return ask(peer, replica, new TransferRequest.Merge(points), "Transfer", MERGE_TIMEOUT);
   }
@@ -180,7 +180,7 @@ public final class PeerReplicas implements RemoteReplicas, ShardTransport {
     return reach(peer, at -> network.ask(at, Service.SHARD, body, limit.plus(NETWORK_MARGIN)));
   }
 
-  /** Requests a file chunk, see {@link PeerNetwork#askInto}. */
+  /** Requests a file chunk from a peer and receives it directly into the buffer {@code place}. */
   CompletionStage<ByteBuffer> askInto(ByteBuffer place, PeerId peer, byte[] body, Duration limit) {
     return reach(
         peer, at -> network.askInto(place, at, Service.FILE, body, limit.plus(NETWORK_MARGIN)));

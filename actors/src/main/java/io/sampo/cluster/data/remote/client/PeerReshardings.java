@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Implements the operations of a resharding as peer requests and catalog commands. */
+/** Carries out the steps of a resharding through peer requests and catalog commands. */
 public final class PeerReshardings implements ReshardingPort {
   /** The timeout of one peer request. Longer work is split into several requests. */
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);

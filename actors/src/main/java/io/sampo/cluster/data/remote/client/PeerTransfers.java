@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Implements the operations of a transfer as peer requests and catalog commands. */
+/** Carries out the steps of a shard transfer through peer requests and catalog commands. */
 public final class PeerTransfers implements TransferPort {
   /** Timeout of one peer request. Longer work is split into several requests. */
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
@@ -121,7 +121,9 @@ public final class PeerTransfers implements TransferPort {
     return CompletableFuture.allOf(all);
   }
 
-  /** An unreachable peer could lead writes that never reach the target. */
+  /**
+   * Marks an unreachable peer's replica Dead, since it could lead writes that the target misses.
+   */
   private CompletionStage<Void> markDead(Transfer transfer, PeerId peer) {
     return gateway
         .get()

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bounds of one read of another peer's shard.
  *
- * @param maxContentBytes see {@link Deadline#maxContentBytes}
+ * @param maxContentBytes the limit on payload and vector bytes in the response
  * @param maxItems the most points or values in the response
  * @param memory from which the request and the response are reserved
  */
@@ -21,7 +21,7 @@ record ReadLimits(long maxContentBytes, int maxItems, Reservation memory) {
         deadline.maxContentBytes(), MessageSizes.maxItems(read), deadline.memory());
   }
 
-  /** Returns the content limit as the request envelope carries it: {@code null} = no limit. */
+  /** Returns the limit on payload and vector bytes in the response, or {@code null} if none. */
   @Nullable Long contentLimit() {
     return maxContentBytes == Deadline.ALL_CONTENT ? null : maxContentBytes;
   }

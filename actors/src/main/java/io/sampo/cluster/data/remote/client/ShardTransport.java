@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 /** The transport for shard requests to other peers. Thread-safe and non-blocking. */
 interface ShardTransport {
   /**
-   * Sends a request. Fails with a {@code RefusedException} if the peer rejects it or does not
+   * Sends a request. Fails with a {@code RejectedException} if the peer rejects it or does not
    * respond.
    *
    * @param operation the name that a timeout error reports
@@ -20,14 +20,16 @@ interface ShardTransport {
   CompletionStage<ShardResponse> send(
       PeerId peer, ReplicaId replica, ShardRequest<?> request, String operation, Duration timeout);
 
-  /** Sends a request like {@link #send} and decodes its result. */
+  /** Sends a request to a peer's replica and decodes the response to its typed result. */
   default <R> CompletionStage<R> ask(
       PeerId peer, ReplicaId replica, ShardRequest<R> request, String operation, Duration timeout) {
     return send(peer, replica, request, operation, timeout)
         .thenApply(request.responseType()::decode);
   }
 
-  /** Repeats a request until its work is done. The timeout applies to each step. */
+  /**
+   * Resends a request until the peer reports its work done. The timeout applies to each request.
+   */
   default CompletionStage<Void> askUntilDone(
       PeerId peer,
       ReplicaId replica,

@@ -1,4 +1,4 @@
-/** Clients for replicas on other peers. Must not know how a peer handles their requests. */
+/** Clients for replicas on other peers. Independent of the server side of the peer protocol. */
 @NullMarked
 package io.sampo.cluster.data.remote.client;
 

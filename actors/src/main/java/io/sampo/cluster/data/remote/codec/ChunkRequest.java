@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A request for a chunk of a pinned file. Its wire format is the transfer number, offset, length
- * and file name, big-endian; the response is the raw chunk.
+ * A request for a chunk of a replica's file during a transfer. Wire format: transfer number,
+ * offset, length and file name, big-endian. The response is the raw chunk.
  */
 public record ChunkRequest(long transfer, Chunk chunk) {
   private static final int HEADER_BYTES = 2 * Long.BYTES + Integer.BYTES;

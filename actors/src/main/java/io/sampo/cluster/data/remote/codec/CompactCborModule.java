@@ -23,12 +23,10 @@ import java.nio.ByteOrder;
 final class CompactCborModule extends SimpleModule {
   private static final long serialVersionUID = 1;
 
-  /** Writes a value as CBOR. */
   private interface Write<T> {
     void write(T value, JsonGenerator cbor) throws IOException;
   }
 
-  /** Reads a value from CBOR. */
   private interface Read<T> {
     T read(JsonParser cbor) throws IOException;
   }

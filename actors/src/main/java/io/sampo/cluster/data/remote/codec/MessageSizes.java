@@ -11,7 +11,9 @@ public final class MessageSizes {
   /** The approximate minimum encoded size of a hit or a facet value. */
   private static final long MIN_ENCODED_ITEM_BYTES = 16;
 
-  /** The peak copies while encoding: two for a buffer that doubles, and one that is sent. */
+  /**
+   * Peak heap while encoding, in message sizes: two for a doubling buffer, one for the sent copy.
+   */
   private static final int ENCODING_COPIES = 3;
 
   private static final int REQUEST_BYTES_PER_ENCODED_BYTE = 8;

@@ -125,7 +125,7 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
     }
   }
 
-  /** Requests the operation up to which the replica has no deferred points. */
+  /** Requests the operation number up to which all of the replica's writes are visible to reads. */
   record GetVisibility() implements ReadRequest<ReadWatermark> {
     @Override
     public ResponseType<ReadWatermark> responseType() {

@@ -19,7 +19,7 @@ public final class ReplicationCodec {
   private static final byte VERSION = 1;
   private static final int HEAD_BYTES = 1 + 16 + 4 + 8 + 8 + 1 + 4;
 
-  /** The operation number which means that the sending replica is not allowed to lead writes. */
+  /** Replaces the operation number in a result to tell the sender that it may not lead writes. */
   private static final long OUTDATED = -1;
 
   private ReplicationCodec() {}
@@ -27,7 +27,7 @@ public final class ReplicationCodec {
   /**
    * Operations that a leader replicates to another replica.
    *
-   * @param leader the peer whose replica stamped the operations
+   * @param leader the peer whose replica accepted and versioned the operations
    * @param index the catalog index that the leader had applied
    * @param await whether the leader wants a second response once they are applied
    */

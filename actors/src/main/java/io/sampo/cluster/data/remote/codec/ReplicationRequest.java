@@ -73,7 +73,9 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
     }
   }
 
-  /** Runs the next step of replacing the replica's points with those of peer {@code source}. */
+  /**
+   * Copies more points from peer {@code source}, replacing the replica's own. Resent until done.
+   */
   record PointCopy(long source, long transfer) implements ReplicationRequest<StepResult> {
     @Override
     public ResponseType<StepResult> responseType() {
@@ -81,7 +83,7 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
     }
   }
 
-  /** Runs the next step of merging the points of peer {@code source} into an in-sync replica. */
+  /** Merges more points from peer {@code source} into an in-sync replica. Resent until done. */
   record PointJoin(long source, long transfer) implements ReplicationRequest<StepResult> {
     @Override
     public ResponseType<StepResult> responseType() {

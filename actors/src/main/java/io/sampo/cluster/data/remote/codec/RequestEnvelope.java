@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * A shard request with its target replica and its limits, as sent on the wire.
  *
  * @param operation the name that a timeout error reports
- * @param limitMillis the timeout
+ * @param limitMillis the request timeout
  * @param ask the request
- * @param maxContentBytes see {@link io.sampo.storage.shard.Deadline#maxContentBytes}; {@code null}
- *     = no limit. Peers of efaf6ca ignore it.
+ * @param maxContentBytes the limit on payload and vector bytes in the response; {@code null} means
+ *     none. Peers of efaf6ca ignore it.
  */
 public record RequestEnvelope(
     UUID collection,

@@ -79,7 +79,7 @@ public final class ResponseType<R> {
     this.decoder = decoder;
   }
 
-  /** Returns the type whose result is the wire response itself. */
+  /** Returns the identity mapping, for a request whose caller wants the wire response itself. */
   static <W extends ShardResponse> ResponseType<W> of(Class<W> wire) {
     return new ResponseType<>(Function.identity(), wire::cast);
   }
@@ -89,7 +89,7 @@ public final class ResponseType<R> {
     return new ResponseType<>(encoder, decoder.compose(wire::cast));
   }
 
-  /** Returns the result of a step that has or has not finished its work. */
+  /** Returns {@code DONE} if a repeated request has finished its work, otherwise {@code MORE}. */
   public static StepResult step(boolean done) {
     return done ? StepResult.DONE : StepResult.MORE;
   }

@@ -318,7 +318,6 @@ public final class SearchCodec {
     return length;
   }
 
-  /** A growable output buffer. */
   private static final class GrowableBuffer {
     private ByteBuffer buffer = ByteBuffer.allocate(4096);
 

@@ -61,7 +61,9 @@ public sealed interface ShardResponse {
   record WalDelta(byte @Nullable [] parcel, boolean more, @Nullable ReplicaState yours)
       implements ShardResponse {}
 
-  /** The wire format of an acknowledgement and of a step result. */
+  /**
+   * An acknowledgement, or the result of a repeated request: {@code all} is true once it is done.
+   */
   record Flag(boolean all) implements ShardResponse {}
 
   /** The progress of a file download; all zero if none is running. */

@@ -30,10 +30,10 @@ public final class WriteCodec {
   private static final byte REQUEST = 3;
   private static final byte UPDATED = 4;
 
-  /** The tag of an upsert that carries the version of the hash ring by which it was routed. */
+  /** The first byte of an upsert message that includes the version of its routing hash ring. */
   private static final byte RING_REQUEST = 5;
 
-  /** The tag of points that migrate to another shard; the resharding's number follows it. */
+  /** The first byte of a message with points that resharding migrates; its number follows. */
   private static final byte MOVED = 6;
 
   private static final byte NONE = 0;
@@ -60,7 +60,7 @@ public final class WriteCodec {
     return bytes.length > 0 && bytes[0] == MOVED;
   }
 
-  /** Returns whether the message is in one of the formats of this class. */
+  /** Returns whether the message is a binary upsert, point migration or write response. */
   static boolean matches(byte[] bytes) {
     return isRequest(bytes) || isMoved(bytes) || (bytes.length > 0 && bytes[0] == UPDATED);
   }
@@ -84,7 +84,7 @@ public final class WriteCodec {
   }
 
   /**
-   * Decodes a message in one of the formats of this class.
+   * Decodes an upsert, migrated points or a write response.
    *
    * @throws IllegalArgumentException if the message is malformed
    */

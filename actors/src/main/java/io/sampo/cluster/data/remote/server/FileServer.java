@@ -7,7 +7,7 @@ import io.sampo.cluster.wire.Service;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Serves chunks of this peer's pinned replica files to other peers. */
+/** Serves chunks of this peer's point-in-time replica copies to other peers. */
 public final class FileServer {
   private FileServer() {}
 

@@ -29,7 +29,7 @@ public final class ManagementRequests {
 
   private ManagementRequests() {}
 
-  /** Returns whether the message is a management request. Cheap enough for the event loop. */
+  /** Returns true for a stats, transfer or resharding request. Cheap enough for the event loop. */
   public static boolean matches(byte[] request) {
     return ShardCodec.kindOfRequest(request).filter(KINDS::contains).isPresent();
   }

@@ -86,8 +86,8 @@ record ReplicationHandler(
   }
 
   /**
-   * Reads the operations that the sender lacks. The sender takes them for all that it missed, so it
-   * must receive every later write.
+   * Reads the WAL operations that the sender lacks. The sender then considers itself caught up, so
+   * every later write must be replicated to it.
    */
   private CompletionStage<ShardResponse.WalDelta> readWal(
       ReplicaId id, ReplicationRequest.ReadWal request) {

@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 
 /** Looks up this peer's replicas for requests of other peers, and waits for them to open. */
 record ServedReplicas(ReplicaRegistry registry, Scheduler scheduler, Executor executor) {
-  /** Long enough to open a large replica; a transfer is retried after this time. */
+  /** How long a request waits for its replica to open; long enough for a large replica. */
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(20);
 
   private static final Duration POLL = Duration.ofMillis(20);
@@ -36,7 +36,7 @@ record ServedReplicas(ReplicaRegistry registry, Scheduler scheduler, Executor ex
     return opened(id, OPEN_TIMEOUT.dividedBy(POLL));
   }
 
-  /** Completes like {@link #opened}, but at once for a damaged replica. */
+  /** Waits until the replica is open or a timeout passes; returns at once if it is damaged. */
   CompletionStage<Void> openedOrDamaged(ReplicaId id) {
     return registry.find(id).flatMap(ReplicaHandle::damage).isPresent()
         ? CompletableFuture.completedFuture(null)

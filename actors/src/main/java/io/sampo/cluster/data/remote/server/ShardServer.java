@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class ShardServer {
   private static final Logger LOG = LoggerFactory.getLogger(ShardServer.class);
 
-  /** Searches up to this size start on the event loop; the next limit does the same for upserts. */
+  /** Search requests up to this size start on the event loop, without a thread hop. */
   private static final int MAX_INLINE_SEARCH_BYTES = 32 << 10;
 
   private static final int MAX_INLINE_WRITE_BYTES = 256 << 10;

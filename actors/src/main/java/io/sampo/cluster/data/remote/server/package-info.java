@@ -1,4 +1,4 @@
-/** Handles the requests of other peers for local replicas. Must not know REST or gRPC. */
+/** Serves the requests of other peers for local replicas. Independent of REST and gRPC. */
 @NullMarked
 package io.sampo.cluster.data.remote.server;
 
