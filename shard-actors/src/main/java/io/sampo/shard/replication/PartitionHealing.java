@@ -61,10 +61,7 @@ public final class PartitionHealing {
     this.executor = executor;
   }
 
-  /**
-   * Checks for a regained quorum. One thread must call this several times a second; it does not
-   * block.
-   */
+  /** Checks for a regained quorum without blocking. One thread calls it several times a second. */
   public void check() {
     var before = quorum;
     quorum = next(before);

@@ -9,9 +9,7 @@ import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.TreeMap;
 
-/**
- * Creates a point-in-time copy of a shard from hard links, unaffected by later flushes and merges.
- */
+/** Creates a hard-linked, point-in-time copy of a shard, unaffected by flushes and merges. */
 final class HardLinkSnapshot {
   private HardLinkSnapshot() {}
 

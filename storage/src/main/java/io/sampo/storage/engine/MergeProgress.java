@@ -17,11 +17,7 @@ final class MergeProgress {
   private final InstantSource clock;
   private volatile Optimization now;
 
-  /**
-   * Starts tracking a merge.
-   *
-   * @param segment number of the output segment
-   */
+  /** Starts tracking a merge whose output segment has the number {@code segment}. */
   MergeProgress(
       int segment, MergeTask.Reason why, List<SegmentSize> segments, InstantSource clock) {
     this.clock = clock;

@@ -140,9 +140,7 @@ final class OperationApplier {
     return true;
   }
 
-  /**
-   * Deduplicates ids. Ascending ids, as a filter yields, skip the set, which would triple memory.
-   */
+  /** Deduplicates ids. Ascending ids, as from a filter, skip the set, which triples memory. */
   private static Collection<PointId> distinct(List<PointId> ids) {
     for (int i = 1; i < ids.size(); i++) {
       if (ids.get(i - 1).compareTo(ids.get(i)) >= 0) {

@@ -106,12 +106,7 @@ final class SegmentMerge {
     return merged;
   }
 
-  /**
-   * Copies the rows into the output segment.
-   *
-   * @param cancelled polled once per batch
-   * @return false if the copy was cancelled
-   */
+  /** Copies the rows to the output. Returns false if cancelled, which is checked per batch. */
   boolean copy(BooleanSupplier cancelled) {
     var appender = new SegmentAppender(merged, tally);
     var next =
@@ -184,11 +179,7 @@ final class SegmentMerge {
     return inputs.stream().flatMap(input -> input.inheritance(field, merged.rowCount())).toList();
   }
 
-  /**
-   * Replays the sources' new deletions on the output.
-   *
-   * @return the number of rows deleted
-   */
+  /** Replays the sources' new deletions on the output, and returns the number of rows deleted. */
   int catchUp() {
     int ended = 0;
     for (var input : inputs) {

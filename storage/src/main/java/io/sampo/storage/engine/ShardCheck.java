@@ -60,9 +60,7 @@ public final class ShardCheck {
     return new ShardCheck(manifest);
   }
 
-  /**
-   * Runs a check and reports any runtime exception as corruption, as file readers do not validate.
-   */
+  /** Runs a check. Any runtime exception counts as corruption, as readers do not validate. */
   private static void attempt(Path subject, Runnable check) {
     try {
       check.run();

@@ -46,11 +46,7 @@ public final class ShardDownload implements AutoCloseable {
 
   private record IncompleteFile(ReceivedFile file, FileExtent extent) {}
 
-  /**
-   * A byte range of a file, to be requested from the source.
-   *
-   * @param file the relative path, separated by {@code /}
-   */
+  /** A byte range to request from the source. The path is relative and slash-separated. */
   public record Chunk(String file, long offsetBytes, int lengthBytes) {
     /** Splits the range {@code [from, end)} of a file into chunks. */
     public static Stream<Chunk> of(String file, long from, long end) {

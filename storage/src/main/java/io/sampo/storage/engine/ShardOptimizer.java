@@ -146,9 +146,7 @@ final class ShardOptimizer {
         now == null ? List.of() : now.merge.sources());
   }
 
-  /**
-   * Applies new thresholds and cancels a merge that new settings make obsolete. Requires the lock.
-   */
+  /** Applies new thresholds and cancels a merge that they make obsolete. Requires the lock. */
   void configure(MergeThresholds changed) {
     thresholds = changed;
     var now = running;
@@ -249,9 +247,7 @@ final class ShardOptimizer {
     return buildsGraph ? GRAPH_HEAP_BYTES_PER_ROW : Integer.BYTES;
   }
 
-  /**
-   * Reserves scratch memory. Fails only if it can never fit, so a busy node cannot starve merges.
-   */
+  /** Reserves scratch memory. Fails only if it can never fit, so load cannot starve merges. */
   private static void reserve(Reservation scratch, long bytes) {
     try {
       scratch.grow(bytes);

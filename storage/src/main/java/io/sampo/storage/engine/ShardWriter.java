@@ -31,10 +31,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The mutable state of a shard: points, tombstones, vector schema and payload indexes. Not
- * thread-safe.
- */
+/** A shard's mutable points, tombstones, vector schema and payload indexes. Not thread-safe. */
 final class ShardWriter {
   private final Path folder;
   private final EngineSettings settings;
@@ -307,11 +304,7 @@ final class ShardWriter {
     return merge.group() == tombstones ? Map.of() : indexes.schemas();
   }
 
-  /**
-   * Replaces a merge's sources with its output.
-   *
-   * @return false if the sources no longer exist
-   */
+  /** Replaces a merge's sources with its output. Returns false if the sources no longer exist. */
   boolean replace(SegmentMerge merge) {
     if (!merge.group().contains(merge.sources())) {
       return false;

@@ -10,9 +10,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface UpdateRequest {
   @Nullable ShardKeySelector shardKey();
 
-  /**
-   * Writes whole points. Existing points are replaced only if they match {@code filter}, if set.
-   */
+  /** Writes whole points. An existing point is replaced only if it matches the filter, if any. */
   record Upsert(
       List<Point> points,
       UpdateMode mode,

@@ -321,9 +321,7 @@ final class OperationReader {
     return Collections.unmodifiableList(items);
   }
 
-  /**
-   * Reads a count of items that take at least one byte each, and checks it against the input size.
-   */
+  /** Reads a count of items of at least one byte each, and checks it against the input size. */
   private int count(String what) {
     int count = lengthOf(what);
     if (count > in.remaining()) {

@@ -8,9 +8,7 @@ import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.Modifier;
 import java.util.List;
 
-/**
- * The type and enum codes of the operation format. Codes are never reused; new ones are appended.
- */
+/** The operation format's type and enum codes. Codes are never reused; new ones are appended. */
 final class WireCodes {
   private WireCodes() {}
 

@@ -2,11 +2,7 @@ package io.sampo.storage.optimizer;
 
 import java.util.List;
 
-/**
- * A planned merge: segments to replace with one that holds their live rows.
- *
- * @param why the reason, for reports
- */
+/** A planned merge: the segments to replace with one holding their live rows, and the reason. */
 public record MergeTask(Reason why, List<Integer> segments) {
   public MergeTask {
     segments = List.copyOf(segments);

@@ -8,9 +8,7 @@ public final class CborValidator {
 
   private CborValidator() {}
 
-  /**
-   * Returns the end offset of the object at the start of {@code bytes}, or -1 if it is malformed.
-   */
+  /** Returns the end offset of the object that starts {@code bytes}, or -1 if it is malformed. */
   public static int objectEnd(byte[] bytes) {
     try {
       return Cbor.isMap(bytes, 0) ? end(bytes) : MALFORMED;

@@ -13,10 +13,7 @@ import java.util.Map;
  * copied without decoding, so recursion is only as deep as the path.
  */
 final class PayloadMerge {
-  /**
-   * Limit on the growth caused by a path with {@code []}, which copies the changes into every
-   * element.
-   */
+  /** Limits growth from a path with {@code []}, which copies the changes into every element. */
   private static final int MAX_REPEATED_BYTES = 16 << 20;
 
   private static final int ABSENT = -1;
@@ -45,9 +42,7 @@ final class PayloadMerge {
     return writer.toPayload();
   }
 
-  /**
-   * Writes the edited version of the value at offset {@code at}, reached after {@code step} steps.
-   */
+  /** Writes the edited value for offset {@code at}, reached after {@code step} path steps. */
   private void write(int at, int step) {
     if (writer.size() > maxBytes) {
       throw new RejectedException(

@@ -85,11 +85,7 @@ public final class CodeSpace {
     return middleSquared;
   }
 
-  /**
-   * Converts a vector to this space.
-   *
-   * @param spare scratch array, as long as {@code encoded}
-   */
+  /** Converts a vector to this space; {@code spare} is scratch, as long as {@code encoded}. */
   public void apply(float[] vector, float[] encoded, float[] spare) {
     apply(vector, 1, encoded, spare);
   }

@@ -56,11 +56,7 @@ final class QuantizedCodes {
     };
   }
 
-  /**
-   * Encodes a rotated vector.
-   *
-   * @return the scale factor of the levels
-   */
+  /** Encodes a rotated vector and returns the scale factor of its levels. */
   float put(MemorySegment memory, long offset, float[] vector) {
     float squares = 0;
     for (int i = 0; i < middle.length; i++) {

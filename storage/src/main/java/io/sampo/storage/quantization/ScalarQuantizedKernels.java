@@ -3,9 +3,7 @@ package io.sampo.storage.quantization;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/**
- * Non-SIMD quantization kernels: the fallback without the Vector API, and the baseline for tests.
- */
+/** Non-SIMD quantization kernels: the fallback without the Vector API, and the test baseline. */
 final class ScalarQuantizedKernels implements QuantizedKernels {
   @Override
   public int fields(int bits, short[] numbers, MemorySegment levels, long offset) {

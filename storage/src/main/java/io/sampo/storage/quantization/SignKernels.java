@@ -39,9 +39,7 @@ public interface SignKernels {
     return Holder.BEST;
   }
 
-  /**
-   * Returns the currently fastest kernels for a scan. Call it per scan, as JIT warm-up changes it.
-   */
+  /** Returns the fastest scan kernels. Call it per scan, as JIT warm-up changes the choice. */
   static SignKernels forScan() {
     return Holder.WARMING.isOver() ? Holder.BEST : Holder.WARMING;
   }

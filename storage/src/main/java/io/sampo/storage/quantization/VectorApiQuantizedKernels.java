@@ -11,10 +11,7 @@ import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
 
-/**
- * SIMD quantization kernels. They accumulate products in 16-bit lanes for as long as these cannot
- * overflow.
- */
+/** SIMD quantization kernels, which sum products in 16-bit lanes while these cannot overflow. */
 final class VectorApiQuantizedKernels implements QuantizedKernels {
   /** 256 bits, or 128 on NEON and SSE: the JVM emulates a species wider than the registers. */
   private static final int BITS = Math.min(256, ShortVector.SPECIES_PREFERRED.vectorBitSize());

@@ -27,9 +27,7 @@ final class WarmingSignKernels implements SignKernels {
     this.nanoTime = nanoTime;
   }
 
-  /**
-   * The warm-up state of one kernel. Unsynchronized: a thread that misses an update probes again.
-   */
+  /** One kernel's warm-up state. Unsynchronized: a thread that misses an update probes again. */
   private final class Probes {
     private int calls;
     private boolean isFast;

@@ -3,11 +3,7 @@ package io.sampo.storage.schema;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A collection's complete configuration, with defaults filled in.
- *
- * @param metadata a user-defined JSON object
- */
+/** A collection's configuration, including defaults and the user's JSON {@code metadata}. */
 public record CollectionConfig(
     CollectionParams params,
     HnswConfig hnsw,

@@ -69,11 +69,7 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
     }
   }
 
-  /**
-   * The analyzer settings of a text index.
-   *
-   * @param scoring true to store term frequencies for BM25
-   */
+  /** A text index's analyzer settings; {@code scoring} stores term frequencies for BM25. */
   public record TextParams(
       @Nullable Tokenizer tokenizer,
       @Nullable Long minTokenLen,
@@ -93,9 +89,7 @@ public record FieldSchema(FieldType type, boolean withParams, Params params) {
     }
   }
 
-  /**
-   * Words excluded from the index. {@code shortForm} is true if the client gave just a language.
-   */
+  /** Words excluded from the index; {@code shortForm} means the client gave only a language. */
   public record Stopwords(boolean shortForm, List<String> languages, List<String> custom) {
     public Stopwords {
       languages = List.copyOf(languages);

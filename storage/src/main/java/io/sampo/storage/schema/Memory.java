@@ -1,8 +1,6 @@
 package io.sampo.storage.schema;
 
-/**
- * The memory placement of a component: on disk, preloaded into the page cache, or pinned in RAM.
- */
+/** A component's memory placement: on disk, preloaded into the page cache, or pinned in RAM. */
 public enum Memory {
   COLD,
   CACHED,

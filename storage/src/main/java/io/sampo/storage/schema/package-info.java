@@ -1,7 +1,4 @@
-/**
- * Collection settings, their defaults and how updates merge into them. Must not depend on points or
- * requests.
- */
+/** Collection settings, their defaults and updates. Must not depend on points or requests. */
 @NullMarked
 package io.sampo.storage.schema;
 

@@ -26,9 +26,7 @@ public final class BinaryQuantizedScan implements Searcher {
 
   private static final int CHECK_EVERY = 1024 * SignCodes.BLOCK;
 
-  /**
-   * Per-thread buffer of score bounds, reused because it would be a search's largest allocation.
-   */
+  /** Per-thread score bounds, reused because they would be a search's largest allocation. */
   private static final ThreadLocal<float[]> BOUNDS = ThreadLocal.withInitial(() -> new float[0]);
 
   private final NearestQuery query;
@@ -120,9 +118,7 @@ public final class BinaryQuantizedScan implements Searcher {
     }
   }
 
-  /**
-   * Returns a buffer for the bounds of {@code rows} rows. It may hold values of earlier searches.
-   */
+  /** Returns a buffer for {@code rows} bounds. It may hold values from earlier searches. */
   private static float[] bounds(int rows) {
     if (rows > PART + SignCodes.BLOCK) {
       return new float[rows];

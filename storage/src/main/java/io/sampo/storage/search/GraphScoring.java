@@ -16,9 +16,7 @@ public sealed interface GraphScoring {
   /** Returns the estimated single-thread nanoseconds of a graph search with this ef. */
   long costNanos(NearestQuery query, GraphIndex graph, int ef);
 
-  /**
-   * Searches the graph, passes the top rows to {@code hits} and returns the estimated bytes read.
-   */
+  /** Searches the graph, passes the top rows to {@code hits} and returns estimated bytes read. */
   long walk(
       NearestQuery query,
       GraphIndex graph,

@@ -44,11 +44,7 @@ public final class GraphSearch implements Searcher {
     }
   }
 
-  /**
-   * Creates the search for one segment.
-   *
-   * @param fallback the fallback scan, used if the filtered graph search finds too few rows
-   */
+  /** Creates a segment's search, which uses {@code fallback} if the filter leaves too few hits. */
   GraphSearch(
       NearestQuery query,
       SegmentView view,

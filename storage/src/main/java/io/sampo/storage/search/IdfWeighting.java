@@ -34,11 +34,7 @@ final class IdfWeighting {
     frequencies = new int[indices.length];
   }
 
-  /**
-   * Returns the query with IDF applied to its weights.
-   *
-   * @param corpus the points to count, or {@code null} for all
-   */
+  /** Applies IDF to the query's weights, counting the points in {@code corpus}, or all if null. */
   static VectorValue.Sparse weigh(
       List<SegmentView> views,
       VectorField field,

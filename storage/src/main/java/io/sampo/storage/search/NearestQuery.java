@@ -61,9 +61,7 @@ public record NearestQuery(
     return new NearestQuery(field, search, weights, minScore, deadline);
   }
 
-  /**
-   * Returns this query with its limit capped at {@code rows}, so that it can size an allocation.
-   */
+  /** Returns this query with its limit capped at {@code rows}, for sizing allocations. */
   NearestQuery limitedTo(int rows) {
     return search.limit() <= rows
         ? this

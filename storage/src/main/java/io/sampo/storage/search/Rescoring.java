@@ -5,9 +5,7 @@ import io.sampo.storage.segment.SearchCost;
 import io.sampo.storage.segment.UsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorSlot;
 
-/**
- * Fetches (oversampled) candidates by quantized score and rescores them with the original vectors.
- */
+/** Oversamples candidates by quantized score and rescores them with the original vectors. */
 final class Rescoring implements Searcher {
   private final Searcher estimating;
   private final int wanted;

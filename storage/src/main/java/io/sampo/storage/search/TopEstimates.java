@@ -2,9 +2,7 @@ package io.sampo.storage.search;
 
 /** A bounded list of the rows with the best estimated scores, best first. Not thread-safe. */
 final class TopEstimates {
-  /**
-   * Capacity limit, as insertion takes linear time. Scans reach other rows in their second pass.
-   */
+  /** Insertion takes linear time, hence the limit. Scans reach other rows in a second pass. */
   private static final int MAX_ROWS = 1024;
 
   private final int[] rows;

@@ -155,11 +155,7 @@ public final class ManifestCodec {
     return Base64.getEncoder().encodeToString(bytes);
   }
 
-  /**
-   * Decodes the output of {@link #encode}.
-   *
-   * @param file the path to name in errors
-   */
+  /** Decodes the output of {@link #encode}, naming {@code file} in errors. */
   public static Manifest decode(Path file, byte[] content) {
     var end = content.length - AFTER_BODY.length();
     if (end < BODY_AT) {

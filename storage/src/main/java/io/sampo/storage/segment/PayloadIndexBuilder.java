@@ -34,9 +34,7 @@ public final class PayloadIndexBuilder {
     return schemas;
   }
 
-  /**
-   * Builds an index unless the segment has it. Includes deleted rows, which older views still see.
-   */
+  /** Builds an index if it is missing. Includes deleted rows, which older views still see. */
   public static void create(
       Segment segment, JsonPath field, FieldSchema schema, UsageCounter tally) {
     segment.indexes().create(field, schema, segment.rowCount(), row -> segment.payload(row, tally));

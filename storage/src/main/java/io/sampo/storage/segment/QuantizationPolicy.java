@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
  * with the number of bits per dimension that the type implies.
  */
 public final class QuantizationPolicy {
-  /**
-   * At this many bits per dimension or fewer, ranking is coarse and hits are rescored by default.
-   */
+  /** Up to this many bits per dimension, ranking is coarse and hits are rescored by default. */
   private static final int FEW_BITS = 2;
 
   private QuantizationPolicy() {}

@@ -26,11 +26,7 @@ public final class RowsById {
     return sorted;
   }
 
-  /**
-   * The first {@code count} rows, sorted by id.
-   *
-   * @param byId the sorted row numbers, or {@code null} if the rows are already in order
-   */
+  /** The first {@code count} rows in id order; {@code byId} is null if that is the row order. */
   public record Sorted(int count, @Nullable MemorySegment byId) {
     public int row(int place) {
       return byId == null ? place : byId.getAtIndex(ValueLayout.JAVA_INT, place);

@@ -28,11 +28,7 @@ public final class SegmentAppender {
   private final long[] flags;
   private final List<Payload> pending = new ArrayList<>();
 
-  /**
-   * Creates an appender at the end of a segment.
-   *
-   * @param tally counts written bytes and copied vectors
-   */
+  /** Creates an appender at a segment's end; {@code tally} counts bytes and copied vectors. */
   public SegmentAppender(Segment segment, UsageCounter tally) {
     this.segment = segment;
     this.tally = tally;
@@ -104,11 +100,7 @@ public final class SegmentAppender {
     Arrays.fill(flags, 0);
   }
 
-  /**
-   * Writes the batch and indexes its rows in order.
-   *
-   * @param added called for each row before the next one is indexed
-   */
+  /** Writes the batch, indexing each row and then calling {@code added} before the next row. */
   public void write(IntConsumer added) {
     if (pending.isEmpty()) {
       return;

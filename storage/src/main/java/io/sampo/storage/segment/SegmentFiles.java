@@ -38,9 +38,7 @@ public record SegmentFiles(Map<String, FileExtent> extents) {
     return "postings-" + field.number();
   }
 
-  /**
-   * Returns the name of the file with a multivector's per-row means, on which its graph is built.
-   */
+  /** Returns the file name for a multivector's per-row means, on which its graph is built. */
   public static String means(VectorField field) {
     return "means-" + field.number();
   }

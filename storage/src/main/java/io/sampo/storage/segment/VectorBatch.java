@@ -3,9 +3,7 @@ package io.sampo.storage.segment;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.VectorValue;
 
-/**
- * Write buffer for one named vector in a batch of rows. Rows may lack the vector. Not thread-safe.
- */
+/** A write buffer for one named vector in a batch. Rows may lack the vector. Not thread-safe. */
 abstract class VectorBatch {
   private final VectorSlot slot;
   private final WriteBuffer content;
@@ -40,11 +38,7 @@ abstract class VectorBatch {
     slot.encode(kept, content);
   }
 
-  /**
-   * Copies the current row's vector from another row.
-   *
-   * @return its size in bytes
-   */
+  /** Copies the current row's vector from another row, and returns its size in bytes. */
   final long copy(VectorSlot from, int row) {
     begin();
     var memory = from.memory(row);
@@ -68,12 +62,7 @@ abstract class VectorBatch {
     afterRow();
   }
 
-  /**
-   * Appends the batch to the segment's files.
-   *
-   * @param first row number of the batch's first row
-   * @return the vector bytes written
-   */
+  /** Appends the batch, starting at row {@code first}, and returns the vector bytes written. */
   final long write(int first) {
     var bytes = content.position();
     append();

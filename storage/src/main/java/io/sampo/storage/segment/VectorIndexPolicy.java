@@ -34,9 +34,7 @@ public record VectorIndexPolicy(
     return new VectorIndexPolicy(config, maxCodedBytes, segment.indexes());
   }
 
-  /**
-   * Returns a field's effective HNSW settings: its own, then the collection's, then the defaults.
-   */
+  /** Returns a field's HNSW settings: its own, then the collection's, then the defaults. */
   public HnswConfig hnsw(VectorField field) {
     var params = config.params().vectors().byName().get(field.name());
     var own = params == null ? null : params.hnswConfig();
@@ -51,9 +49,7 @@ public record VectorIndexPolicy(
         : graph(field, vectorBytes);
   }
 
-  /**
-   * Returns the graph settings regardless of the indexing threshold, or {@code null} if disabled.
-   */
+  /** Returns the graph settings regardless of the indexing threshold, or null if disabled. */
   public @Nullable GraphSettings graph(VectorField field, long vectorBytes) {
     var hnsw = hnsw(field);
     return orZero(hnsw.m()) > 0

@@ -60,9 +60,7 @@ public abstract sealed class VectorSlot permits GraphIndexedSlot, SparseVectorSl
     firstMissing = Math.min(firstMissing, missing);
   }
 
-  /**
-   * Returns the number of rows with the vector, including deleted rows and those beyond any view.
-   */
+  /** Counts the rows with the vector, including deleted rows and those beyond any view. */
   final int count() {
     return count.get();
   }
@@ -128,9 +126,7 @@ public abstract sealed class VectorSlot permits GraphIndexedSlot, SparseVectorSl
       List<ReusableGraph> known,
       BuildWorkers workers);
 
-  /**
-   * Returns the size of the vectors if they could have an on-disk index but do not, otherwise 0.
-   */
+  /** Returns the vectors' size if they could have an on-disk index but do not, otherwise 0. */
   public abstract long unindexedBytes(VectorIndexPolicy indexing);
 
   /** Returns true if the index must be rebuilt to match the settings. */

@@ -37,12 +37,7 @@ public record OptimizerReport(
     }
   }
 
-  /**
-   * A running or finished merge.
-   *
-   * @param segment number of the output segment
-   * @param segments the source segments
-   */
+  /** A running or finished merge of {@code segments} into the segment numbered {@code segment}. */
   public record Optimization(
       int segment,
       MergeTask.Reason why,
@@ -72,11 +67,7 @@ public record OptimizerReport(
     record Failed(String error) implements Outcome {}
   }
 
-  /**
-   * One stage of a merge.
-   *
-   * @param done points processed so far; meaningful only if {@code total} is not 0
-   */
+  /** One stage of a merge; {@code done} counts processed points unless {@code total} is 0. */
   public record Stage(Work work, Instant started, @Nullable Instant ended, long done, long total) {}
 
   /** The kind of work in a stage. */

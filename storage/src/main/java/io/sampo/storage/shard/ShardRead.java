@@ -24,11 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface ShardRead<A> {
 
-  /**
-   * A read that runs on a single thread.
-   *
-   * @param <A> the response type
-   */
+  /** A read that runs on a single thread and has a response of type {@code A}. */
   sealed interface SingleThreaded<A> extends ShardRead<A> {}
 
   /** Fetches points by id, omitting missing ones. */
@@ -55,9 +51,7 @@ public sealed interface ShardRead<A> {
   /** Fetches a random sample of up to {@code limit} matching points, determined by the seed. */
   record Sample(long seed, Filter filter, int limit) implements SingleThreaded<List<ScoredPoint>> {}
 
-  /**
-   * Counts matching points. Unless {@code exact}, returns an estimate capped at the point count.
-   */
+  /** Counts matching points. Unless {@code exact}, it is an estimate capped at the point count. */
   record Count(Filter filter, boolean exact) implements SingleThreaded<Long> {}
 
   /** Lists the ids of all matching points in ascending order. */

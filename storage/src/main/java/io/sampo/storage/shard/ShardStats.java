@@ -146,11 +146,7 @@ public record ShardStats(
    */
   public record GraphStats(long vectors, int m, int efConstruct) {}
 
-  /**
-   * Statistics of one payload index in a segment.
-   *
-   * @param points points with at least one indexed value
-   */
+  /** A payload index's statistics in a segment; {@code points} counts those with a value. */
   public record FieldIndexStats(FieldSchema schema, long points) {}
 
   /**

@@ -17,10 +17,7 @@ import java.util.stream.Collectors;
  * it as a tar archive.
  */
 public record UnpackedSnapshot(Path folder) {
-  /**
-   * The file that lists each entry's length and name in archive order. It marks the directory as a
-   * snapshot.
-   */
+  /** Lists each entry's length and name in archive order, and marks the folder as a snapshot. */
   private static final String CONTENTS = "CONTENTS";
 
   private static final Disk DISK = LocalDisk.INSTANCE;

@@ -17,9 +17,7 @@ public enum ThreadPriority {
   /** A thread priority with a normal CPU share but a long time slice, so requests preempt it. */
   BULK(0),
 
-  /**
-   * A third of a normal thread's CPU share. With less, JIT warm-up on a busy server would drag on.
-   */
+  /** A third of a normal thread's CPU share; less would prolong JIT warm-up on a busy server. */
   COMPILER(5),
 
   /** A tenth of a normal thread's CPU share. */

@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Inference for clients that send a model name and input instead of a vector. Only BM25 is
- * supported.
- */
+/** Inference for clients that send a model and input instead of a vector. Supports only BM25. */
 public final class InferenceModels {
   private static final Set<String> BM25 = Set.of("bm25", "qdrant/bm25");
 

@@ -11,9 +11,7 @@ import java.text.Normalizer;
  * WordNormalizer}. As in Qdrant, a word without any letter is not a token.
  */
 final class MultilingualTokenizer {
-  /**
-   * Tokenizer version. Increment it whenever the tokens change, so that stored indexes are rebuilt.
-   */
+  /** Increment this whenever the tokens change, so that stored indexes are rebuilt. */
   static final int VERSION = 2;
 
   private static final int ZERO_WIDTH_JOINER = 0x200D;
@@ -61,9 +59,7 @@ final class MultilingualTokenizer {
         };
   }
 
-  /**
-   * Returns a character's script, or {@code COMMON} if it continues any word. Kana count as Han.
-   */
+  /** Returns a character's script ({@code COMMON} if it continues any word). Kana count as Han. */
   private static int script(int character) {
     int script = UScript.getScript(character);
     return switch (script) {

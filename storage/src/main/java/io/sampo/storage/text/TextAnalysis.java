@@ -60,11 +60,7 @@ public final class TextAnalysis {
 
   /** Receives the tokens of a document. */
   public interface Document {
-    /**
-     * Receives one token.
-     *
-     * @param hasPlace true if the token has a position for phrase matching
-     */
+    /** Receives one token; {@code hasPlace} is true if it has a position for phrase matching. */
     void take(String token, boolean hasPlace);
   }
 
@@ -98,10 +94,7 @@ public final class TextAnalysis {
     return tokens;
   }
 
-  /**
-   * Returns the query tokens for BM25. The code tokenizer adds whole identifiers to favor exact
-   * names.
-   */
+  /** Returns BM25 query tokens. The code tokenizer adds whole identifiers to favor exact names. */
   public List<String> ranked(String text) {
     if (tokenizer != Tokenizer.CODE) {
       return query(text);
@@ -140,10 +133,7 @@ public final class TextAnalysis {
         });
   }
 
-  /**
-   * Adds a query word, truncated to the longest prefix. Stopwords stay, as they may start another
-   * word.
-   */
+  /** Adds a query word, cut to the longest prefix. Stopwords stay, as they may start a word. */
   private void addPrefix(String word, List<String> tokens) {
     var whole = lowered(folded(word));
     int length = whole.codePointCount(0, whole.length());

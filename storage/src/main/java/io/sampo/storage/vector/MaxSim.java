@@ -18,11 +18,7 @@ public final class MaxSim {
   private final float[] scores;
   private final float[] best;
 
-  /**
-   * Prepares a query.
-   *
-   * @param encoding the encoding of the stored vectors
-   */
+  /** Prepares a query against stored vectors in the given encoding. */
   public MaxSim(Distance distance, RowEncoding encoding, VectorValue.Multi query) {
     kernels = encoding.kernels();
     this.distance = distance;

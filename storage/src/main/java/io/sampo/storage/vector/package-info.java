@@ -1,6 +1,4 @@
-/**
- * Vector storage, encodings and distance kernels. Must not depend on points, filters or segments.
- */
+/** Vector storage, encodings and distance kernels. Must not know points, filters or segments. */
 @NullMarked
 package io.sampo.storage.vector;
 

@@ -28,9 +28,7 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
     stage(TransferStage.FINISHING, () -> done(port.finish(transfer)));
   }
 
-  /**
-   * Returns the actor for the method of {@code transfer}, whose target is in {@code targetState}.
-   */
+  /** Returns the actor for the transfer's method, given the state of its target. */
   public static TransferActor of(Transfer transfer, ReplicaState targetState, TransferPort port) {
     if (transfer.selection().isPresent()) {
       return new ReplicatePointsActor(transfer, targetState, port);

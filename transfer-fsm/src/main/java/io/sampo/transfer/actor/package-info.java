@@ -1,7 +1,4 @@
-/**
- * One actor class per transfer method, all on the same state machine. Must not depend on the peer
- * protocol.
- */
+/** One actor per transfer method, all on one state machine. Must not know the peer protocol. */
 @NullMarked
 package io.sampo.transfer.actor;
 

@@ -1,7 +1,4 @@
-/**
- * The state machine and the retry policy of transfers, as pure functions. Must not depend on actors
- * or clocks.
- */
+/** The state machine and retry policy of transfers: pure functions without actors or clocks. */
 @NullMarked
 package io.sampo.transfer.core;
 

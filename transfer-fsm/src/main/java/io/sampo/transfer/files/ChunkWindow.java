@@ -18,10 +18,7 @@ final class ChunkWindow {
   /** Maximum number of in-flight requests. Several keep the disk and the network busy at once. */
   private static final int MAX_IN_FLIGHT = 6;
 
-  /**
-   * Timeout of one chunk request, sized for a slow link. The failure detector notices a dead peer
-   * sooner.
-   */
+  /** A chunk request's timeout, sized for a slow link. Dead peers are detected sooner. */
   private static final Duration CHUNK_TIMEOUT = Duration.ofMinutes(1);
 
   private final RemoteFiles remote;
@@ -48,10 +45,7 @@ final class ChunkWindow {
     return inFlight.isEmpty();
   }
 
-  /**
-   * Requests as many chunks as the window and the rate limit allow, and at least one if the window
-   * is empty.
-   */
+  /** Requests as many chunks as the window and rate limit allow; at least one if it is idle. */
   void fill(Iterator<Chunk> chunks) {
     while (chunks.hasNext()
         && inFlight.size() < width

@@ -21,10 +21,7 @@ public interface FileClient {
   /** Lets {@code peer} delete the point-in-time copy of files that it pinned under this id. */
   CompletionStage<Void> release(PeerId peer, ReplicaId replica, long transfer, Duration limit);
 
-  /**
-   * Returns the progress of the file copy to the replica on {@code peer}, or empty if none is
-   * running.
-   */
+  /** Returns the progress of the file copy to the replica on {@code peer}, if one is running. */
   CompletionStage<Optional<FileProgress>> progress(PeerId peer, ReplicaId replica, Duration limit);
 
   /**

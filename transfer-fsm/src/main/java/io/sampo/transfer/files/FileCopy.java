@@ -63,11 +63,7 @@ public final class FileCopy {
 
   private record Installing(long transfer, CompletableFuture<Void> adopted) implements Progress {}
 
-  /**
-   * Creates the service.
-   *
-   * @param executor runs tasks that block on other peers and on the disk
-   */
+  /** Creates the service; {@code executor} runs tasks that block on other peers and the disk. */
   public FileCopy(
       FileClient client,
       LocalFiles files,
@@ -201,10 +197,7 @@ public final class FileCopy {
       return begun;
     }
 
-    /**
-     * Rejects a download that does not fit, because a full disk would stop the WALs of all
-     * replicas.
-     */
+    /** Rejects a download that does not fit, as a full disk would stop every replica's WAL. */
     private void requireSpace(long bytes) {
       long free = Math.max(0, files.freeBytes() - reservedByOthers());
       if (bytes > free) {

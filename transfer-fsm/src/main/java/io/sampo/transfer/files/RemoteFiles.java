@@ -12,9 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Downloads files from the replicas of other peers, within the transfer rate limit. Thread-safe.
- */
+/** Downloads files from other peers' replicas, within the transfer rate limit. Thread-safe. */
 public record RemoteFiles(FileClient line, Throttle throttle) {
 
   private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(30);

@@ -23,11 +23,7 @@ public final class Throttle {
   /** The time at which the rate limit has covered all bytes reserved so far. */
   private long freeNanos;
 
-  /**
-   * Creates a rate limiter.
-   *
-   * @param bytesPerSecond the limit; 0 disables it
-   */
+  /** Creates a rate limiter; a limit of 0 disables it. */
   public Throttle(long bytesPerSecond, LongSupplier nanoTime) {
     this.bytesPerSecond = bytesPerSecond;
     this.nanoTime = nanoTime;

@@ -13,10 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Sends the points of a local replica that match a filter to a replica of another shard.
- * Thread-safe.
- */
+/** Sends a local replica's points that match a filter to another shard's replica. Thread-safe. */
 public final class FilteredPointSender {
   private final PointFeed feed;
   private final MergeClient line;

@@ -38,10 +38,7 @@ public final class PointFeed {
    */
   private static final int PAGE = 250;
 
-  /**
-   * Maximum factor by which a page grows if it is split among shards, where each part is a separate
-   * write.
-   */
+  /** Maximum growth factor of a page that is split among shards, one write per part. */
   private static final int MAX_PARTS = 4;
 
   /** Points per target shard in a split page. Smaller than a page, because the split is uneven. */
@@ -93,11 +90,7 @@ public final class PointFeed {
 
   private record Page(PointId last, CompletionStage<Void> taken) {}
 
-  /**
-   * Creates the service.
-   *
-   * @param reads runs the blocking reads
-   */
+  /** Creates the service; {@code reads} runs the blocking reads. */
   public PointFeed(ReplicaRegistry replicas, LongSupplier nanoTime, Executor reads) {
     this.replicas = replicas;
     this.nanoTime = nanoTime;

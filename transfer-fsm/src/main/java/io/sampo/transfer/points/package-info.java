@@ -1,7 +1,4 @@
-/**
- * Streams the points of a local replica to other shards. Must not depend on the catalog or the peer
- * protocol.
- */
+/** Streams a local replica's points to other shards. Must not know the catalog or peer protocol. */
 @NullMarked
 package io.sampo.transfer.points;
 

@@ -1,7 +1,4 @@
-/**
- * The operations that a transfer needs from peers and from the catalog. Must not depend on their
- * implementation.
- */
+/** The peer and catalog operations that a transfer needs. Must not know their implementation. */
 @NullMarked
 package io.sampo.transfer.port;
 

@@ -278,11 +278,7 @@ final class FieldIndex {
     }
   }
 
-  /**
-   * Reads the output of {@link #write}.
-   *
-   * @param hasCounts true if the file format includes value counts
-   */
+  /** Reads the output of {@link #write}; {@code hasCounts} if the format has value counts. */
   static FieldIndex read(
       JsonPath field, FieldSchema schema, boolean hasCounts, DataInput in, IndexMemory memory)
       throws IOException {

@@ -150,9 +150,7 @@ public final class FieldIndexes {
     }
   }
 
-  /**
-   * Builds an index and captures its failure. Exceptions from {@code payloads} propagate instead.
-   */
+  /** Builds an index and captures its failure. Exceptions from {@code payloads} propagate. */
   private static Slot build(
       JsonPath field,
       FieldSchema schema,

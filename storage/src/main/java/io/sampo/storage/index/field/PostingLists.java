@@ -83,9 +83,7 @@ final class PostingLists {
     array[0] = count + 1;
   }
 
-  /**
-   * Accounts for bitmap growth. Measuring visits every term, so it is amortized over many calls.
-   */
+  /** Accounts for bitmap growth. Measuring visits every term, so it is amortized over calls. */
   private void growBitmaps(long bytes) {
     memory.grow(bytes);
     estimatedBytes += bytes;

@@ -15,9 +15,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/**
- * The full-text index: maps tokens to rows. All texts of a row count as one, except for phrases.
- */
+/** The full-text index from tokens to rows. A row's texts count as one, except for phrases. */
 final class TextIndex implements ValueIndex {
   private final TextAnalysis analysis;
   private final TermDictionary terms;

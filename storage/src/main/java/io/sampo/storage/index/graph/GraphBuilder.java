@@ -14,9 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds a graph in off-heap memory. The result is deterministic for any number of threads. */
 final class GraphBuilder {
-  /**
-   * A batch holds at most one in this many rows, as rows in one batch cannot link to each other.
-   */
+  /** A batch holds at most one in this many rows, as its rows cannot link to each other. */
   private static final int BATCH_SHARE = 50;
 
   private static final int MIN_BATCH = 32;
@@ -81,9 +79,7 @@ final class GraphBuilder {
     }
   }
 
-  /**
-   * Returns each row's vector length, or an empty array unless the similarity is the dot product.
-   */
+  /** Returns each row's vector length for the dot product, and otherwise an empty array. */
   private static float[] lengths(VectorRows rows) {
     var lengths = new float[rows.distance().largerIsBetter() ? rows.count() : 0];
     for (int row = 0; row < lengths.length; row++) {
@@ -100,10 +96,7 @@ final class GraphBuilder {
     return max;
   }
 
-  /**
-   * Permutes rows with a golden-ratio stride. Consecutive rows are often similar and should not
-   * share a batch.
-   */
+  /** Permutes rows by a golden-ratio stride, so similar consecutive rows do not share a batch. */
   private static int[] spread(int[] members) {
     int count = members.length;
     var order = new int[count];

@@ -12,9 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The approximate nearest-neighbor index of a segment's vectors, mapped from its file. Thread-safe.
- */
+/** The memory-mapped approximate nearest-neighbor index of a segment's vectors. Thread-safe. */
 public final class GraphIndex {
   /** Minimum quantization bits per dimension at which a graph search may stop early. */
   private static final int MIN_EARLY_STOP_BITS = 4;

@@ -44,10 +44,7 @@ final class InsertionBatch {
     counts[index] = chosen.count();
   }
 
-  /**
-   * Stores a row's existing neighbors, as candidates for reverse links. Safe concurrently for
-   * different rows.
-   */
+  /** Stores a row's neighbors as reverse link candidates. Thread-safe for different rows. */
   void put(int index, int[] linked, int count) {
     for (int i = 0; i < count; i++) {
       links[index * m + i] = Beam.entry(0, linked[i]);
