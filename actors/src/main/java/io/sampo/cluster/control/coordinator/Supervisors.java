@@ -4,7 +4,9 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.CollectionSupervisor.Command;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.LongSupplier;
@@ -23,6 +25,9 @@ final class Supervisors {
   /** Keep-alive messages per idle timeout, so that losing a few does not stop a busy supervisor. */
   private static final int WAKES_PER_TIMEOUT = 5;
 
+  /** The fallback delay while a resharding blocks writes; well below their timeout. */
+  private static final Duration BLOCKED_WRITES_DELAY = Duration.ofSeconds(2);
+
   private final ActorContext<?> context;
   private final SupervisorRegion region;
   private final LongSupplier nanoTime;
@@ -35,15 +40,15 @@ final class Supervisors {
 
   private Map<UUID, Contact> contacts = Map.of();
 
-  /** The times of the last message to a collection's supervisor and of its last acknowledgement. */
+  /** The last wake-up of a supervisor, and when the first unacknowledged one was sent. */
   private static final class Contact {
     CollectionEntry entry;
     long wokenNanos;
-    volatile long acknowledgedNanos;
+    long silentSinceNanos;
+    volatile boolean acknowledged = true;
 
-    Contact(CollectionEntry entry, long nowNanos) {
+    Contact(CollectionEntry entry) {
       this.entry = entry;
-      this.acknowledgedNanos = nowNanos;
     }
   }
 
@@ -62,11 +67,11 @@ final class Supervisors {
     for (var entry : state.collections().values()) {
       if (CollectionSupervisor.hasWork(entry)) {
         var known = contacts.get(entry.uuid());
-        var contact = known == null ? new Contact(entry, now) : known;
+        var contact = known == null ? new Contact(entry) : known;
         busy.put(entry.uuid(), contact);
         if (known == null
             || !entry.equals(known.entry)
-            || now - known.wokenNanos >= wakeInterval.toNanos()) {
+            || now - known.wokenNanos >= wakeInterval(entry).toNanos()) {
           contact.entry = entry;
           contact.wokenNanos = now;
           wake(contact, state.index());
@@ -76,12 +81,27 @@ final class Supervisors {
     contacts = busy;
   }
 
+  private Duration fallbackDelay(CollectionEntry entry) {
+    var resharding = entry.resharding();
+    return resharding != null && resharding.stage().holdsWrites()
+        ? BLOCKED_WRITES_DELAY
+        : fallbackDelay;
+  }
+
+  private Duration wakeInterval(CollectionEntry entry) {
+    return Collections.min(List.of(wakeInterval, fallbackDelay(entry).dividedBy(2)));
+  }
+
   private void wake(Contact contact, long index) {
     var collection = contact.entry.uuid();
-    region.wake(collection, index).thenRun(() -> contact.acknowledgedNanos = nanoTime.getAsLong());
+    if (contact.acknowledged) {
+      contact.acknowledged = false;
+      contact.silentSinceNanos = contact.wokenNanos;
+    }
+    region.wake(collection, index).thenRun(() -> contact.acknowledged = true);
     var name = "supervisor-" + collection;
     var fallback = context.getChild(name).map(ActorRef::<Command>unsafeUpcast);
-    if (contact.wokenNanos - contact.acknowledgedNanos < fallbackDelay.toNanos()) {
+    if (contact.wokenNanos - contact.silentSinceNanos < fallbackDelay(contact.entry).toNanos()) {
       fallback.ifPresent(context::stop);
     } else {
       fallback
@@ -96,7 +116,7 @@ final class Supervisors {
         .warn(
             "The supervisor of collection {} has not responded for {} s; running its workflows here",
             entry.name(),
-            fallbackDelay.toSeconds());
+            fallbackDelay(entry).toSeconds());
     return context.spawn(
         CollectionSupervisor.create(
             entry.uuid(), region.dependencies(), self -> self.tell(CollectionSupervisor.Stop.STOP)),

@@ -294,6 +294,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   private void join(Incarnation<T> now, long number, @Nullable MemberId member, Address address) {
     now.formation = number;
     now.joinedAt = member;
+    // Unlike joinSeedNodes, this does not compare configurations, which differ from efaf6ca's.
     now.cluster.join(address);
   }
 

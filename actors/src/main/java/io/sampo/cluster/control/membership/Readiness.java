@@ -7,7 +7,9 @@ import io.sampo.cluster.control.consensus.RaftView.Condition;
 import io.sampo.cluster.control.metadata.Metadata;
 import io.sampo.cluster.control.metadata.Peers;
 import io.sampo.cluster.wire.PeerAddress;
+import io.sampo.shard.actor.ReplicaHandle;
 import io.sampo.shard.actor.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
@@ -162,14 +164,20 @@ public final class Readiness {
         .map(
             state ->
                 (state.isHealthy() || (state.isTransferLike() && !entry.hasActive(shard)))
-                    && (!state.servesReads()
+                    && (!(state.servesReads() || state == ReplicaState.RESHARDING)
                         || dependencies
                             .replicas()
                             .find(entry.replica(shard))
-                            .filter(
-                                replica ->
-                                    replica.view().isPresent() || replica.damage().isPresent())
+                            .filter(replica -> isSettled(replica, state))
                             .isPresent()))
         .orElse(true);
+  }
+
+  /** Resharding replicas serve no reads, but the migration needs them open and caught up. */
+  private static boolean isSettled(ReplicaHandle replica, ReplicaState state) {
+    return replica.damage().isPresent()
+        || (state.servesReads()
+            ? replica.view().isPresent()
+            : replica.isOpen() && replica.isCaughtUp());
   }
 }

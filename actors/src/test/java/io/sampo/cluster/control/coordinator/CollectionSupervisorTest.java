@@ -13,16 +13,20 @@ import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.TransferPolicy;
 import io.sampo.cluster.operations.recovery.RecoveryScheduler;
 import io.sampo.cluster.operations.resharding.ReshardingPort;
 import io.sampo.cluster.wire.TestPeer;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -126,6 +130,35 @@ class CollectionSupervisorTest {
 
     lagging.catalog.publish(RESHARDING);
     current.follow(RESHARDING, () -> lagging.reshardingCalls.get() > 0 && !current.runs(FALLBACK));
+  }
+
+  @Test
+  void aLaggingSupervisorIsReplacedQuicklyWhileWritesAreBlocked() {
+    var migrating =
+        after(
+            RESHARDING,
+            new CatalogCommand.SetReplicaStates(
+                COLLECTION_ID,
+                List.of(new ShardId(1)),
+                new PeerId(1),
+                ReplicaState.PARTIAL,
+                ACTIVE));
+    var resharding = Objects.requireNonNull(entry(migrating).resharding());
+    var handingOver =
+        after(
+            migrating,
+            new CatalogCommand.AdvanceResharding(
+                COLLECTION_ID,
+                resharding.number(),
+                resharding.since(),
+                ReshardingStage.HANDING_OVER));
+    var lagging = new Member(RESHARDING, LONG);
+    lagging.region.wake(COLLECTION_ID, RESHARDING.index()).toCompletableFuture().join();
+    var current = new Member(handingOver, LONG);
+
+    current.follow(handingOver, () -> current.runs(FALLBACK));
+
+    assertThat(lagging.runs(ENTITY)).isTrue();
   }
 
   private static CatalogState startResharding(CatalogState state) {

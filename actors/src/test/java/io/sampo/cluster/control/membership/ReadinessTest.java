@@ -5,10 +5,13 @@ import static io.sampo.cluster.control.consensus.FakeGroup.leading;
 import static io.sampo.cluster.control.consensus.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.consensus.MemberId;
 import io.sampo.cluster.control.consensus.RaftView.Condition;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.shard.model.ReplicaState;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -115,6 +118,23 @@ class ReadinessTest {
     self.knowsItself();
     self.executes(MetadataFixtures.collection("c", null));
 
+    assertThat(within(Readiness.start(self.readiness(false)), WHILE)).isFalse();
+  }
+
+  @Test
+  void aReshardingReplicaMustBeOpen() {
+    self.knowsItself();
+    self.executes(MetadataFixtures.collection("c", null));
+    var catalog = self.readiness(false).metadata().catalog();
+    var entry = catalog.state().resolve("c").orElseThrow();
+    var shard = entry.shardIds().getFirst();
+    var from = entry.stateAt(SELF.peer(), shard).orElseThrow();
+    self.executes(
+        new CatalogCommand.SetReplicaStates(
+            entry.uuid(), List.of(shard), SELF.peer(), from, ReplicaState.RESHARDING));
+
+    assertThat(catalog.state().resolve("c").orElseThrow().stateAt(SELF.peer(), shard))
+        .contains(ReplicaState.RESHARDING);
     assertThat(within(Readiness.start(self.readiness(false)), WHILE)).isFalse();
   }
 }
