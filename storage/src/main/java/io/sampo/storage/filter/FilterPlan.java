@@ -190,7 +190,7 @@ public final class FilterPlan {
               row -> RingHash.isIn(RingHash.of(row.id()), ranges), HASH_COST, sampled(ranges));
     }
 
-    /** Samples the selectivity, which is usually near 0 or 1. Graph searches scale ef by it. */
+    /** Estimates from sampled ids how many rows are in the hash ranges; HNSW scales ef by it. */
     private Cardinality sampled(Condition.HashIn ranges) {
       int count = Math.min(bound, HASH_SAMPLES);
       long inside = 0;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The data of one point that a formula can read. */
 public interface FormulaPoint {
-  /** Returns the point's score in the given prefetch, or NaN if it was not among its hits. */
+  /** Returns the point's score in prefetch number {@code stage}, or NaN if it is not in it. */
   float score(int stage);
 
   /** Returns the encoded payload, which is loaded at most once. */

@@ -131,7 +131,7 @@ final class VariableResolver {
     return found[0];
   }
 
-  /** Returns true if an index of this type contains the value, or if the type is irrelevant. */
+  /** Returns false if a numeric, datetime or geo index skips the value at offset {@code at}. */
   private static boolean isIndexed(@Nullable FieldType index, byte[] bytes, int at) {
     return switch (index) {
       case INTEGER -> Cbor.number(bytes, at) % 1 == 0;

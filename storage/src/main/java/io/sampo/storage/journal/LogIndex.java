@@ -68,7 +68,7 @@ final class LogIndex implements AutoCloseable {
     this.force = force;
   }
 
-  /** Opens or creates the index. Throws {@link StorageException} if the database is corrupt. */
+  /** Opens or creates the WAL index, on native LevelDB if requested. Throws if it is corrupt. */
   static LogIndex open(Path folder, boolean withNative) {
     LocalDisk.INSTANCE.createFolder(folder);
     try {

@@ -66,7 +66,10 @@ final class LogRecord {
     return problem(file, segment, start, start);
   }
 
-  /** Validates a record in a buffer whose index {@code start} is segment offset {@code offset}. */
+  /**
+   * Describes the defect of the WAL record at buffer index {@code start}, or returns {@code null}.
+   * {@code offset} is the record's position in its segment file.
+   */
   static @Nullable String problem(ByteBuffer file, int segment, int start, int offset) {
     int room = file.limit() - start;
     if (room < HEADER_BYTES) {

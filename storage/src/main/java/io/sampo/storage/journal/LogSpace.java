@@ -19,7 +19,7 @@ final class LogSpace {
   private final Map<Integer, Long> historyOf = new HashMap<>();
   private long historyBytes;
 
-  /** One persistence id's history in one segment: its size and highest sequence number. */
+  /** The size and last sequence number of one id's deleted but retained events in a segment. */
   private record Part(long bytes, long last) {}
 
   void clear() {
@@ -97,7 +97,7 @@ final class LogSpace {
     return history.isEmpty() ? 0 : history.firstKey();
   }
 
-  /** The highest sequence number of one persistence id's history in a segment. */
+  /** The sequence number of a persistence id's last deleted but retained event in a segment. */
   record HistoryEnd(int pidNumber, long last) {}
 
   /** Returns each persistence id's last deleted but retained event in a WAL segment. */

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Scans the WAL index to recompute space usage and find where each gap-free history starts. */
+/** Scans the WAL index to recompute space usage and to find gaps in the retained events. */
 final class LogSpaceScanner {
   /** Entries deleted per batch. */
   private static final int CHUNK = 4096;

@@ -112,7 +112,10 @@ final class ValueLog implements AutoCloseable {
     return changes;
   }
 
-  /** Appends a record that deletes events up to {@code upTo}, and returns the index update. */
+  /**
+   * Appends a record that deletes events up to {@code upTo}; those from {@code keptFrom} stay
+   * readable. {@code highest} is the id's last sequence number. Returns the index update.
+   */
   IndexChange.Delete appendDeletion(String persistenceId, long upTo, long highest, long keptFrom)
       throws IOException, RejectedWriteException {
     var location =
