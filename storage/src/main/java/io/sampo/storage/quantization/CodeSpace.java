@@ -20,16 +20,17 @@ public final class CodeSpace {
   private final boolean isCentred;
   private final float maxLength;
 
-  /** The centroid in this space: all zeros if the space is centred. */
+  /** The centroid after the quantization transform: all zeros if that subtracts it. */
   private final float[] encodedCentroid;
 
-  /** The centroid, rotated but not shifted. */
+  /** The rotated centroid of the data. */
   private final float[] rotatedMiddle;
 
   /**
-   * Creates a space.
+   * Creates the transform that is applied to vectors before quantization.
    *
    * @param distance the metric; Manhattan is estimated as Euclid
+   * @param isCentred true to subtract the centroid before rotating
    * @param maxLength length of the longest vector, used only for dot products
    */
   public CodeSpace(Distance distance, float[] centroid, boolean isCentred, float maxLength) {
@@ -44,7 +45,7 @@ public final class CodeSpace {
     encodedCentroid = isCentred ? new float[rotation.size()] : rotatedMiddle;
   }
 
-  /** Fits a space to a sample of the vectors. */
+  /** Derives the quantization transform from a sample, centering data far from the origin. */
   public static CodeSpace fitting(Distance distance, VectorSample sample, float maxLength) {
     var centroid = sample.centroid();
     boolean isFar =
@@ -52,7 +53,7 @@ public final class CodeSpace {
     return new CodeSpace(distance, centroid, isFar, maxLength);
   }
 
-  /** Returns the padded dimension of vectors in this space. */
+  /** Returns the dimension of rotated vectors, padded to a multiple of 64. */
   public int size() {
     return rotation.size();
   }
@@ -90,7 +91,7 @@ public final class CodeSpace {
     apply(vector, 1, encoded, spare);
   }
 
-  /** Converts a query. A centred space subtracts {@code weight} times the centroid. */
+  /** Rotates a query, first subtracting {@code weight} times the centroid if centering is on. */
   void apply(float[] vector, float weight, float[] encoded, float[] spare) {
     if (!isCentred) {
       rotation.apply(vector, encoded, spare);
@@ -103,8 +104,8 @@ public final class CodeSpace {
   }
 
   /**
-   * Returns the part of a dot product that centring removes: the centroid times {@code vector -
-   * base}, both in this space. Zero for Euclid, which is translation-invariant.
+   * Returns the part of a dot product that centering removes: the centroid times {@code vector -
+   * base}, all rotated. Zero for Euclid, which is translation-invariant.
    */
   float shift(float[] base, float[] vector) {
     if (!isCentred || isEuclid()) {

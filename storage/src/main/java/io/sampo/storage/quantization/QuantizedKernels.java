@@ -14,26 +14,30 @@ import java.nio.ByteOrder;
 /// | 2, 4 | in groups of 16 bytes: the lowest bits hold 16 dimensions, the next bits the next 16 |
 /// | 8 | in order, minus 128 |
 interface QuantizedKernels {
-  /** Bias that turns 8-bit levels into signed bytes. */
+  /** Bias that turns 8-bit quantized values into signed bytes. */
   int SIGNED = 128;
 
   int GROUP = 16;
 
   ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /** Returns Σ level * number for 2-bit or 4-bit levels. Numbers range from -127 to 127. */
+  /** Returns the dot product of a query ({@code numbers}, ±127) and a 2-bit or 4-bit vector. */
   int fields(int bits, short[] numbers, MemorySegment levels, long offset);
 
-  /** Returns Σ (level - 128) * number for 8-bit levels. */
+  /** Returns the dot product of a query ({@code numbers}) and a signed 8-bit vector. */
   int bytes(short[] numbers, MemorySegment levels, long offset);
 
-  /** Decodes 8-bit levels into {@code vector} as {@code middle + times * (2 * level - 255)}. */
+  /**
+   * Dequantizes an 8-bit vector into {@code vector}; {@code middle} is the centroid and {@code
+   * times} half the quantization step.
+   */
   void decode(float[] middle, float times, MemorySegment levels, long offset, float[] vector);
 
   /**
-   * Returns Σ level * number for 1-bit levels.
+   * Returns the dot product of a 4-bit query and a 1-bit vector ({@code levels}), by popcount.
    *
-   * @param planes {@link #PLANES} bit planes per 64 numbers, from the lowest bit to the sign bit
+   * @param planes the query as four bit planes per 64 dimensions, from the lowest bit to the sign
+   *     bit
    */
   static int signs(long[] planes, MemorySegment levels, long offset) {
     int ones = 0;
@@ -53,7 +57,7 @@ interface QuantizedKernels {
 
   int PLANES = 4;
 
-  /** Packs levels into the layout that the kernels read. */
+  /** Bit-packs a vector's quantized values ({@code levels}) into the layout that kernels read. */
   static void pack(int bits, int[] levels, MemorySegment memory, long offset) {
     switch (bits) {
       case 8 -> {

@@ -9,30 +9,29 @@ import java.util.Arrays;
 public final class QuantizedQuery {
   private static final int MAX_LEVEL = 127;
 
-  /**
-   * Largest query value for {@link QuantizedKernels#signs}. This coarse rounding adds only a
-   * thirtieth to the error of 1-bit codes.
-   */
+  /** Largest quantized query value against 1-bit vectors; the rounding adds 3% to their error. */
   private static final int MAX_PLANE_LEVEL = 7;
 
   /**
-   * Standard error of a 1-bit estimate, relative to {@code times} and the query's distance from the
-   * centroid: √(1 - g²), where g = √(2/π) is the correlation of a normal variable with its sign.
+   * Relative standard error of a score estimated from a 1-bit vector: √(1 - g²), where g = √(2/π)
+   * is the correlation of a normal variable with its sign.
    */
   private static final float ONE_BIT_ERROR = 0.603f;
 
-  /** Minimum number of top rows that {@link #canRank} needs. */
+  /** Minimum number of hits needed to judge whether quantized scores rank them reliably. */
   public static final int MIN_RANKED = 12;
 
-  /** Standard errors that the top rows' scores must span for a recall above 0.95. */
+  /** Quantization standard errors that the top hits' scores must span for a recall above 0.95. */
   private static final float MIN_SPREAD = 8;
 
-  /** Minimum distance of the top rows from the query, in standard errors. */
+  /**
+   * Quantized ranking is unreliable for hits closer to the query than this many standard errors.
+   */
   private static final float MIN_DISTANCE = 20;
 
   /**
-   * Limit for codes below 8 bits, whose coarse ranking users offset by oversampling. That fails
-   * only if the top rows are this many times closer to the query than the centroid is.
+   * Below 8 bits per dimension, quantized ranking is unreliable if the top hits are this many times
+   * closer to the query than the centroid is.
    */
   private static final float MAX_CROWDING = 5;
 
@@ -50,7 +49,7 @@ public final class QuantizedQuery {
   /** The quantization step of the query. */
   private float step;
 
-  /** Correction subtracted from twice the kernel's sum, as levels are stored as indexes from 0. */
+  /** Correction to the integer dot product, as quantized values are not stored zero-centered. */
   private long excess;
 
   public QuantizedQuery(QuantizedRows rows) {
@@ -67,7 +66,7 @@ public final class QuantizedQuery {
     set(rotated);
   }
 
-  /** Sets the query. */
+  /** Quantizes the rotated query for the following scoring calls. */
   public void set(SignCodeQuery query) {
     middle = query.centroidSimilarity();
     weight = query.weight;
@@ -102,7 +101,7 @@ public final class QuantizedQuery {
   }
 
   /**
-   * Returns a probabilistic upper bound on a row's similarity, for 1-bit codes.
+   * Returns a probabilistic upper bound on the similarity of a binary-quantized row.
    *
    * @param errors the margin in standard errors, times the query's distance from the centroid
    */
@@ -112,9 +111,9 @@ public final class QuantizedQuery {
   }
 
   /**
-   * Returns true if the codes are precise enough to rank the top {@code n} rows for this query.
-   * They are not if those rows are close together relative to their distance from the centroid, as
-   * in a tight cluster or when a few dimensions dominate.
+   * Returns true if quantized scores are precise enough to rank the top {@code n} rows for this
+   * query. They are not if those rows are close together relative to their distance from the
+   * centroid, as in a tight cluster or when a few dimensions dominate.
    *
    * @param high the estimate at rank {@code n / 4}
    * @param low the estimate at rank {@code n}

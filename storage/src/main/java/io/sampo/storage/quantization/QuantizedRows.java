@@ -24,7 +24,7 @@ public record QuantizedRows(
     return distance != Distance.MANHATTAN;
   }
 
-  /** Returns the size of one encoded row. */
+  /** Returns the bytes of a vector of {@code size} dimensions, quantized to {@code bits} each. */
   public static long strideBytes(int size, int bits) {
     return QuantizedCodes.bytes(size, bits);
   }
@@ -39,7 +39,7 @@ public record QuantizedRows(
     return new QuantizedRows(memory, 0, limitedBytes(space.size(), bits), space, bits);
   }
 
-  /** Returns the size of one row with its error bounds. */
+  /** Returns the bytes of one quantized vector followed by its quantization error bounds. */
   public static long limitedBytes(int size, int bits) {
     return strideBytes(size, bits) + QuantizedCodes.GAPS;
   }
@@ -48,7 +48,7 @@ public record QuantizedRows(
     return strideBytes == limitedBytes(space.size(), bits);
   }
 
-  /** Returns the offset of a row's error bounds. */
+  /** Returns the byte offset of a row's quantization error bounds. */
   long gaps(int row) {
     return offset(row) + rowBytes();
   }
@@ -57,7 +57,7 @@ public record QuantizedRows(
     return first + row * strideBytes;
   }
 
-  /** Decodes an 8-bit row into {@code rotated}, with an error of about 1% of its residual. */
+  /** Dequantizes an 8-bit row into its rotated vector, with an error of about 1%. */
   public void read(int row, float[] rotated) {
     if (bits != Byte.SIZE) {
       throw new IllegalStateException("with fewer bits there is too little left of a vector");
@@ -74,8 +74,8 @@ public record QuantizedRows(
   }
 
   /**
-   * Returns the term that centring removed from a row's dot products. The similarity of two rows is
-   * that of their {@link #read} results plus this term for each.
+   * Returns what subtracting the centroid removed from this row's dot products. Add it for both
+   * rows to the dot product of two dequantized vectors.
    */
   public float centringTerm(int row) {
     return space.isCentred() && !space.isEuclid()

@@ -14,7 +14,7 @@ public final class Rotation {
   /** Mixing rounds. Each mixes at least eight values, so four cover the largest dimension. */
   private static final int ROUNDS = 4;
 
-  /** Smallest butterfly distance, so that whole SIMD registers are added and subtracted. */
+  /** Smallest stride of the Hadamard transform, so that it works on whole SIMD registers. */
   private static final int NEAREST = 8;
 
   private final int dimension;

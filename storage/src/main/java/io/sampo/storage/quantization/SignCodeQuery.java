@@ -1,11 +1,11 @@
 package io.sampo.storage.quantization;
 
 /**
- * A query prepared for {@link SignKernels}: per four dimensions, a lookup table of the 16 possible
- * signed sums, at six bits each. Reusable; not thread-safe.
+ * A query prepared for scoring binary-quantized vectors: per four dimensions, a lookup table of the
+ * 16 possible signed sums, at six bits each. Reusable; not thread-safe.
  */
 public final class SignCodeQuery {
-  /** Largest table entry, so that the sum of four fits in a byte. */
+  /** Largest lookup table entry, so that the sum of four fits in a byte. */
   static final int MAX_ENTRY = 63;
 
   final CodeSpace space;
@@ -13,7 +13,7 @@ public final class SignCodeQuery {
   final byte[] tables;
   final short[] sums = new short[SignCodes.BLOCK];
 
-  /** Sums for high dimensions, exact up to 65,536 dimensions. */
+  /** Per-vector lookup table sums for dimensions that would overflow 16 bits. */
   final float[] longSums = new float[SignCodes.BLOCK];
 
   final float[] estimates = new float[SignCodes.BLOCK];
@@ -26,9 +26,9 @@ public final class SignCodeQuery {
   float offset;
 
   /**
-   * The factor for the codes' {@code add}: 1 for Euclid, otherwise the query's length relative to
-   * the longest vector. Any factor is unbiased, with an error proportional to {@code |query -
-   * weight * middle|}; this one makes the error independent of the query's scale.
+   * The factor for each quantized vector's additive correction: 1 for Euclid, otherwise the query's
+   * length relative to the longest vector. Any factor is unbiased; this one makes the error
+   * independent of the query's scale.
    */
   float weight;
 
@@ -45,12 +45,12 @@ public final class SignCodeQuery {
     tables = new byte[4 * space.size()];
   }
 
-  /** Returns the results of the last {@link SignKernels#estimate} call. */
+  /** Returns the estimated similarities of the 32-vector block that was scored last. */
   public float[] estimates() {
     return estimates;
   }
 
-  /** Returns scratch space for one block's signs, used only by the scalar kernels. */
+  /** Returns scratch space for the sign bits of 32 vectors, used only by the scalar kernels. */
   byte[] signs() {
     if (signs.length == 0) {
       signs = new byte[tables.length];

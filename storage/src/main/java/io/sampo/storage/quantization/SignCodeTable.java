@@ -8,17 +8,17 @@ import java.lang.foreign.MemorySegment;
 ///
 /// @param memory a whole number of blocks
 public record SignCodeTable(MemorySegment memory, CodeSpace space) {
-  /** Returns the size of one block, including its errors. */
+  /** Returns the bytes of 32 binary-quantized {@code size}-dimension vectors and their errors. */
   public static long blockBytes(int size) {
     return SignCodes.bytes(size) + (long) SignCodes.BLOCK * Float.BYTES;
   }
 
-  /** Returns the size of a table with this many rows. */
+  /** Returns the bytes of {@code rows} binary-quantized vectors of {@code size} dimensions. */
   public static long bytes(int rows, int size) {
     return (rows + SignCodes.BLOCK - 1) / SignCodes.BLOCK * blockBytes(size);
   }
 
-  /** Returns the offset of the block that holds a row. */
+  /** Returns the byte offset of the 32-row block that holds a row. */
   public long offset(int row) {
     return row / SignCodes.BLOCK * blockBytes(space.size());
   }
@@ -37,7 +37,7 @@ public record SignCodeTable(MemorySegment memory, CodeSpace space) {
       spare = new float[table.space.size()];
     }
 
-    /** Encodes one row. The first row of a block must be written first. */
+    /** Binary-quantizes one row. The first row of each 32-row block must be written first. */
     public void put(int row, float[] vector) {
       table.space.apply(vector, rotated, spare);
       int place = row % SignCodes.BLOCK;

@@ -26,7 +26,7 @@ public final class SignCodes {
   static final int TIMES = BLOCK * Float.BYTES;
   static final int BITS = 2 * TIMES;
 
-  /** The estimate of an empty slot, lower than any real score. */
+  /** The estimated score of an unused position in a block, lower than any real score. */
   public static final float NOTHING = -1e30f;
 
   private static final ValueLayout.OfFloat FLOAT =
@@ -41,23 +41,23 @@ public final class SignCodes {
     this.space = space;
   }
 
-  /** Returns true if 1-bit codes can estimate this metric. */
+  /** Returns true if binary quantization can estimate this metric. */
   public static boolean supports(Distance distance) {
     return distance != Distance.MANHATTAN;
   }
 
-  /** Returns the size of a block for rotated vectors of this dimension. */
+  /** Returns the bytes of a block of 32 binary-quantized vectors of {@code size} dimensions. */
   public static long bytes(int size) {
     return BITS + 4L * size;
   }
 
-  /** Marks a slot as empty. */
+  /** Marks vector number {@code place} of the 32-vector block at {@code offset} as unused. */
   public static void clear(MemorySegment block, long offset, int place) {
     block.set(FLOAT, offset + 4L * place, NOTHING);
     block.set(FLOAT, offset + TIMES + 4L * place, 0);
   }
 
-  /** Encodes a vector into a slot, relative to {@code middle}. Both are in the code space. */
+  /** Binary-quantizes {@code vector - middle}, both rotated, as vector {@code place} of a block. */
   public void put(MemorySegment block, long offset, int place, float[] middle, float[] vector) {
     kernels.encode(middle, vector, block, offset + BITS, place, sums);
     // Σ r², Σ |r|, base · r, base · signs, where r is the residual
@@ -69,8 +69,8 @@ public final class SignCodes {
   }
 
   /**
-   * Writes the standard error of the last encoded vector's estimate, for a query at unit distance
-   * from the base.
+   * Writes, at index {@code place}, the standard error of score estimates for the vector just
+   * quantized, for a query at unit distance. {@code size} is the dimension.
    */
   void putError(MemorySegment errors, long offset, int place, int size) {
     float squares = sums[0];
@@ -79,13 +79,17 @@ public final class SignCodes {
     errors.set(FLOAT, offset + 4L * place, space.isEuclid() ? 2 * error : error);
   }
 
-  /** Returns which of the 16 interleaved bytes holds a slot's signs. */
+  /**
+   * Returns which of 16 interleaved bytes holds the sign bits of a block's vector {@code place}.
+   */
   static int lane(int place) {
     var within = place & 15;
     return within < 8 ? 2 * within : 2 * within - 15;
   }
 
-  /** Writes four signs into one nibble. */
+  /**
+   * Writes four sign bits into the nibble at bit {@code shift} of the byte at offset {@code at}.
+   */
   static void set(MemorySegment block, long at, int shift, int signs) {
     var other = block.get(ValueLayout.JAVA_BYTE, at) & (0xF0 >> shift);
     block.set(ValueLayout.JAVA_BYTE, at, (byte) (other | (signs << shift)));

@@ -3,30 +3,28 @@ package io.sampo.storage.quantization;
 import io.sampo.storage.vector.VectorModule;
 import java.lang.foreign.MemorySegment;
 
-/** The hot loops for encoding and scoring {@link SignCodes}. Stateless and thread-safe. */
+/** The hot loops for encoding and scoring binary-quantized vectors. Stateless and thread-safe. */
 public interface SignKernels {
   /**
-   * Estimates a query's similarity to the 32 vectors of a block, into {@link
+   * Estimates a query's similarity to a block of 32 binary-quantized vectors, into {@link
    * SignCodeQuery#estimates}.
    *
-   * @param middle the query's similarity to the block's base vector
+   * @param middle the query's similarity to the vector that they were quantized relative to
    * @return a bit mask of the estimates above {@code floor}
    */
   int estimate(SignCodeQuery query, MemorySegment block, long offset, float middle, float floor);
 
   /**
-   * Writes each of the last estimates plus {@code slack} times its standard error into {@code
-   * bounds}, starting at {@code to}.
-   *
-   * @return the highest bound
+   * Turns the query's last 32 estimates into upper bounds by adding {@code slack} standard errors.
+   * Writes them to {@code bounds} from index {@code to}, and returns the highest.
    */
   float bound(
       SignCodeQuery query, MemorySegment errors, long offset, float slack, float[] bounds, int to);
 
   /**
-   * Writes the signs of the residual {@code vector - middle} into a slot of the block whose signs
-   * start at {@code offset}. Stores four sums in {@code sums}: the squared residual, its absolute
-   * values, the base times the residual, and the base times the signs.
+   * Writes the sign bits of the residual {@code vector - middle} as vector number {@code place} of
+   * a 32-vector block. Stores in {@code sums} the residual's squared L2 norm and L1 norm, and the
+   * dot products of {@code middle} with the residual and with its signs.
    */
   void encode(
       float[] middle, float[] vector, MemorySegment block, long offset, int place, float[] sums);
@@ -44,7 +42,7 @@ public interface SignKernels {
     return Holder.WARMING.isOver() ? Holder.BEST : Holder.WARMING;
   }
 
-  /** Returns the currently fastest kernels for a graph search, which needs only estimates. */
+  /** Returns the currently fastest kernels for a graph search; JIT warm-up changes the choice. */
   static SignKernels forWalk() {
     return Holder.WARMING.estimatesFast() ? Holder.BEST : Holder.WARMING;
   }

@@ -17,7 +17,7 @@ public final class SimilarityBounds {
 
   private final float error;
 
-  /** Bounds on the lengths of the factors in any summed product, excluding the row's residual. */
+  /** Upper bounds on the query's and centroid's lengths, which limit float rounding error. */
   private final float queryLength;
 
   private final float middleLength;

@@ -37,7 +37,7 @@ final class VectorApiQuantizedKernels implements QuantizedKernels {
     return sum;
   }
 
-  /** Sums 4-bit products. Sixteen products of at most 15 * 127 fit in a 16-bit lane. */
+  /** Returns the dot product with 4-bit values. Sixteen products fit in a 16-bit lane. */
   private static int nibbles(short[] numbers, int lane, MemorySegment levels, long offset) {
     var sum = IntVector.zero(INTS);
     int i = 0;

@@ -26,7 +26,7 @@ public final class VectorApiSignKernels implements SignKernels {
           ? FloatVector.SPECIES_256
           : FloatVector.SPECIES_PREFERRED;
 
-  /** Maximum table bytes whose sums fit in 16 bits: 2,048 dimensions. */
+  /** Most lookup table bytes whose entries can be summed in 16 bits: 2,048 dimensions. */
   private static final int MAX_TABLES = 8192;
 
   private static final int LANES = FLOATS.length();
@@ -93,7 +93,7 @@ public final class VectorApiSignKernels implements SignKernels {
         .lanewise(VectorOperators.XOR, bits);
   }
 
-  /** Sums in several passes, for dimensions that would overflow 16 bits. */
+  /** Sums lookup table entries in several passes, for dimensions that would overflow 16 bits. */
   private static void sumLong(SignCodeQuery query, MemorySegment block, long offset) {
     Arrays.fill(query.longSums, 0);
     for (int from = 0; from < query.tables.length; from += MAX_TABLES) {

@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 
 /** A non-empty sample of a segment's vectors, for estimating their centroid and spread. */
 public record VectorSample(List<float[]> vectors) {
-  /** Maximum trimming rounds. Each removes the outliers of one order of magnitude. */
+  /** Maximum rounds of outlier removal when estimating the centroid. */
   private static final int MAX_TRIMMINGS = 4;
 
   private static final int MAX_VECTORS = 512;

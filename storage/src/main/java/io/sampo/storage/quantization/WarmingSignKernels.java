@@ -36,7 +36,7 @@ final class WarmingSignKernels implements SignKernels {
       return !isFast && calls++ % BLOCKS_PER_PROBE != 0;
     }
 
-    /** Records a probe. One fast probe is enough, so a busy machine only delays the switch. */
+    /** Marks the SIMD kernel as JIT-compiled if the timed call took less than {@code maxNanos}. */
     void note(long startNanos, long maxNanos) {
       if (!isFast && nanoTime.getAsLong() - startNanos < maxNanos) {
         isFast = true;

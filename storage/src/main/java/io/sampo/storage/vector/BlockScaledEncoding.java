@@ -5,9 +5,9 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * The {@code turbo} encodings: blocks of 64 values, each with a float32 scale followed by 4-, 8- or
- * 16-bit codes. The value of largest magnitude maps to the lowest code, a power of two, so that
- * re-encoding finds the same scale.
+ * The {@code turbo} datatypes: blocks of 64 values, each with a float32 scale followed by 4-, 8- or
+ * 16-bit integers. The value of largest magnitude maps to the lowest integer, a power of two, so
+ * that re-encoding finds the same scale.
  */
 final class BlockScaledEncoding implements RowEncoding {
   static final BlockScaledEncoding OF_4_BITS = new BlockScaledEncoding(4);

@@ -9,10 +9,10 @@ final class CpuFeatures {
   /** True if the CPU has FMA. Without it, {@link Math#fma} computes with {@code BigDecimal}. */
   static final boolean HAS_FMA = option("UseFMA").map(Boolean::parseBoolean).orElse(true);
 
-  /** The kernels need SSE4 on x86. Other architectures do not have the option. */
+  /** False on x86 without SSE4, which the SIMD kernels need; true otherwise. */
   static final boolean HAS_SIMD = option("UseSSE").map(Integer::parseInt).orElse(4) >= 4;
 
-  /** On x86 the JIT compiler converts lanes, such as bytes to shorts, only with AVX. */
+  /** True if the JIT compiles SIMD conversions such as bytes to shorts, which on x86 needs AVX. */
   static final boolean CONVERTS_LANES = option("UseAVX").map(Integer::parseInt).orElse(1) >= 1;
 
   private CpuFeatures() {}
@@ -28,8 +28,8 @@ final class CpuFeatures {
   }
 
   /**
-   * The product is exact in double precision. The sum is rounded to odd, so that rounding it again
-   * to a float gives the correctly rounded result (Boldo and Melquiond, 2008).
+   * Computes a correctly rounded {@code a * b + c} in double precision, by rounding the sum to odd
+   * before rounding it to a float (Boldo and Melquiond, 2008).
    */
   static float emulatedFma(float a, float b, float c) {
     double product = (double) a * b;

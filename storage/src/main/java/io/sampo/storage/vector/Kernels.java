@@ -44,7 +44,7 @@ public interface Kernels {
   }
 
   /**
-   * Like {@link #gather}, but for scattered rows: reads several at once to hide memory latency. The
+   * Scores the scattered rows {@code at[0..count)}, several at once to hide memory latency. The
    * last bits may differ from those of the other methods.
    */
   void gatherApart(

@@ -32,7 +32,7 @@ public final class MaxSim {
     best = new float[query.rows()];
   }
 
-  /** Returns the internal score of a point whose vectors are contiguous and off heap. */
+  /** Returns the MaxSim score of a point whose vectors are contiguous and off heap. */
   public float score(MemorySegment rows) {
     Arrays.fill(best, Float.NEGATIVE_INFINITY);
     for (long at = 0; at < rows.byteSize(); at += strideBytes) {

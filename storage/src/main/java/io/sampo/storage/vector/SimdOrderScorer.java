@@ -52,7 +52,9 @@ final class SimdOrderScorer {
     return distance == Distance.COSINE || distance == Distance.DOT ? total() : -total();
   }
 
-  /** Accumulates {@code count} dimensions into the same number of lanes. */
+  /**
+   * Accumulates {@code count} dimensions, starting at {@code from}, into lanes from {@code into}.
+   */
   private void add(int from, int into, int count) {
     switch (distance) {
       case COSINE, DOT -> {

@@ -16,7 +16,7 @@ public record SparseRows(VariableLengthRows rows) {
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final int WEIGHT_BYTES = Integer.BYTES + Float.BYTES;
 
-  /** Returns a row's bytes, for {@link #size}, {@link #index} and {@link #weight}. */
+  /** Returns a sparse vector's stored bytes: its indices, then its weights. */
   public MemorySegment memory(int row) {
     return rows.get(row);
   }

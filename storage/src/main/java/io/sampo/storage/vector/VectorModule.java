@@ -19,7 +19,7 @@ public final class VectorModule {
     return IS_USABLE;
   }
 
-  /** Like {@link #isUsable}, for kernels that convert lanes from one type to another. */
+  /** Returns true if the Vector API is usable and also fast at converting between lane types. */
   public static boolean isUsableForConversions() {
     return IS_USABLE && CpuFeatures.CONVERTS_LANES;
   }

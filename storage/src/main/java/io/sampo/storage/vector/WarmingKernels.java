@@ -21,7 +21,7 @@ final class WarmingKernels implements Kernels {
   private final int lanes;
   private final LongSupplier nanoTime;
 
-  /** Warm-up state per metric. Unsynchronized: a thread that misses an update probes again. */
+  /** Per metric, true once its SIMD kernel is JIT-compiled. Unsynchronized; races are harmless. */
   private final boolean[] isFast = new boolean[Distance.values().length];
 
   WarmingKernels(Kernels simd, int lanes, LongSupplier nanoTime) {
@@ -74,7 +74,7 @@ final class WarmingKernels implements Kernels {
     return isFast[distance.ordinal()];
   }
 
-  /** Records a probe. One fast probe is enough, so a busy machine only delays the switch. */
+  /** Marks the SIMD kernel as JIT-compiled if the call timed from {@code startNanos} was fast. */
   @SuppressWarnings("EnumOrdinal") // the index that isFast reads
   private void noteSpeed(Distance distance, float[] query, int rows, long startNanos) {
     long most = rows * (MAX_NANOS_PER_ROW + MAX_NANOS_PER_DIMENSION * query.length);

@@ -7,7 +7,7 @@ final class CustomQueryScorer implements GraphQueryScorer {
 
   private final Similarity similarity;
 
-  /** Sink that stops the JIT from removing {@link #touch}. */
+  /** Sink that stops the JIT from removing prefetch reads. */
   private int touched;
 
   CustomQueryScorer(Similarity similarity) {

@@ -119,7 +119,7 @@ final class LinkRepair {
     add(row);
   }
 
-  /** Adds a row to the repair candidates unless it is deleted or known. Returns the new count. */
+  /** Adds a live, unseen row to the {@code count} link candidates. Returns the new count. */
   private int meet(int row, int count) {
     if (row < 0 || !met.add(row)) {
       return count;

@@ -3,7 +3,10 @@ package io.sampo.storage.index.graph;
 import io.sampo.storage.quantization.CodeSpace;
 import io.sampo.storage.quantization.SignCodes;
 
-/** Writes links into records, with inline codes if the graph has them. Not thread-safe. */
+/**
+ * Writes graph links, each with the neighbor's quantized vector if the graph stores them. Not
+ * thread-safe.
+ */
 final class LinkWriter {
   private final Links links;
   private final SignCodes codes;
@@ -13,7 +16,10 @@ final class LinkWriter {
     codes = new SignCodes(space);
   }
 
-  /** Writes one link. If the graph has codes, both rows' vectors must be given in rotated form. */
+  /**
+   * Sets neighbor number {@code place} of {@code row} to {@code linked}. {@code middle} and {@code
+   * rotated} are their rotated vectors, read only if links store quantized vectors.
+   */
   void put(int row, int place, int linked, float[] middle, float[] rotated) {
     links.set(row, place, linked);
     if (links.areCoded()) {

@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 
 /** One thread's worker in a graph build: finds neighbors and writes links. */
 final class Linker {
-  /** Relaxed pruning factor for links that only fill free slots. */
+  /** Relaxed HNSW pruning factor for extra links that use up spare link capacity. */
   private static final float NEARER = 0.85f;
 
   private final Graph graph;
   private final GraphSettings settings;
   private final InsertionBatch batch;
 
-  /** The 8-bit codes from which link codes are computed, or {@code null} without inline codes. */
+  /** The 8-bit vectors from which links' 1-bit vectors are computed, or null if links have none. */
   private final @Nullable QuantizedRows codes;
 
   private final GraphWalk walk;
@@ -22,7 +22,7 @@ final class Linker {
   private final NeighborSelector codedChoice;
   private final NeighborSelector exactChoice;
 
-  /** Per row, true if codes cannot rank its neighbors. Shared, with one writer per row. */
+  /** Per row, true if quantized scores cannot rank its neighbors. Shared; one writer per row. */
   private final boolean[] isCrowded;
 
   private final Beam candidates = new Beam();
@@ -66,7 +66,7 @@ final class Linker {
     }
   }
 
-  /** Collects a row's nearest candidates and returns a selector that is precise enough for them. */
+  /** Finds a row's {@code count} nearest rows; returns an exact selector if they need one. */
   private NeighborSelector search(int row, int count, int width, GraphSearchScope scope) {
     graph.rows().read(row, vector);
     if (!isCrowded[row]) {
@@ -82,7 +82,7 @@ final class Linker {
     return exactChoice;
   }
 
-  /** Returns the selector for pruning an existing row: exact if any row involved is crowded. */
+  /** Returns the selector to prune a row's links: exact if quantization is too coarse for it. */
   private NeighborSelector choiceFor(int old) {
     boolean isExact = isCrowded[batch.old(old)];
     for (int i = 0; i < batch.added(old) && !isExact; i++) {
@@ -165,7 +165,7 @@ final class Linker {
     }
   }
 
-  /** Adds reverse links to batch rows where the target has free slots. */
+  /** Adds reverse links to the batch from target rows {@code [from, to)} with spare capacity. */
   void linkBack(int from, int to) {
     var links = graph.links();
     for (int old = from; old < to; old++) {
@@ -186,7 +186,7 @@ final class Linker {
     }
   }
 
-  /** Reselects a full row's neighbors among its current and incoming links. */
+  /** Reselects a row's neighbors when the {@code added} incoming links exceed its capacity. */
   private void prune(int row, int old, int added, NeighborSelector choice) {
     var links = graph.links();
     int count = 0;

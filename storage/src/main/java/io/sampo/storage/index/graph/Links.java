@@ -22,7 +22,7 @@ record Links(MemorySegment memory, int places, int size, long ownBytes) {
     return (places + SignCodes.BLOCK - 1) / SignCodes.BLOCK;
   }
 
-  /** Returns the size of one row's link blocks. */
+  /** Returns the bytes of a list of {@code places} links with {@code size}-bit neighbor vectors. */
   static long linkBytes(int places, int size) {
     return blocks(places) * blockBytes(size);
   }
@@ -35,17 +35,17 @@ record Links(MemorySegment memory, int places, int size, long ownBytes) {
     return blockBytes(size);
   }
 
-  /** Returns the size of a row's link blocks, which is also the offset of its own code. */
+  /** Returns the bytes of a row's neighbor list, which its own quantized vector follows. */
   long linkBytes() {
     return linkBytes(places, size);
   }
 
-  /** Returns the size of one row's record. */
+  /** Returns the bytes per row: its neighbor list and its own quantized vector. */
   long strideBytes() {
     return linkBytes() + ownBytes;
   }
 
-  /** Returns the slots per record, rounded up to whole blocks. */
+  /** Returns the maximum number of neighbors per row, rounded up to a multiple of 32. */
   int capacity() {
     return blocks(places) * SignCodes.BLOCK;
   }
@@ -54,27 +54,27 @@ record Links(MemorySegment memory, int places, int size, long ownBytes) {
     return size > 0;
   }
 
-  /** Returns the offset of a row's record. */
+  /** Returns the byte offset of a row's neighbor list. */
   long offset(int row) {
     return row * strideBytes();
   }
 
-  /** Returns the offset of the codes in the block at offset {@code block}. */
+  /** Returns the offset of the quantized vectors in the 32-link block at offset {@code block}. */
   static long codes(long block) {
     return block + ROWS;
   }
 
-  /** Returns the neighbor in a slot of a block, or {@link #FREE}. */
+  /** Returns link {@code place} of the block at offset {@code block}: a row, or -1 if unused. */
   int at(long block, int place) {
     return memory.get(INT, block + 4L * place);
   }
 
-  /** Returns the offset of the block that holds the given slot of a row. */
+  /** Returns the offset of the 32-link block that holds a row's link number {@code place}. */
   long block(int row, int place) {
     return offset(row) + place / SignCodes.BLOCK * blockBytes();
   }
 
-  /** Returns the neighbor in a slot of a row, or {@link #FREE}. */
+  /** Returns the row's neighbor at list position {@code place}, or -1 if that is unused. */
   int get(int row, int place) {
     return at(block(row, place), place % SignCodes.BLOCK);
   }
@@ -110,7 +110,7 @@ record Links(MemorySegment memory, int places, int size, long ownBytes) {
     }
   }
 
-  /** Frees all slots of a row. */
+  /** Removes all links of a row. */
   void clear(int row) {
     for (int place = 0; place < capacity(); place++) {
       free(row, place);

@@ -25,7 +25,7 @@ final class NeighborSelector {
 
   private final long[] kept;
 
-  /** The factor that scales each selected neighbor's similarities. */
+  /** Per selected neighbor, the factor that stops a long vector from winning every dot product. */
   private final float[] scales;
 
   /** The order for testing selected neighbors: the last to prune a candidate comes first. */
@@ -47,7 +47,7 @@ final class NeighborSelector {
     likely = new int[most];
   }
 
-  /** Returns a selector that compares original vectors rather than codes. */
+  /** Returns a selector that compares original rather than quantized vectors. */
   static NeighborSelector exact(Graph graph, float[] lengths) {
     return new NeighborSelector(graph, PairScorer.exact(graph, graph.links().places()), lengths);
   }
@@ -57,7 +57,7 @@ final class NeighborSelector {
     return count;
   }
 
-  /** Returns a selected neighbor, encoded as a {@link Beam} entry. */
+  /** Returns a selected neighbor's score and row, packed as by {@link Beam}. */
   long get(int index) {
     return kept[index];
   }

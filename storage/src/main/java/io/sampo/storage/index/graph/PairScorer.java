@@ -16,7 +16,9 @@ interface PairScorer {
   /** Returns the similarity of the current candidate to a stored neighbor. */
   float similarity(int number);
 
-  /** Creates a scorer for up to {@code most} neighbors, using 8-bit codes if the graph has them. */
+  /**
+   * Creates a scorer for up to {@code most} neighbors, using 8-bit vectors if the graph has them.
+   */
   static PairScorer of(Graph graph, BuildArena workspace, int most) {
     var own = InlineRowCodes.of(graph);
     return own == null ? new Exact(graph.rows(), most) : new Decoded(own, workspace, most);
@@ -55,8 +57,8 @@ interface PairScorer {
   }
 
   /**
-   * Scores pairs by their decoded 8-bit codes. The search has just loaded these into the cache,
-   * whereas fetching the vectors would cost several times more than scoring them.
+   * Scores pairs by their decoded 8-bit quantized vectors. The search has just loaded these into
+   * the cache, whereas fetching the originals would cost several times more than scoring them.
    */
   final class Decoded implements PairScorer {
     private final QuantizedRows rows;

@@ -5,8 +5,8 @@ import io.sampo.storage.quantization.SignCodeQuery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Beam search on a graph without inline codes. Each visited row is scored once, unless its 1-bit
- * code shows that it is too distant.
+ * Beam search on a graph whose links hold only row numbers. Each visited row is scored once, unless
+ * its binary-quantized vector shows that it is too distant.
  */
 final class PlainWalk implements GraphWalk {
   private final SignCodeQuery query;
@@ -74,7 +74,9 @@ final class PlainWalk implements GraphWalk {
     return comparison.canRank(found, count);
   }
 
-  /** Collects the accepted neighbors of a filtered-out row (ACORN). Returns the new count. */
+  /**
+   * Adds a filtered-out row's matching neighbors to the {@code count} queued; returns the total.
+   */
   private int skip(Links links, int row, GraphSearchScope scope, int count) {
     int all = count;
     for (int place = 0; place < links.places(); place++) {

@@ -36,7 +36,7 @@ public final class PruningCodes {
     return rows.strideBytes();
   }
 
-  /** Creates a single-thread filter for one preprocessed query. */
+  /** Creates a single-thread filter that drops rows too distant from a preprocessed query. */
   public Pruner test(float[] query) {
     var rotated = new SignCodeQuery(rows.space());
     rotated.set(query);

@@ -9,7 +9,7 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
   private final QuantizedRows rows;
   private final QuantizedQuery query;
 
-  /** Sink that stops the JIT from removing {@link #touch}. */
+  /** Sink that stops the JIT from removing prefetch reads. */
   private int touched;
 
   QuantizedQueryScorer(QuantizedRows rows) {

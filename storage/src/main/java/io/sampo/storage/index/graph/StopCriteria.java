@@ -18,9 +18,9 @@ record StopCriteria(int rows, float beyond) {
   }
 
   /**
-   * Returns the criteria for a search for {@code most} results. With inline codes the beam is wider
-   * but usually terminates early, which saves a quarter of the work at equal recall: only queries
-   * with widely spread neighbors need the full width. The margin grows with {@code ef}.
+   * Returns when to stop a graph search for {@code most} results. If quantized estimates guide it,
+   * the beam is wider but usually terminates early, which saves a quarter of the work at equal
+   * recall. The early termination margin grows with {@code ef}.
    */
   static StopCriteria of(GraphSettings settings, int ef, int most, Distance distance) {
     int width = settings.width(ef);

@@ -32,7 +32,7 @@ public final class GrowingIndex implements InvertedIndex {
     countRow(indices);
   }
 
-  /** Like {@link #add}, but only for the dimensions in the sorted array {@code wanted}. */
+  /** Indexes a row's sparse vector, but only the dimensions in the sorted array {@code wanted}. */
   public void addOnly(int[] wanted, int row, int[] indices, float[] values) {
     for (int i = 0; i < indices.length; i++) {
       if (Arrays.binarySearch(wanted, indices[i]) >= 0) {
@@ -90,7 +90,7 @@ public final class GrowingIndex implements InvertedIndex {
     table = larger;
   }
 
-  /** Returns the slot that holds, or would hold, a dimension's postings. */
+  /** Returns the hash table position that holds, or would hold, a dimension's postings. */
   private static int place(@Nullable GrowingPostings[] table, int index) {
     int place = Hashes.spread(index) & (table.length - 1);
     for (var there = table[place]; there != null && there.index() != index; there = table[place]) {

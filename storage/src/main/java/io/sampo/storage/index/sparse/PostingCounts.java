@@ -8,15 +8,15 @@ import java.util.stream.IntStream;
 final class PostingCounts {
   private static final int INITIAL = 1 << 10;
 
-  /** Capacity that needs no reservation, so typical vocabularies merge even with a full budget. */
+  /** Largest hash table that reserves no memory, so that typical merges work on a full budget. */
   private static final int MAX_UNRESERVED_PLACES = 1 << 18;
 
-  /** Heap per slot: the table, the sorted indices and the writer's position in each list. */
+  /** Heap bytes per hash table entry, including the postings writer's arrays. */
   private static final int BYTES_PER_PLACE = 20;
 
   private int[] indices = new int[INITIAL];
 
-  /** The count per slot; 0 marks a free slot. */
+  /** The posting count per hash table position; 0 marks a free one. */
   private int[] counts = new int[INITIAL];
 
   private final Reservation memory;
@@ -62,7 +62,7 @@ final class PostingCounts {
     }
   }
 
-  /** Returns the slot that holds, or would hold, a dimension. */
+  /** Returns the hash table position that holds, or would hold, dimension {@code index}. */
   int place(int index) {
     int place = Hashes.spread(index) & (counts.length - 1);
     while (counts[place] != 0 && indices[place] != index) {
@@ -71,7 +71,7 @@ final class PostingCounts {
     return place;
   }
 
-  /** Returns the number of slots. */
+  /** Returns the size of the hash table. */
   int capacity() {
     return counts.length;
   }
@@ -84,7 +84,7 @@ final class PostingCounts {
     return counts[place];
   }
 
-  /** Returns the used slots, sorted by unsigned dimension index. */
+  /** Returns the occupied hash table positions, sorted by their unsigned sparse dimension. */
   int[] places() {
     var sorted = new int[size];
     int found = 0;

@@ -6,7 +6,7 @@ import static io.sampo.storage.index.sparse.PostingsFile.LONG;
 
 import java.lang.foreign.MemorySegment;
 
-/** Validates a {@link PostingsFile} that was written elsewhere. */
+/** Validates a {@link PostingsFile} from a snapshot or another node. */
 public final class PostingsValidator {
   private static final int TRAILER_BYTES = 2 * Integer.BYTES;
   private static final int POSTING_BYTES = Integer.BYTES + Float.BYTES;

@@ -26,7 +26,7 @@ public final class PostingsWriter {
   private final long bufferBytes;
   private final PostingCounts counts;
 
-  /** Per hash slot, the next write offset in the buffer, or {@code -1} if not in this pass. */
+  /** Per dimension's hash table position, its next buffer offset, or -1 if not in this pass. */
   private long[] next = {};
 
   /** Number of rows with a non-empty vector. */
