@@ -32,7 +32,10 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     return new FilterLimits(limits, byField);
   }
 
-  /** Checks the filter of a request. */
+  /**
+   * Rejects a filter that is too large, or that lacks an index if {@code unindexedAllowed} is
+   * false.
+   */
   void check(@Nullable Filter filter, @Nullable Boolean unindexedAllowed) {
     if (filter == null) {
       return;
@@ -67,7 +70,9 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     }
   }
 
-  /** Checks that a condition in a formula has the indexes that it needs. */
+  /**
+   * Rejects the request, with the hint {@code help}, if a formula condition lacks a payload index.
+   */
   void need(Condition condition, String help) {
     leaves(condition, null, leaf -> missing(leaf, (key, need) -> reject(key, need, help)));
   }

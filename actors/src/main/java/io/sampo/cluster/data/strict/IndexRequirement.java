@@ -22,7 +22,7 @@ record IndexRequirement(List<Kind> kinds) {
   static final IndexRequirement DATETIME = new IndexRequirement(Kind.DATETIME);
   static final IndexRequirement GEO = new IndexRequirement(Kind.GEO);
 
-  /** The requirement of a {@code group_by} field. */
+  /** The index types that can serve a {@code group_by} field. */
   static final IndexRequirement MATCH =
       new IndexRequirement(Kind.KEYWORD, Kind.UUID, Kind.INTEGER_LOOKUP, Kind.BOOL);
 
@@ -90,7 +90,6 @@ record IndexRequirement(List<Kind> kinds) {
     }
   }
 
-  /** Returns true if one of the indexes meets this requirement. */
   boolean isMetBy(Collection<FieldSchema> indexes) {
     return indexes.stream().anyMatch(index -> kinds.stream().anyMatch(kind -> kind.is(index)));
   }

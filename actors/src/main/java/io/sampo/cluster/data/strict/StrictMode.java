@@ -88,7 +88,7 @@ public final class StrictMode {
     }
   }
 
-  /** Checks a scroll. Only an explicit limit is checked, not the default. */
+  /** Rejects a scroll whose filter or explicit limit violates strict mode. */
   public void check(ReadRequest.Scroll scroll) {
     if (scroll.givenLimit() != null) {
       atMost(limits.maxQueryLimit(), scroll.givenLimit(), "limit");
@@ -126,7 +126,7 @@ public final class StrictMode {
     check(groups.query(), (long) groups.query().limit() * groups.groupSize());
   }
 
-  /** Checks the size of a batch and each of its queries. */
+  /** Rejects a batch that is too large, or in which a query violates strict mode. */
   public void checkBatch(List<QueryRequest> queries) {
     atMost(limits.searchMaxBatchsize(), queries.size(), "search batch size");
     queries.forEach(this::check);
@@ -136,7 +136,7 @@ public final class StrictMode {
     check(root(query), limit);
   }
 
-  /** Returns the query's top level as a prefetch, so that all stages can be handled alike. */
+  /** Returns the query's top level as a prefetch, so that one recursion covers all stages. */
   static Prefetch root(QueryRequest query) {
     return new Prefetch(
         query.prefetch(),

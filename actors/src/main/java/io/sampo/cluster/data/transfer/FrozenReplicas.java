@@ -47,14 +47,14 @@ public final class FrozenReplicas {
   private final Map<Long, Frozen> frozen = new ConcurrentHashMap<>();
   private final KeyedQueue<Long> turns = new KeyedQueue<>();
 
-  /** One frozen copy. Each file is memory-mapped on its first read. */
+  /** A point-in-time copy of a replica's files. Each is memory-mapped on its first read. */
   private record Frozen(
       ShardSnapshotFiles files, long sinceNanos, Map<String, MemorySegment> mapped) {}
 
   /**
-   * Creates the service.
+   * Creates the registry of point-in-time replica copies.
    *
-   * @param folder the directory for frozen copies
+   * @param folder the directory for the copies
    * @param executor runs tasks that block on the disk
    */
   public FrozenReplicas(
@@ -102,7 +102,9 @@ public final class FrozenReplicas {
     return DISK.read(files.manifest());
   }
 
-  /** Returns a memory-mapped chunk, or an empty buffer if the copy has been released. Blocks. */
+  /**
+   * Returns a memory-mapped chunk of a transfer's file, or an empty buffer after release. Blocks.
+   */
   public ByteBuffer read(long transfer, Chunk chunk) {
     var kept = frozen.get(transfer);
     if (kept == null) {
@@ -124,7 +126,7 @@ public final class FrozenReplicas {
     return content.asByteBuffer();
   }
 
-  /** Deletes a frozen copy. */
+  /** Deletes the point-in-time copy of replica files that has the id {@code transfer}. */
   public CompletionStage<Void> release(long transfer) {
     return turns.take(transfer, () -> CompletableFuture.runAsync(() -> remove(transfer), executor));
   }

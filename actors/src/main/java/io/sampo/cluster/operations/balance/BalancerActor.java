@@ -16,7 +16,7 @@ public final class BalancerActor {
   public enum Command {
     /** Starts a balancing round. */
     LOOK,
-    /** The round's commands were committed or rejected. */
+    /** Signals that all commands of a balancing round were committed or rejected. */
     DONE
   }
 

@@ -131,7 +131,10 @@ record BalancerState(
             .max(Integer::compare);
   }
 
-  /** Returns true if replica targets are pending under that name. */
+  /**
+   * Returns true if target replica counts are stored for {@code name}, a collection UUID or peer
+   * id.
+   */
   static boolean isOrdered(Map<String, String> keys, String name) {
     return keys.containsKey(ORDERS + name);
   }
@@ -160,7 +163,10 @@ record BalancerState(
     return new SetKey(DRAINING + peer, drains ? "true" : null);
   }
 
-  /** Returns the command that stores replica targets under a name; an empty map removes them. */
+  /**
+   * Returns the command that stores target replica counts for {@code name}, a collection UUID or
+   * peer id. An empty map removes them.
+   */
   static SetKey order(String name, Map<ReplicaId, Integer> replicas) {
     var json = JSON.createObjectNode();
     replicas.forEach(

@@ -37,6 +37,7 @@ final class PeerUptimeTracker {
    * Records the current membership and reachability.
    *
    * @param all the members of the cluster
+   * @param here the reachable members
    * @param away unreachable members, and former members that still have replicas
    */
   void follow(Set<PeerId> all, Set<PeerId> here, Set<PeerId> away) {

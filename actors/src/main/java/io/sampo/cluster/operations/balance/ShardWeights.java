@@ -21,7 +21,9 @@ record ShardWeights(
     Map<ReplicaId, Double> traffic) {
   static final ShardWeights UNKNOWN = new ShardWeights(0, List.of(), Map.of(), Map.of());
 
-  /** The averaging period. It is long because a short burst would end before a shard could move. */
+  /**
+   * The period over which search load is averaged. Long, since a burst ends before a shard moves.
+   */
   private static final Duration AVERAGED_OVER = Duration.ofMinutes(10);
 
   /** Returns the weights after new reports. A new or reopened replica's load counts from now. */

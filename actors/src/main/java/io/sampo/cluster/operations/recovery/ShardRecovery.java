@@ -44,7 +44,9 @@ final class ShardRecovery {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Updates the state from the shard's current replicas. */
+  /**
+   * Records which replicas are Dead now, and resets the backoff of those that are in sync again.
+   */
   void follow(CollectionEntry entry) {
     pauses.follow(incomplete(entry, shard));
     dead.follow(Set.copyOf(RecoveryRule.inState(entry, shard, ReplicaState.DEAD)));

@@ -18,8 +18,8 @@ public final class MigratedPointStamps {
   private MigratedPointStamps() {}
 
   /**
-   * Returns the point's state for the target shard. A move tombstone is not forwarded, because it
-   * would delete the point at its owner.
+   * Returns a point with its version stamps advanced for its new shard. A tombstone left by an
+   * earlier migration is not forwarded, because it would delete the point at its owner.
    *
    * @param resharding the resharding's number, which increases with each one
    */
@@ -39,7 +39,7 @@ public final class MigratedPointStamps {
         state.vectors());
   }
 
-  /** Returns the move tombstone that deletes a migrated point from its source shard. */
+  /** Returns the tombstone that deletes a migrated point from its old shard only. */
   public static PointState forgotten(PointState state) {
     return PointState.of(state.id(), PointStamps.deleted(state.stamps().existence().mark()));
   }

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs each committed stage of one resharding and handles its failures. Its owner must call it from
- * one thread at a time.
+ * Runs each committed stage of one resharding, and retries or aborts on failure. Its owner must
+ * call it from one thread at a time.
  */
 public final class ReshardingDriver {
   private static final Logger LOG = LoggerFactory.getLogger(ReshardingDriver.class);
@@ -49,7 +49,7 @@ public final class ReshardingDriver {
     work();
   }
 
-  /** Processes one event. */
+  /** Reacts to an event: starts a newly committed stage, spawns a transfer, retries or aborts. */
   public void handle(ReshardingEvent event) {
     long current = division.change().since();
     switch (event) {

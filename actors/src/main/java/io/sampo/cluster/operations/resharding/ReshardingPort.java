@@ -26,7 +26,9 @@ public interface ReshardingPort {
   /** Makes the peer's replica fetch its missing operations from another replica. */
   CompletionStage<Void> pull(PeerId peer, ReplicaId replica, PeerId from);
 
-  /** Makes the replica on {@code peer} send points to their new shards for a few seconds. */
+  /**
+   * Makes the replica on {@code peer} send its next points to their new shards; repeat until done.
+   */
   CompletionStage<StepResult> migratePoints(PeerId peer, ReplicaId source, long resharding);
 
   /** Completes when the replica has indexed its current points, or if waiting is impossible. */
@@ -35,7 +37,7 @@ public interface ReshardingPort {
   /** Deletes from the shard, through the peer's replica, all points that belong to other shards. */
   CompletionStage<Void> clean(PeerId peer, ReplicaId shard);
 
-  /** Returns {@code work} with a timeout. */
+  /** Returns a future that completes like {@code work}, or fails once {@code limit} has passed. */
   CompletionStage<Void> within(Duration limit, CompletionStage<Void> work);
 
   /** Returns true if the peer is reachable. */

@@ -38,12 +38,12 @@ public final class ReshardingRings {
     return change;
   }
 
-  /** Returns the source shards, which retain their migrated points until the end. */
+  /** Returns the shards that lose points. They store those points until resharding ends. */
   public List<ShardId> sourceShards() {
     return change.up() ? before : List.of(new ShardId(change.shard()));
   }
 
-  /** Returns the target shards. */
+  /** Returns the shards that receive migrated points. */
   public List<ShardId> targetShards() {
     return change.up() ? List.of(new ShardId(change.shard())) : after;
   }

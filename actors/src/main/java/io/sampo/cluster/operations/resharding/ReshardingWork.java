@@ -49,7 +49,7 @@ final class ReshardingWork {
     this.spawner = spawner;
   }
 
-  /** Runs the current stage. Idempotent. */
+  /** Runs the current resharding stage and commits the next one. Idempotent. */
   CompletionStage<Void> run() {
     return switch (division.change().stage()) {
       case MIGRATING_POINTS -> migrate();
@@ -124,8 +124,8 @@ final class ReshardingWork {
   }
 
   /**
-   * Deletes foreign points on the source replica, then syncs the others, which may not have applied
-   * the deletions yet.
+   * Deletes the points that belong to other shards on one replica, then has the other replicas pull
+   * those deletions.
    */
   private CompletionStage<Void> clean(ShardId shard) {
     var id = entry.replica(shard);
@@ -134,7 +134,9 @@ final class ReshardingWork {
         .thenCompose(_ -> each(others(shard), peer -> port.pull(peer, id, source)));
   }
 
-  /** Returns the in-sync replicas other than the source. */
+  /**
+   * Returns the peers with an in-sync replica of the shard, except the one that sends its points.
+   */
   private List<PeerId> others(ShardId shard) {
     return holders(shard, ReplicaState::isUpdateTruth).stream()
         .filter(peer -> !peer.equals(source(shard)))
@@ -159,8 +161,8 @@ final class ReshardingWork {
   }
 
   /**
-   * Collects a shard's writes at its source. An unreachable replica is marked Dead, because it
-   * might still accept writes.
+   * Makes the replica that migrates a shard's points pull the other replicas' writes. An
+   * unreachable replica is marked Dead, because it might still accept writes.
    */
   private CompletionStage<Void> gather(ShardId giver) {
     return gather(giver, peer -> become(giver, peer, ReplicaState.ACTIVE, ReplicaState.DEAD));
@@ -188,8 +190,8 @@ final class ReshardingWork {
   }
 
   /**
-   * Collects a shard's writes, and fails unless every replica is in sync and reachable, so that
-   * none can surface later.
+   * Pulls all of a shard's writes to one replica. Fails unless every replica is in sync and
+   * reachable, so that no write can surface later.
    */
   private CompletionStage<Void> gatherAll(ShardId shard) {
     Function<PeerId, CompletionStage<Void>> lacking =
@@ -243,8 +245,8 @@ final class ReshardingWork {
   }
 
   /**
-   * Returns the shard's source peer. It is fixed for the attempt, so points are sent from where
-   * they were collected.
+   * Returns the peer that migrates the shard's points; fixed per attempt, as writes are pulled
+   * there.
    */
   private PeerId source(ShardId shard) {
     return sources.computeIfAbsent(shard, this::chooseSource);
@@ -284,7 +286,6 @@ final class ReshardingWork {
             .toArray(CompletableFuture[]::new));
   }
 
-  /** Runs work on the items sequentially. */
   private static <T> CompletionStage<Void> each(
       List<T> all, Function<T, CompletionStage<Void>> work) {
     CompletionStage<Void> done = CompletableFuture.completedFuture(null);

@@ -50,8 +50,8 @@ record BackupRecord(
   }
 
   /**
-   * Returns the keys of the files of peer {@code owner} that this backup references, or empty if a
-   * manifest is unreadable.
+   * Returns the store keys of the data files that this backup references among those stored by peer
+   * {@code owner}, or empty if a manifest is unreadable.
    */
   Optional<Set<String>> keysOf(long owner) {
     try {

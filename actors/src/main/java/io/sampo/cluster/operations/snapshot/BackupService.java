@@ -62,7 +62,9 @@ final class BackupService implements BackupsApi {
   /** A restore leaves 1/20 of the disk free for live data. */
   private static final int RESERVED_SHARE = 20;
 
-  /** With the backoff doubling after each attempt, a backup waits about six seconds in all. */
+  /**
+   * Attempts to pin the shard files for a backup; with doubling backoff, about six seconds in all.
+   */
   private static final int MAX_HOLD_ATTEMPTS = 7;
 
   private static final Duration HOLD_BACKOFF = Duration.ofMillis(50);
@@ -161,8 +163,9 @@ final class BackupService implements BackupsApi {
   private record HeldCollections(Collection<CollectionEntry> entries, List<PinnedShard> shards) {}
 
   /**
-   * Pins the shard files of the named collections, or of all. A collection that is being created or
-   * deleted has shards that are not open, so a failed attempt is retried with the current catalog.
+   * Hard-links the shard files of the named collections, or of all if none is named. Retries with
+   * the current catalog, because a collection being created or deleted has shards that are not
+   * open.
    */
   private HeldCollections hold(List<String> named) {
     var entries = entries(named);

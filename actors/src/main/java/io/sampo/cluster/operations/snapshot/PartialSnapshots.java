@@ -50,7 +50,7 @@ final class PartialSnapshots {
     this.restorer = restorer;
   }
 
-  /** Pins the files of this peer's replica. */
+  /** Hard-links the current files of this peer's replica, so they stay readable until closed. */
   PinnedReplica own(SnapshotScope.OfShard shard) {
     var entry = SnapshotTargets.entry(catalog.state(), shard.collection());
     SnapshotTargets.require(entry, shard.shard());

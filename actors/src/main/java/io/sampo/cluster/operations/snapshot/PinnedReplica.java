@@ -19,7 +19,7 @@ sealed interface PinnedReplica extends AutoCloseable {
   @Override
   void close();
 
-  /** A pinned replica on this peer. */
+  /** A point-in-time copy of a replica's files on this peer. */
   record Local(ShardSnapshotFiles files) implements PinnedReplica {
     @Override
     public byte[] manifest() {
@@ -37,7 +37,10 @@ sealed interface PinnedReplica extends AutoCloseable {
     }
   }
 
-  /** A pinned replica on another peer. */
+  /**
+   * A point-in-time copy of a replica's files on another peer, stored there under the id {@code
+   * hold}.
+   */
   record Remote(RemoteFiles files, PeerId peer, ReplicaId replica, long hold, byte[] manifest)
       implements PinnedReplica {
     @Override

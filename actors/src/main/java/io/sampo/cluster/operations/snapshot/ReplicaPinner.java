@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Pins the files of one Active replica per shard, preferring the local replica.
+ * Makes point-in-time copies of one Active replica per shard, preferring the local replica.
  *
  * @param frozen a folder on the same file system as the shards, for hard links; emptied at startup
  */
@@ -36,7 +36,7 @@ record ReplicaPinner(
     Path frozen,
     Supplier<UUID> ids) {
 
-  /** A shard and its pinned files. */
+  /** A shard and a point-in-time copy of its files. */
   record PinnedShard(CollectionEntry entry, ShardId shard, PinnedReplica files)
       implements AutoCloseable {
     @Override
@@ -65,7 +65,7 @@ record ReplicaPinner(
     }
   }
 
-  /** Pins a replica that contains all writes acknowledged so far. */
+  /** Makes a point-in-time copy of a replica that has all writes acknowledged so far. */
   private CompletionStage<PinnedReplica> hold(CollectionEntry entry, ShardId shard) {
     var here = here(entry, shard);
     if (here.isPresent()) {
@@ -90,7 +90,7 @@ record ReplicaPinner(
         .orElseGet(() -> CompletableFuture.failedFuture(none));
   }
 
-  /** Pins this peer's replica of a shard, which must be Active. Blocks. */
+  /** Makes a point-in-time copy of this peer's replica, which must be Active. Blocks. */
   PinnedReplica own(CollectionEntry entry, ShardId shard) {
     return hold(here(entry, shard)
             .orElseThrow(
@@ -110,7 +110,7 @@ record ReplicaPinner(
     return here.freeze(frozen.resolve(ids.get().toString())).thenApply(PinnedReplica.Local::new);
   }
 
-  /** Tries the peers in order until one pins its replica. */
+  /** Tries the peers in order until one makes a point-in-time copy of its replica. */
   private CompletionStage<PinnedReplica> hold(
       RemoteFiles files, ReplicaId replica, Deque<PeerId> peers, Throwable failure) {
     var peer = peers.poll();

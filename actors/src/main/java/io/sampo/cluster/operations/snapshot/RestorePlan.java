@@ -24,7 +24,7 @@ import java.util.List;
  * @param shards the shards to restore, by their ids in the snapshot
  */
 record RestorePlan(String collection, Content content, int place, List<Integer> shards) {
-  /** The same limit as for a request that creates a collection. */
+  /** The most shards that a restored collection may have, the same as for a new collection. */
   private static final int MAX_SHARDS = 1024;
 
   /** Plans the restore. Rejects a snapshot incompatible with existing collections or aliases. */
@@ -86,7 +86,10 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
         known.map(CollectionEntry::name).orElse(name), content, place, content.shards());
   }
 
-  /** Rejects a target that no snapshot can be restored into, before one is read. */
+  /**
+   * Rejects a restore to an invalid collection name or a missing shard, before the snapshot is
+   * read.
+   */
   static void checkTarget(SnapshotScope scope, CatalogState state) {
     if (scope instanceof SnapshotScope.OfCollection(var name) && state.resolve(name).isEmpty()) {
       var violations = new Violations();

@@ -25,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Creates snapshots of local replicas. It first freezes the files of all replicas, which is fast,
- * and then copies them into an archive or hard-links them into a folder. Methods block.
+ * Creates snapshots of local replicas. It first hard-links the files of all replicas, which is
+ * fast, and then copies them into an archive or links them into a folder. Methods block.
  *
  * @param frozen a folder on the same file system as the shards, for hard links; emptied at startup
  */
@@ -49,7 +49,7 @@ record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
     }
   }
 
-  /** Creates an unpacked snapshot in a new folder, hard-linking the files of sealed segments. */
+  /** Creates a snapshot as a folder instead of an archive, hard-linking immutable segment files. */
   UnpackedSnapshot link(SnapshotScope scope, CatalogState state, Path into) {
     var parts = parts(scope, state);
     var folder = frozen.resolve(String.valueOf(into.getFileName()));
@@ -180,7 +180,7 @@ record SnapshotCreator(ReplicaRegistry replicas, Path frozen) {
     return replicas.find(entry.replica(shard)).filter(replica -> replica.state().isActive());
   }
 
-  /** Freezes all replicas concurrently, so that they reflect about the same time. */
+  /** Hard-links the files of all replicas concurrently, so they reflect about the same time. */
   private static List<Frozen> freeze(List<Part> parts, Path folder) {
     var all = new ArrayList<CompletableFuture<Frozen>>();
     for (int i = 0; i < parts.size(); i++) {

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshot operations of this peer, shared by REST and gRPC. Stages fail with {@link
+ * The snapshot operations of this peer, shared by REST and gRPC. Futures fail with {@link
  * io.sampo.storage.model.RejectedException}. Thread-safe.
  */
 public interface SnapshotsApi {

@@ -21,7 +21,7 @@ public final class PeerQuotas {
   /**
    * A peer's resource usage. The component names are part of the wire format.
    *
-   * @param refusal the reason why it accepts no more data, or {@code null}
+   * @param refusal the quota error with which the peer rejects writes, or {@code null}
    */
   public record PeerUsage(
       @Nullable Integer memoryPercent, @Nullable Integer diskPercent, @Nullable String refusal) {}

@@ -132,7 +132,7 @@ public final class Quotas {
         .or(() -> disk.rejection(now.disk(), config.maxDiskUsagePercent(), margin));
   }
 
-  /** Throws the error from {@link #rejection}, if there is one. */
+  /** Throws if this node is over quota or over {@code ofCollection}, a memory limit in percent. */
   public void check(Optional<Long> ofCollection) {
     rejection(ofCollection.orElse(null))
         .ifPresent(

@@ -52,7 +52,7 @@ public final class ShardRouter {
       ReshardingWriteFence gate,
       Scheduler scheduler) {}
 
-  /** The error on a removed peer, whose catalog receives no more updates. */
+  /** The error for any request on a peer that was removed from the cluster. */
   static final Rejection REMOVED = new Rejection.Internal("this peer was removed from its cluster");
 
   private final ReplicaId id;
@@ -64,7 +64,7 @@ public final class ShardRouter {
     this.dependencies = dependencies;
   }
 
-  /** Returns a current view of one replica. Fails if no replica can serve reads. */
+  /** Returns a view for reading the shard from any one replica. Fails if none serves reads. */
   public ShardView view() {
     return view(ReadOptions.DEFAULT);
   }
@@ -180,7 +180,7 @@ public final class ShardRouter {
         .toList();
   }
 
-  /** Fetches which writes are visible on a peer's replica. */
+  /** Fetches up to which operation the writes on a peer's replica are visible to reads. */
   public CompletionStage<ReadWatermark> visibility(PeerId peer) {
     if (!peer.equals(dependencies.sets().self())) {
       return dependencies.others().visibility(peer, id);
@@ -198,7 +198,10 @@ public final class ShardRouter {
     return write(write, options, MAX_HOPS, Optional.empty());
   }
 
-  /** Routes a write that another peer has forwarded. */
+  /**
+   * Routes a write that may be forwarded {@code hops} more times and must start by {@code
+   * handover}.
+   */
   public CompletableFuture<UpdateResult> write(
       ShardWrite write, WriteOptions options, int hops, Optional<ForwardingDeadline> handover) {
     return new WritePath(id, dependencies, write, options, hops, handover)

@@ -222,7 +222,7 @@ public final class BalancePlanner {
                         .formatted(site.zone(), draft.inZone(shard, site.zone()), into, there)));
   }
 
-  /** Returns the move with the highest gain, if any is worthwhile. */
+  /** Returns the replica move that best evens out the load of the peers, if any is worthwhile. */
   private Optional<BalanceStep> overPeers() {
     var takers = draft.sites().stream().filter(PlacementPeer::acceptsReplicas).toList();
     @Nullable BalanceStep best = null;

@@ -137,8 +137,8 @@ final class SimulatedLayout {
   }
 
   /**
-   * Returns the traffic part of the gain. Losses count fully but gains only beyond the noise, which
-   * prevents oscillation.
+   * Returns how much a move evens out search traffic. A worsening counts fully, an improvement only
+   * beyond the noise threshold, which prevents oscillation.
    */
   double trafficGain(Shard shard, PeerId from, PeerId to) {
     double gap = heat(from) - heat(to);

@@ -31,7 +31,7 @@ public record TransferThrottle(List<Link> transfers, int maxTransfers) {
     return plan.stream().filter(round::mayBegin).toList();
   }
 
-  /** The transfer slots and shards claimed while one plan is scanned. */
+  /** Tracks the peers and shards used by running transfers and by the steps selected so far. */
   private final class Round {
     private final List<Link> links = new ArrayList<>(transfers);
     private final Set<ReplicaId> shards = new HashSet<>();
