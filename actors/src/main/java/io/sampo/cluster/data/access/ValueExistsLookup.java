@@ -8,7 +8,7 @@ import io.sampo.storage.model.ReadRequest;
 import io.sampo.storage.model.VectorSelector;
 import java.util.concurrent.CompletionStage;
 
-/** Evaluates the {@code value_exists} claim: a JWT is valid only while a matching point exists. */
+/** Checks the {@code value_exists} claim: a JWT is valid only while a matching point exists. */
 @FunctionalInterface
 public interface ValueExistsLookup {
   /** Completes with true if a point matches the filter. Fails if the collection does not exist. */

@@ -30,7 +30,6 @@ final class CollectionSizeCache {
     }
   }
 
-  /** Creates an empty cache; {@code shards} fetches a collection's current size. */
   CollectionSizeCache(Function<CollectionEntry, CompletionStage<DataSize>> shards) {
     this.shards = shards;
   }

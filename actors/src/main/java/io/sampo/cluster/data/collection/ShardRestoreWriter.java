@@ -60,7 +60,7 @@ public final class ShardRestoreWriter {
     this.routes = routes;
   }
 
-  /** Creates a collection with a snapshot's configuration and waits for ready replicas. */
+  /** Creates a collection with a snapshot's configuration and waits for its replicas. */
   public CompletionStage<Boolean> create(String collection, CollectionConfig config) {
     return collections.create(collection, config, null);
   }
@@ -151,9 +151,7 @@ public final class ShardRestoreWriter {
     } while (next != null);
   }
 
-  /**
-   * Builds a scroll of one page plus the next page's first point; only ids unless {@code whole}.
-   */
+  /** Builds a scroll of one page plus one more point; ids only, unless {@code whole}. */
   private static ShardRead.Scroll page(@Nullable PointId from, boolean whole) {
     return new ShardRead.Scroll(
         from,

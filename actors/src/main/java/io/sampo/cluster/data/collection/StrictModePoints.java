@@ -54,7 +54,7 @@ final class StrictModePoints implements PointsApi {
   private final Dependencies dependencies;
   private final RateLimitCharger charges;
 
-  /** The collaborators of the admission checks; {@code nanoTime} times reads. */
+  /** The collaborators of the strict mode, rate limit and quota checks. */
   record Dependencies(
       Catalog catalog,
       RateLimits rates,

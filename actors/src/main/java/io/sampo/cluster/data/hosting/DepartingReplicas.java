@@ -48,7 +48,7 @@ public final class DepartingReplicas {
 
   private static final int COUNTER_BITS = 16;
 
-  /** Limits the handover to about a minute, so an offline peer cannot block freeing the disk. */
+  /** Attempts (about a minute) to sync a removed replica to a peer before deleting it anyway. */
   private static final int MAX_ATTEMPTS = 1200;
 
   private final ReplicaRegistry replicas;
@@ -72,7 +72,7 @@ public final class DepartingReplicas {
    */
   private record Leaving(DesiredReplica replica, long since, boolean found) {}
 
-  /** Creates the tracker; {@code executor} runs the handover attempts. */
+  /** Creates the tracker; {@code executor} sends removed replicas' writes to other peers. */
   public DepartingReplicas(
       ReplicaRegistry replicas,
       ReplicaClient line,
@@ -194,10 +194,7 @@ public final class DepartingReplicas {
             });
   }
 
-  /**
-   * Syncs a removed replica to a peer, by WAL or else by points; yields true once it has
-   * everything.
-   */
+  /** Syncs a removed replica to a peer, by WAL or else by points; yields true if complete. */
   private CompletionStage<Boolean> handOver(Leaving leaves, PeerId to) {
     var id = leaves.replica().id();
     return line.requestCatchUp(to, id, REQUEST_TIMEOUT)

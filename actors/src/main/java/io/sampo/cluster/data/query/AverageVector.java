@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class AverageVector {
   private AverageVector() {}
 
-  /** Combines the examples without normalizing: stored cosine vectors already have length 1. */
+  /** Returns 2 · mean(positive) − mean(negative), or mean(positive) alone, not normalized. */
   static VectorValue of(List<VectorValue> positive, List<VectorValue> negative) {
     if (Stream.concat(positive.stream(), negative.stream())
         .anyMatch(VectorValue.Multi.class::isInstance)) {

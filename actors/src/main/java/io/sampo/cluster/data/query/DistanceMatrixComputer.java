@@ -36,7 +36,7 @@ public final class DistanceMatrixComputer {
   private final int[] columns;
   private final float[] scores;
 
-  /** The number of the first cell in {@link #columns} and {@link #scores}; initially -1. */
+  /** The row-major index of the first cell held in memory, or -1 if none is computed yet. */
   private long blockStart = -1;
 
   /**

@@ -61,7 +61,7 @@ public final class GroupCollector {
   private boolean isFilling;
   private boolean isExhausted;
 
-  /** Starts collecting {@code wanted} groups of up to {@code size} hits by a payload field. */
+  /** Collects {@code wanted} groups of {@code size} hits; {@code overPrefetch} if prefetching. */
   public GroupCollector(
       JsonPath groupBy, int wanted, int size, boolean overPrefetch, Reservation memory) {
     this.groupBy = groupBy;
@@ -87,9 +87,7 @@ public final class GroupCollector {
     return isExhausted || ((isFilling || groups.size() >= wanted) && unfilled().isEmpty());
   }
 
-  /**
-   * Returns the extra filter for the next query, which skips hits that cannot improve the groups.
-   */
+  /** Returns the next query's extra filter, which skips hits that cannot improve the groups. */
   public Filter filter() {
     return seen.isEmpty()
         ? groupFilter()
@@ -109,7 +107,7 @@ public final class GroupCollector {
         : new Filter(null, others, null, null);
   }
 
-  /** Adds the round's next hits, which must be best first and include {@code group_by}. */
+  /** Adds hits to their groups. They must be best first and include the {@code group_by} field. */
   public void add(List<ScoredPoint> hits) {
     for (var hit : hits) {
       if (overPrefetch && seen.add(hit.id())) {

@@ -23,7 +23,7 @@ final class GroupIds {
     return outcome == PathReader.Outcome.STOPPED ? Set.of() : ids;
   }
 
-  /** Adds a value or an array's elements. Returns false if one cannot be a group id. */
+  /** Adds the CBOR value or array at offset {@code at}; false if a value cannot be a group id. */
   private static boolean addAll(byte[] bytes, int at, Set<PointGroup.Id> ids) {
     if (!Cbor.isArray(bytes, at)) {
       return add(bytes, at, ids);

@@ -31,7 +31,7 @@ public sealed interface ShardQuery {
     ShardRead<List<ScoredPoint>> read(Filter filter, int limit);
   }
 
-  /** A recommend, discover, context or feedback search. The search's own limit is ignored. */
+  /** A recommend, discover, context or feedback search; the caller sets the limit per read. */
   record ByExamples(ExampleSearch search) implements Scored {
     @Override
     public Filter filter() {
@@ -51,7 +51,7 @@ public sealed interface ShardQuery {
     }
   }
 
-  /** A full-text search ranked by BM25. The search's own limit is ignored. */
+  /** A full-text search ranked by BM25; the caller sets the limit per read. */
   record Ranked(TextSearch search) implements Scored {
     @Override
     public Filter filter() {
@@ -73,7 +73,7 @@ public sealed interface ShardQuery {
     }
   }
 
-  /** A nearest-neighbor search. The search's own limit is ignored. */
+  /** A nearest-neighbor search; the caller sets the limit per read. */
   record Nearest(VectorSearch search, boolean largerIsBetter) implements ShardQuery {
     @Override
     public Filter filter() {

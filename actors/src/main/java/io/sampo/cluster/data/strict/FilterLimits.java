@@ -32,10 +32,7 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     return new FilterLimits(limits, byField);
   }
 
-  /**
-   * Rejects a filter that is too large, or that lacks an index if {@code unindexedAllowed} is
-   * false.
-   */
+  /** Rejects a filter that is too large, or unindexed while {@code unindexedAllowed} is false. */
   void check(@Nullable Filter filter, @Nullable Boolean unindexedAllowed) {
     if (filter == null) {
       return;
@@ -70,9 +67,7 @@ record FilterLimits(StrictModeConfig limits, Map<JsonPath, List<FieldSchema>> in
     }
   }
 
-  /**
-   * Rejects the request, with the hint {@code help}, if a formula condition lacks a payload index.
-   */
+  /** Rejects a formula condition that lacks a payload index, with {@code help} as the hint. */
   void need(Condition condition, String help) {
     leaves(condition, null, leaf -> missing(leaf, (key, need) -> reject(key, need, help)));
   }

@@ -102,9 +102,7 @@ public final class FrozenReplicas {
     return DISK.read(files.manifest());
   }
 
-  /**
-   * Returns a memory-mapped chunk of a transfer's file, or an empty buffer after release. Blocks.
-   */
+  /** Returns a mapped chunk of a transfer's file, or an empty buffer after release. Blocks. */
   public ByteBuffer read(long transfer, Chunk chunk) {
     var kept = frozen.get(transfer);
     if (kept == null) {

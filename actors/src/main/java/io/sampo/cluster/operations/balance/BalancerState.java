@@ -131,10 +131,7 @@ record BalancerState(
             .max(Integer::compare);
   }
 
-  /**
-   * Returns true if target replica counts are stored for {@code name}, a collection UUID or peer
-   * id.
-   */
+  /** Returns true if target replica counts are stored for a collection UUID or peer id. */
   static boolean isOrdered(Map<String, String> keys, String name) {
     return keys.containsKey(ORDERS + name);
   }

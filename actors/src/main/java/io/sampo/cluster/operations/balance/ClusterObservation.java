@@ -122,9 +122,7 @@ record ClusterObservation(
         .toList();
   }
 
-  /**
-   * Maps each shard on a peer to its target replica count, or to its current count if it has none.
-   */
+  /** Maps each shard on a peer to its target replica count, or else to its current count. */
   Map<ReplicaId, Integer> heldBy(PeerId peer) {
     var held = new HashMap<ReplicaId, Integer>();
     for (var entry : catalog.collections().values()) {

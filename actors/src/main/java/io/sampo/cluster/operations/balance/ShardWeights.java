@@ -21,9 +21,7 @@ record ShardWeights(
     Map<ReplicaId, Double> traffic) {
   static final ShardWeights UNKNOWN = new ShardWeights(0, List.of(), Map.of(), Map.of());
 
-  /**
-   * The period over which search load is averaged. Long, since a burst ends before a shard moves.
-   */
+  /** The period over which search load is averaged; long, so that bursts move no shards. */
   private static final Duration AVERAGED_OVER = Duration.ofMinutes(10);
 
   /** Returns the weights after new reports. A new or reopened replica's load counts from now. */

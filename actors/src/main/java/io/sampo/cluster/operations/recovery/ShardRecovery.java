@@ -44,9 +44,7 @@ final class ShardRecovery {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /**
-   * Records which replicas are Dead now, and resets the backoff of those that are in sync again.
-   */
+  /** Records which replicas are Dead now, and resets the backoff of recovered ones. */
   void follow(CollectionEntry entry) {
     pauses.follow(incomplete(entry, shard));
     dead.follow(Set.copyOf(RecoveryRule.inState(entry, shard, ReplicaState.DEAD)));

@@ -26,9 +26,7 @@ public interface ReshardingPort {
   /** Makes the peer's replica fetch its missing operations from another replica. */
   CompletionStage<Void> pull(PeerId peer, ReplicaId replica, PeerId from);
 
-  /**
-   * Makes the replica on {@code peer} send its next points to their new shards; repeat until done.
-   */
+  /** Makes a peer's replica send its next points to their new shards; repeat until done. */
   CompletionStage<StepResult> migratePoints(PeerId peer, ReplicaId source, long resharding);
 
   /** Completes when the replica has indexed its current points, or if waiting is impossible. */

@@ -123,10 +123,7 @@ final class ReshardingWork {
     return transfer.result();
   }
 
-  /**
-   * Deletes the points that belong to other shards on one replica, then has the other replicas pull
-   * those deletions.
-   */
+  /** Deletes other shards' points on one replica, then has the rest pull those deletions. */
   private CompletionStage<Void> clean(ShardId shard) {
     var id = entry.replica(shard);
     var source = source(shard);
@@ -134,9 +131,7 @@ final class ReshardingWork {
         .thenCompose(_ -> each(others(shard), peer -> port.pull(peer, id, source)));
   }
 
-  /**
-   * Returns the peers with an in-sync replica of the shard, except the one that sends its points.
-   */
+  /** Returns the peers with an in-sync replica, except the one that migrates its points. */
   private List<PeerId> others(ShardId shard) {
     return holders(shard, ReplicaState::isUpdateTruth).stream()
         .filter(peer -> !peer.equals(source(shard)))
@@ -244,10 +239,7 @@ final class ReshardingWork {
         new CatalogCommand.SetReplicaStates(entry.uuid(), List.of(shard), peer, from, to));
   }
 
-  /**
-   * Returns the peer that migrates the shard's points; fixed per attempt, as writes are pulled
-   * there.
-   */
+  /** Returns the peer that collects and migrates the shard's points; fixed per attempt. */
   private PeerId source(ShardId shard) {
     return sources.computeIfAbsent(shard, this::chooseSource);
   }

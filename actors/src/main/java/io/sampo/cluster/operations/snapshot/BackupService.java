@@ -62,9 +62,7 @@ final class BackupService implements BackupsApi {
   /** A restore leaves 1/20 of the disk free for live data. */
   private static final int RESERVED_SHARE = 20;
 
-  /**
-   * Attempts to pin the shard files for a backup; with doubling backoff, about six seconds in all.
-   */
+  /** Attempts to hard-link shard files for a backup; with backoff, about six seconds in all. */
   private static final int MAX_HOLD_ATTEMPTS = 7;
 
   private static final Duration HOLD_BACKOFF = Duration.ofMillis(50);

@@ -37,10 +37,7 @@ sealed interface PinnedReplica extends AutoCloseable {
     }
   }
 
-  /**
-   * A point-in-time copy of a replica's files on another peer, stored there under the id {@code
-   * hold}.
-   */
+  /** A point-in-time copy of a replica's files on another peer, under the id {@code hold}. */
   record Remote(RemoteFiles files, PeerId peer, ReplicaId replica, long hold, byte[] manifest)
       implements PinnedReplica {
     @Override

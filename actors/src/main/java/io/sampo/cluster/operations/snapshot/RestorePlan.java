@@ -86,10 +86,7 @@ record RestorePlan(String collection, Content content, int place, List<Integer> 
         known.map(CollectionEntry::name).orElse(name), content, place, content.shards());
   }
 
-  /**
-   * Rejects a restore to an invalid collection name or a missing shard, before the snapshot is
-   * read.
-   */
+  /** Rejects an invalid collection name or a missing shard before the snapshot is read. */
   static void checkTarget(SnapshotScope scope, CatalogState state) {
     if (scope instanceof SnapshotScope.OfCollection(var name) && state.resolve(name).isEmpty()) {
       var violations = new Violations();

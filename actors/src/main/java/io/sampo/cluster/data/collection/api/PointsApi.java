@@ -25,7 +25,7 @@ import java.util.concurrent.CompletionStage;
  * @see CollectionsApi
  */
 public interface PointsApi {
-  /** Applies an update. The stage completes once it is logged or applied, as the options say. */
+  /** Applies an update; completes once it is logged or applied, as the options say. */
   CompletionStage<UpdateResult> update(
       String collection, UpdateRequest request, WriteOptions options);
 
@@ -70,7 +70,7 @@ public interface PointsApi {
     return retrieve(collection, request, options).thenApply(ResultPage::of);
   }
 
-  /** Streams {@link #scroll} in pages. The last page holds the next request's offset. */
+  /** Scrolls, loading pages on demand. The last page holds the next request's offset. */
   default CompletionStage<ResultPage<ScrollPage>> scrollPages(
       String collection, ReadRequest.Scroll request, ReadOptions options) {
     return scroll(collection, request, options).thenApply(ResultPage::of);
@@ -89,7 +89,7 @@ public interface PointsApi {
         .thenApply(groups -> ResultPage.of(new PageItems<>(groups, false)));
   }
 
-  /** Streams {@link #matrix} in pages. Each page carries all ids and can iterate them again. */
+  /** Returns a sample's distance matrix in pages loaded on demand; each carries all point ids. */
   default CompletionStage<ResultPage<DistanceMatrix>> matrixPages(
       String collection, MatrixRequest request, ReadOptions options) {
     return matrix(collection, request, options).thenApply(ResultPage::of);

@@ -57,10 +57,7 @@ public final class RequestLimits {
 
   private RequestLimits() {}
 
-  /**
-   * Returns an error message if a multivector's rows (at least one) are empty, unequal or too
-   * large.
-   */
+  /** Returns an error if a multivector's rows (one or more) are empty, unequal or too large. */
   public static Optional<String> multivectorError(int rows, IntUnaryOperator rowLength) {
     int dimension = rowLength.applyAsInt(0);
     int other = dimension;

@@ -67,7 +67,7 @@ import org.slf4j.LoggerFactory;
 public final class LocalCollections implements CollectionsApi {
   private static final Logger LOG = LoggerFactory.getLogger(LocalCollections.class);
 
-  /** The per-collection limit, as in the configuration. Shards cost files, CPU and memory. */
+  /** The maximum number of shards per collection; each costs files, CPU and memory. */
   private static final int MAX_SHARDS = 1024;
 
   private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(10);

@@ -29,7 +29,7 @@ final class HitLoader {
 
   private static final int MAX_WINDOW = 4096;
 
-  /** The first window's size. It also bounds older peers, which ignore the byte limit. */
+  /** Hits requested for the first page. It also bounds older peers, which ignore byte limits. */
   private static final int FIRST_WINDOW = 1024;
 
   /** Divides the number of hits requested when not even the first of them fit the byte limit. */
@@ -38,7 +38,7 @@ final class HitLoader {
   private final List<Ranking> rankings;
   private final Supplier<Deadline> deadlines;
 
-  /** The cursor: the next hit is at {@link #position} in ranking number {@link #ranking}. */
+  /** The index of the hit list being loaded; {@link #position} is the next hit within it. */
   private int ranking;
 
   private int position;
@@ -57,7 +57,7 @@ final class HitLoader {
     this.deadlines = deadlines;
   }
 
-  /** Loads the first page of several rankings. Calls {@code deadlines} once per page. */
+  /** Loads payloads and vectors for the hits' first page. Calls {@code deadlines} per page. */
   static CompletionStage<ResultPage<Slices>> pages(
       List<Ranking> rankings, Supplier<Deadline> deadlines) {
     return new HitLoader(rankings, deadlines).nextPage();

@@ -28,9 +28,7 @@ import org.jspecify.annotations.Nullable;
  * the pages of those hits have been consumed. Never blocks.
  */
 final class QueryBatch {
-  /**
-   * Queries of a batch run concurrently only while their shards can return at most this many hits.
-   */
+  /** A batch's queries run concurrently only while they can return at most this many hits. */
   private static final long MAX_WAVE_HITS = 50_000;
 
   /** No more queries of a batch start while this many hits wait for their payloads and vectors. */
@@ -57,7 +55,7 @@ final class QueryBatch {
     this.reads = reads;
   }
 
-  /** Starts the batch and returns its first page. Later waves start on {@code reads}. */
+  /** Starts the batch and returns its first page. Queries that must wait run on {@code reads}. */
   static CompletionStage<ResultPage<PageItems<List<ScoredPoint>>>> run(
       QueryExecutor queries,
       CollectionRoutes target,
@@ -124,7 +122,7 @@ final class QueryBatch {
             });
   }
 
-  /** Runs further waves and appends to {@code rankings}, which has {@code hits} hits so far. */
+  /** Runs more queries and appends to {@code rankings}, which has {@code hits} hits so far. */
   private CompletionStage<List<Ranking>> rank(
       List<Ranking> rankings, long hits, Deadline deadline) {
     var share = deadline.loadingAtMost(HitLoader.PAGE_BYTES / Math.max(1, planned.size()));

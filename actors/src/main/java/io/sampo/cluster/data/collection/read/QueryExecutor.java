@@ -108,9 +108,7 @@ public final class QueryExecutor {
                 target, ScatterGather.over(target.readers(request.shardKey()), options), deadline));
   }
 
-  /**
-   * Validates a query, then opens its shards through {@code queried} and fetches its input vectors.
-   */
+  /** Validates a query, opens its shards with {@code queried} and fetches its input vectors. */
   CompletionStage<Prepared> prepare(
       CollectionRoutes target,
       QueryRequest request,

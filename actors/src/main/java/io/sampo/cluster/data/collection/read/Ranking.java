@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Hits in their final order, some of which may still lack their payload and vectors. */
 record Ranking(List<ScoredPoint> hits, Source source) {
-  /** The shards and selection for loading content. Rankings that share one load together. */
+  /** The shards and the selector with which the hits' missing payloads and vectors are loaded. */
   record Source(QueriedShards shards, ContentSelection selection) {}
 
   static Ranking ofRecords(List<PointRecord> points, Source source) {

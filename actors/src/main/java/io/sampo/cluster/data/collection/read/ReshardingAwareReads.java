@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 public record ReshardingAwareReads(RoutingTable routes, PeerView peers, Scheduler scheduler) {
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** Limits the wait for missed metadata to three seconds; then the local catalog is used. */
+  /** Limits the wait for missed catalog changes to 3 s; the read then trusts the local catalog. */
   private static final int MAX_POLLS = 150;
 
   /** Bounds retries, so that consecutive reshardings cannot keep a slow read running forever. */

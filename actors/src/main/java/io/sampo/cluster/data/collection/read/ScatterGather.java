@@ -13,16 +13,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Sends a read to several shards in parallel. Local shards are pinned when the read starts. */
+/** Sends a read to several shards in parallel. Local shards are read as of the read's start. */
 public record ScatterGather(List<Source> sources) {
 
   /** Estimated heap for the request, task and futures of one shard's read. */
   private static final long PENDING_READ_BYTES = 512;
 
-  /**
-   * A shard may load this multiple of its even share of a page's bytes, since points spread
-   * unevenly.
-   */
+  /** Points spread unevenly, so a shard may load this multiple of its share of a page's bytes. */
   private static final int SHARE_SLACK = 4;
 
   /** A shard and the view through which it is read. */

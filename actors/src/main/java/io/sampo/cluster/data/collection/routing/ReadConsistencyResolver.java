@@ -127,7 +127,6 @@ final class ReadConsistencyResolver {
         .toList();
   }
 
-  /** Orders the retained ids as in the first response if it has exactly these, else by majority. */
   private static <T> List<PointId> order(
       List<List<T>> responses, Function<T, PointId> id, Set<PointId> kept) {
     var first = responses.getFirst().stream().map(id).toList();

@@ -13,7 +13,7 @@ public record ReadQuorum(int responses, boolean majority) {
   /** The default: a single response. */
   public static final ReadQuorum ONE = new ReadQuorum(1, false);
 
-  /** Returns the quorum for a consistency level; {@code replicas} counts all states. */
+  /** Returns the responses needed for a consistency level, out of all {@code replicas}. */
   public static ReadQuorum of(@Nullable Consistency consistency, int replicas) {
     return switch (consistency) {
       case null -> ONE;

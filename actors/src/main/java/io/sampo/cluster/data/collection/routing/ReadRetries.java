@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param endNanos the latest start of an attempt, on the scheduler's clock
  */
 public record ReadRetries(Scheduler scheduler, long endNanos) {
-  /** Much longer than a failover takes to propagate, but short for a waiting client. */
+  /** How long a read is retried: much longer than a failover takes, but short for a client. */
   private static final Duration RETRY_WINDOW = Duration.ofSeconds(2);
 
   /** Initial backoff. It doubles, because every retry repeats the work on healthy replicas. */
@@ -38,9 +38,7 @@ public record ReadRetries(Scheduler scheduler, long endNanos) {
     return of(attempt, attempt);
   }
 
-  /**
-   * Runs a read with retries: {@code first} makes the first attempt, {@code next} all later ones.
-   */
+  /** Runs a read with retries: {@code first} makes the first attempt, {@code next} the rest. */
   <A> CompletionStage<A> of(Supplier<CompletionStage<A>> first, Supplier<CompletionStage<A>> next) {
     return attempt(first, next, INITIAL_BACKOFF_NANOS);
   }

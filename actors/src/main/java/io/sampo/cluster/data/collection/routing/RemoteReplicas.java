@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The client for remote replicas. Thread-safe; stages fail with {@code RejectedException}. */
+/** The client for remote replicas. Thread-safe; futures fail with {@code RejectedException}. */
 public interface RemoteReplicas {
   /** Fetches the statistics of a peer's replica. */
   CompletionStage<ShardStats> stats(PeerId peer, ReplicaId replica);

@@ -75,9 +75,7 @@ final class ShardKeyResolver {
     return selector.keys().stream().distinct().toList();
   }
 
-  /**
-   * Returns true if every shard has a replica in a {@code good} state that is not locally disabled.
-   */
+  /** Returns true if every shard has a replica in a {@code good} state, not locally disabled. */
   private static boolean isUsable(Optional<List<ReplicaSet>> shards, Predicate<ReplicaState> good) {
     return shards
         .filter(sets -> !sets.isEmpty())

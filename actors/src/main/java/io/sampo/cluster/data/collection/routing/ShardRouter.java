@@ -69,7 +69,7 @@ public final class ShardRouter {
     return view(ReadOptions.DEFAULT);
   }
 
-  /** Returns a current view with the requested consistency. Fails if replicas are too few. */
+  /** Returns a view for reading the shard with that consistency. Fails if replicas are too few. */
   public ShardView view(ReadOptions options) {
     if (dependencies.peers().isRemoved()) {
       throw new RejectedException(REMOVED);
@@ -198,10 +198,7 @@ public final class ShardRouter {
     return write(write, options, MAX_HOPS, Optional.empty());
   }
 
-  /**
-   * Routes a write that may be forwarded {@code hops} more times and must start by {@code
-   * handover}.
-   */
+  /** Routes a write that has {@code hops} forwards left and must start by {@code handover}. */
   public CompletableFuture<UpdateResult> write(
       ShardWrite write, WriteOptions options, int hops, Optional<ForwardingDeadline> handover) {
     return new WritePath(id, dependencies, write, options, hops, handover)

@@ -28,7 +28,7 @@ public sealed interface ShardWrite {
   /** A schema change, which every shard receives. */
   record Schema(UpdateOperation operation) implements ShardWrite {}
 
-  /** Points, with their versions, that the numbered resharding migrates to the shard. */
+  /** Versioned points that resharding migrates to the shard; {@code resharding} is its id. */
   record Moved(long resharding, List<PointState> points) implements ShardWrite {}
 
   /** Converts the write to the input that a replica resolves, logs and applies. */

@@ -260,7 +260,7 @@ final class WritePath {
     return retryLater(orElse, this::attempt);
   }
 
-  /** Runs {@code attempt} after a pause, or fails with {@code orElse} after the timeout. */
+  /** Runs {@code attempt} after a pause; fails with {@code orElse} if no leader came in time. */
   private CompletionStage<UpdateResult> retryLater(
       Rejection orElse, Supplier<CompletionStage<UpdateResult>> attempt) {
     var timeout = Objects.requireNonNullElse(options.timeout(), LEADER_WAIT_TIMEOUT);

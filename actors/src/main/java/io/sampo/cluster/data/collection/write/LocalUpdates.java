@@ -26,10 +26,7 @@ public final class LocalUpdates {
     this.replicas = replicas;
   }
 
-  /**
-   * Routes a forwarded write, which has {@code hops} forwards left and must start by {@code
-   * handover}.
-   */
+  /** Routes a write that has {@code hops} forwards left and must start by {@code handover}. */
   public CompletionStage<UpdateResult> write(
       ReplicaId id,
       ShardWrite write,
@@ -45,7 +42,7 @@ public final class LocalUpdates {
         .thenCompose(_ -> routes.router(id).write(write, options, hops, handover));
   }
 
-  /** Merges points that the numbered resharding migrates into all replicas of their new shard. */
+  /** Merges points migrated by the resharding with that id into all replicas of a shard. */
   public CompletionStage<Void> merge(ReplicaId id, long resharding, List<PointState> points) {
     return routes
         .router(id)

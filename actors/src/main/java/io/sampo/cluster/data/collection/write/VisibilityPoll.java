@@ -51,9 +51,7 @@ final class VisibilityPoll {
     startNanos = scheduler.nanoTime();
   }
 
-  /**
-   * Polls the replicas at least once; yields true when the writes are visible, false on timeout.
-   */
+  /** Polls the replicas; yields true once the writes are visible on all, false on timeout. */
   CompletionStage<Boolean> start() {
     poll(MIN_BACKOFF);
     return result;

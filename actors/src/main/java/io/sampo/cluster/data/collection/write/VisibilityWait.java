@@ -24,9 +24,7 @@ import java.util.function.Supplier;
  * lock or update permit, so other writes go on.
  */
 public record VisibilityWait(RoutingTable routes, Scheduler scheduler) {
-  /**
-   * How long to wait for a write to become visible if the request sets no timeout, as in Qdrant.
-   */
+  /** How long to wait for a write's visibility if the request sets no timeout, as in Qdrant. */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
   /** Runs the updates, and reports those that are not visible in time as {@code wait_timeout}. */

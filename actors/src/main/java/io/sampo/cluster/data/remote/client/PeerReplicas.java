@@ -137,7 +137,7 @@ public final class PeerReplicas implements RemoteReplicas, ShardTransport {
     return send(peer, ShardCodec.write(envelope, RequestEnvelope.class), limit, limits);
   }
 
-  /** Returns a peer's protocol version. An unknown peer fails later, when the request is sent. */
+  /** Returns a peer's protocol version, or this node's own version if the peer is unknown. */
   private int protocolOf(PeerId peer) {
     return metadata
         .state()

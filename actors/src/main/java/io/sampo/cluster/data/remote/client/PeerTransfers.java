@@ -121,9 +121,7 @@ public final class PeerTransfers implements TransferPort {
     return CompletableFuture.allOf(all);
   }
 
-  /**
-   * Marks an unreachable peer's replica Dead, since it could lead writes that the target misses.
-   */
+  /** Marks an unreachable replica Dead, since it could lead writes that the target misses. */
   private CompletionStage<Void> markDead(Transfer transfer, PeerId peer) {
     return gateway
         .get()

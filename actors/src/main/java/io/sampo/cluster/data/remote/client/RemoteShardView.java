@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 
 /** A view of a remote shard. Unlike a local view, it is not a snapshot: reads see current data. */
 record RemoteShardView(Sender sender) implements ShardView {
-  /** A request with less time left is still sent, and the peer reports the timeout. */
+  /** The lowest timeout sent with a remote read; the peer then reports the expiry itself. */
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
   /** Sends a read request to the shard's peer. */

@@ -27,9 +27,7 @@ interface ShardTransport {
         .thenApply(request.responseType()::decode);
   }
 
-  /**
-   * Resends a request until the peer reports its work done. The timeout applies to each request.
-   */
+  /** Resends a request until the peer reports its work done; the timeout is per request. */
   default CompletionStage<Void> askUntilDone(
       PeerId peer,
       ReplicaId replica,

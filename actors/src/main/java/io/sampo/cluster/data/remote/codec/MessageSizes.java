@@ -11,9 +11,7 @@ public final class MessageSizes {
   /** The approximate minimum encoded size of a hit or a facet value. */
   private static final long MIN_ENCODED_ITEM_BYTES = 16;
 
-  /**
-   * Peak heap while encoding, in message sizes: two for a doubling buffer, one for the sent copy.
-   */
+  /** Peak heap while encoding, in message sizes: two for a doubling buffer, one to send. */
   private static final int ENCODING_COPIES = 3;
 
   private static final int REQUEST_BYTES_PER_ENCODED_BYTE = 8;

@@ -73,9 +73,7 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
     }
   }
 
-  /**
-   * Copies more points from peer {@code source}, replacing the replica's own. Resent until done.
-   */
+  /** Copies more points from peer {@code source} over the replica's own. Resent until done. */
   record PointCopy(long source, long transfer) implements ReplicationRequest<StepResult> {
     @Override
     public ResponseType<StepResult> responseType() {

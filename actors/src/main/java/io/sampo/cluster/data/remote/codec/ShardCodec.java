@@ -53,7 +53,7 @@ public final class ShardCodec {
     return mapper;
   }
 
-  /** Lifts the length limits, because payload keys and filter strings may have any length. */
+  /** Creates a CBOR factory without length limits, since keys and filter strings have none. */
   private static CBORFactory factory() {
     return CBORFactory.builder()
         .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)

@@ -61,9 +61,7 @@ public sealed interface ShardResponse {
   record WalDelta(byte @Nullable [] parcel, boolean more, @Nullable ReplicaState yours)
       implements ShardResponse {}
 
-  /**
-   * An acknowledgement, or the result of a repeated request: {@code all} is true once it is done.
-   */
+  /** An acknowledgement, or a repeated request's result: {@code all} is true once it is done. */
   record Flag(boolean all) implements ShardResponse {}
 
   /** The progress of a file download; all zero if none is running. */

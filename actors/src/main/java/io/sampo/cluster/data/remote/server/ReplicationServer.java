@@ -89,7 +89,6 @@ public final class ReplicationServer {
         taken.thenCompose(all -> results(all, WriteProgress::applied)));
   }
 
-  /** Submits a batch, polling up to {@code pollsLeft} times while the replica is opening. */
   private CompletionStage<List<WriteProgress>> submit(
       ReplicationCodec.Batch batch, long pollsLeft) {
     var replica =

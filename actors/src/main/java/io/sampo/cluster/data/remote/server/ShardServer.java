@@ -33,7 +33,7 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decodes other peers' shard requests, dispatches them by family and encodes the responses. */
+/** Decodes and runs the read, replication and transfer requests of other peers. */
 public final class ShardServer {
   private static final Logger LOG = LoggerFactory.getLogger(ShardServer.class);
 
