@@ -39,9 +39,7 @@ record ControlSingletons(
     Supplier<CompletionStage<Void>> balance,
     PeerProtocolCheck readers,
     LocalNode.Settings settings) {
-  /**
-   * How long an idle collection supervisor lives; long enough to outlast a coordinator failover.
-   */
+  /** How long an idle collection supervisor lives; enough to outlast a coordinator failover. */
   private static final Duration SUPERVISOR_IDLE_TIMEOUT = Duration.ofSeconds(5);
 
   /** Starts the singletons and Cluster Sharding here, and returns the coordinator's proxy. */

@@ -11,9 +11,7 @@ import io.sampo.cluster.control.metadata.Metadata;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Commits through Raft that the coordinator's Pekko cluster is formed anew or has lost a member.
- */
+/** Commits through Raft that the coordinator's Pekko cluster is re-formed or has lost a member. */
 record RaftControlClusterLog(RaftGroup group, Metadata metadata, LogClient log)
     implements ControlClusterLog {
   @Override

@@ -212,9 +212,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     close();
   }
 
-  /**
-   * Sends the reply to a handshake frame, and starts sending messages once the handshake allows.
-   */
+  /** Replies to a handshake frame, and starts sending messages once the handshake allows it. */
   private void proceed(PeerAddress sender, Optional<Frame> response) {
     if (handshake.trustsOther()) {
       party.onProtocol(sender, Math.toIntExact(protocol));

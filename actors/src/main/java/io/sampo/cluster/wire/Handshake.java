@@ -67,9 +67,7 @@ final class Handshake {
     return Frame.echo(concat(new byte[] {(byte) (auth.isEnforced() ? 1 : 0)}, ownNonce));
   }
 
-  /**
-   * Reads the acceptor's challenge and returns the initiator's proof of the API key, if one is due.
-   */
+  /** Reads the acceptor's challenge and returns the initiator's API key proof, if one is due. */
   Optional<Frame> onEcho(byte[] body, PeerAddress other) {
     if (!initiates || stage != Stage.BEGUN) {
       return Optional.empty();

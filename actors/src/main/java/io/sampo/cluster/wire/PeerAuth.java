@@ -100,9 +100,7 @@ public final class PeerAuth {
     return all.contains(Outcome.ENFORCING) || !all.contains(Outcome.UNAUTHENTICATED);
   }
 
-  /**
-   * Sets the addresses of the other peers, which must all authenticate before the key is required.
-   */
+  /** Sets the other peers' addresses. All must authenticate before the key is required. */
   public synchronized void members(Set<PeerAddress> addresses) {
     others = Set.copyOf(addresses);
     review();

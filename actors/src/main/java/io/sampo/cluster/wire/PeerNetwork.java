@@ -281,9 +281,7 @@ public final class PeerNetwork implements AutoCloseable {
                 this::lost));
   }
 
-  /**
-   * Dispatches incoming messages to services and responses to their callers, on the event loops.
-   */
+  /** Dispatches incoming messages to services and responses to callers, on the event loops. */
   private final class Inbound implements ConnectionHandler.Listener {
     @Override
     public void recordActivity(PeerAddress peer) {

@@ -237,9 +237,7 @@ final class UnaryEndpoint<Q, A extends MessageLite> implements Endpoint {
     return gzip ? response.addHeader(GZIPPED) : response;
   }
 
-  /**
-   * Closes the call's reservation: at once for a small response, otherwise after it has been sent.
-   */
+  /** Closes the call's reservation: at once for a small response, otherwise after sending. */
   private static HttpResponse releasing(HttpResponse response, Reservation memory) {
     var frame = ((HttpEntity.Strict) response.entity()).getData();
     if (frame.length() <= ResponseMemory.MAX_UNTRACKED_BYTES) {

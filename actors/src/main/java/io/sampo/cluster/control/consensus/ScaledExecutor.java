@@ -22,9 +22,7 @@ final class ScaledExecutor implements RaftNodeExecutor {
   private final TaskRunner turns;
   private boolean beating;
 
-  /**
-   * The owner of the MicroRaft node, which wraps each task to catch failures and publish status.
-   */
+  /** The MicroRaft node's owner, which wraps each task to catch failures and publish status. */
   interface TaskRunner {
     /** Runs the task, then checks the node for failure and publishes its status. */
     void run(Runnable task);

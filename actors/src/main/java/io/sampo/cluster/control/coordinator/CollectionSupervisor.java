@@ -70,9 +70,7 @@ public final class CollectionSupervisor {
         || entry.shards().values().stream().anyMatch(set -> set.containsValue(ReplicaState.DEAD));
   }
 
-  /**
-   * Creates the supervisor actor. It stops on failure; the coordinator's next wake-up replaces it.
-   */
+  /** Creates the supervisor. It stops on failure; the coordinator's next wake-up replaces it. */
   static Behavior<Command> create(
       UUID collection, Dependencies dependencies, Consumer<ActorRef<Command>> passivate) {
     return Behaviors.setup(

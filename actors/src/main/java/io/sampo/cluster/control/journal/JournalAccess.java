@@ -73,9 +73,7 @@ public final class JournalAccess implements Extension {
     rejections = 0;
   }
 
-  /**
-   * Makes this coordinator the journal's only writer and waits until all entries are applied here.
-   */
+  /** Makes this coordinator the journal's only writer and waits until all entries are applied. */
   CompletionStage<LogResult.Acquired> acquire() {
     return log()
         .submit(new LogOperation.Acquire(held, connected(self)), LIMIT)

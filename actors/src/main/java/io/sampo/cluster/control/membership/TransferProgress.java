@@ -36,9 +36,7 @@ public record TransferProgress(
     }
   }
 
-  /**
-   * The progress of a transfer in points: {@code done} at the target, {@code all} at the source.
-   */
+  /** A transfer's progress in points: {@code done} at the target, {@code all} at the source. */
   public record Records(long done, long all) {}
 
   /** Derives a transfer's progress from its method, the target's state and the point counts. */

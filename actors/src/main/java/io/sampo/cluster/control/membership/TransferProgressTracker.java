@@ -30,9 +30,7 @@ import java.util.function.LongSupplier;
  * target. Thread-safe.
  */
 public final class TransferProgressTracker {
-  /**
-   * Timeout of a progress request to a peer; short, so that a dead one does not delay the report.
-   */
+  /** The progress request timeout is short, so that a dead peer does not delay the report. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(500);
 
   private final Catalog catalog;
