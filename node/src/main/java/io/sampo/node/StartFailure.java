@@ -38,7 +38,7 @@ final class StartFailure extends Exception {
     return new StartFailure(reason, null, ExitCode.SNAPSHOT);
   }
 
-  /** Returns a one-line reason. Consensus failures use Qdrant's prefix, which operators grep. */
+  /** Returns the reason on one line. Consensus failures have Qdrant's prefix, for log searches. */
   String reason() {
     return switch (exitCode) {
       case CONSENSUS -> "Can't initialize consensus: " + getMessage();

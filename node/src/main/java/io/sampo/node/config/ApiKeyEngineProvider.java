@@ -10,10 +10,7 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
-/**
- * Supplies Pekko remoting with engines that run the API key challenge, followed by TLS or plain
- * TCP.
- */
+/** Gives Pekko remoting engines that run the API key challenge, then TLS or plain TCP. */
 record ApiKeyEngineProvider(PeerAuth auth, Optional<PeerTlsEngines> tls)
     implements SSLEngineProvider {
   @Override

@@ -70,9 +70,7 @@ final class ApplyWorker {
         "{}: operation {} cannot be applied and is passed over", folder, taken.operation(), bug);
   }
 
-  /**
-   * Queues the logged operation for the engine, and completes {@code update} once it is applied.
-   */
+  /** Queues a logged operation for the engine, and completes {@code update} once it is applied. */
   void apply(OperationLogged taken, PendingUpdate update) {
     enqueue(update.bytes(), () -> applyNow(taken, update));
   }

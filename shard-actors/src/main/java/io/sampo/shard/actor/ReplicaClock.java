@@ -28,11 +28,7 @@ final class ReplicaClock {
   private final ShardWallClock shardTime = new ShardWallClock();
   private Clock clock;
 
-  /**
-   * Creates a clock.
-   *
-   * @param next returns an unused clock id that is at least its argument
-   */
+  /** Creates a clock; {@code next} returns an unused clock id that is at least its argument. */
   ReplicaClock(PeerId self, InstantSource time, IntUnaryOperator next) {
     this.self = self;
     this.time = time;

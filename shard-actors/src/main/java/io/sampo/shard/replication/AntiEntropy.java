@@ -38,14 +38,10 @@ public final class AntiEntropy {
   private final Executor executor;
   private final Map<ReplicaId, Seen> seen = new ConcurrentHashMap<>();
 
-  /** A replica's version vector at the last check; {@code settled} once compared with others. */
+  /** A replica's last seen version vector, and whether it has been compared with the others. */
   private record Seen(VersionVector versionVector, boolean settled) {}
 
-  /**
-   * Creates the checker.
-   *
-   * @param found called for each replica that is found to miss operations
-   */
+  /** Creates the checker, which calls {@code found} for each replica that misses operations. */
   public AntiEntropy(
       ReplicaRegistry replicas,
       ReplicaSets sets,

@@ -50,9 +50,7 @@ public final class DigestAntiEntropy {
   private final Dependencies dependencies;
   private final Map<ReplicaId, DigestSchedule> schedules = new HashMap<>();
 
-  /**
-   * The last repaired difference per pair of replicas; a repair that did not help is not repeated.
-   */
+  /** The last repaired difference per replica pair; a repair that did not help is not repeated. */
   private final Map<Pair, DigestDifference> joined = new HashMap<>();
 
   private long restsUntilNanos;

@@ -58,11 +58,7 @@ public final class PointCopy {
   private record Progress(
       long transfer, ReplicaClient.ReplicaVersion holding, @Nullable PointId after) {}
 
-  /**
-   * Creates the copier.
-   *
-   * @param executor runs reads of local points
-   */
+  /** Creates the copier; {@code executor} reads local points. */
   public PointCopy(
       ReplicaRegistry replicas,
       ReplicaSets sets,

@@ -29,7 +29,7 @@ final class NestedFilterPlan {
     this.array = array;
   }
 
-  /** The candidate rows from indexes; {@code exact} if all of them match. */
+  /** The candidate rows that indexes yield, and whether all of them match. */
   record IndexedRows(RoaringBitmap rows, boolean exact) {}
 
   /** Returns the rows below {@code bound} that may match, or {@code null} if no index applies. */

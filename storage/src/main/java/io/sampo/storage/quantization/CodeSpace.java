@@ -86,7 +86,7 @@ public final class CodeSpace {
     return middleSquared;
   }
 
-  /** Converts a vector to this space; {@code spare} is scratch, as long as {@code encoded}. */
+  /** Converts a vector to this space; {@code spare} is a scratch array of the output's length. */
   public void apply(float[] vector, float[] encoded, float[] spare) {
     apply(vector, 1, encoded, spare);
   }

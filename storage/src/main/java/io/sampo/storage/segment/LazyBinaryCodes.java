@@ -34,11 +34,7 @@ public final class LazyBinaryCodes {
 
   private record Known(SignCodeTable table, int count) {}
 
-  /**
-   * Creates the cache, empty.
-   *
-   * @param vectors returns the preprocessed vector at an index
-   */
+  /** Creates an empty cache; {@code vectors} returns the preprocessed vector at an index. */
   LazyBinaryCodes(int dimension, Distance distance, IntFunction<float[]> vectors) {
     this.dimension = dimension;
     this.distance = distance;

@@ -15,9 +15,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The graph indexes of one dense vector field of a sealed segment. Set by one thread, read by any.
- */
+/** The graphs of one dense vector field of a sealed segment. Set by one thread, read by any. */
 public final class VectorSlotGraphs {
   private final VectorField field;
   private volatile @Nullable GraphIndex main;

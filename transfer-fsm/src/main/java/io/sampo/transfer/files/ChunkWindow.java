@@ -45,7 +45,7 @@ final class ChunkWindow {
     return inFlight.isEmpty();
   }
 
-  /** Requests as many chunks as the window and rate limit allow; at least one if it is idle. */
+  /** Requests chunks up to the window and rate limits, and at least one if none is in flight. */
   void fill(Iterator<Chunk> chunks) {
     while (chunks.hasNext()
         && inFlight.size() < width

@@ -1,8 +1,6 @@
 package io.sampo.transfer.model;
 
-/**
- * The result of one step of a transfer. A long stage is split into time-limited, resumable steps.
- */
+/** The result of one transfer step. A long stage is split into time-limited, resumable steps. */
 public enum StepResult {
   /** The stage is complete. */
   DONE,

@@ -63,9 +63,7 @@ public final class PointFeed {
   /** The receiver of streamed points and tombstones. */
   @FunctionalInterface
   public interface Sink {
-    /**
-     * Sends a page of points and tombstones; completes when the target replica has accepted them.
-     */
+    /** Sends a page of points and tombstones; completes when the target has accepted them. */
     CompletionStage<Void> take(List<PointState> states);
   }
 

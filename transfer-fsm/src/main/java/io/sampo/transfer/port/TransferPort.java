@@ -22,9 +22,7 @@ public interface TransferPort {
   /** Makes the target copy the next points from the source; {@code MORE} if time ran out first. */
   CompletionStage<StepResult> copyPoints(Transfer transfer);
 
-  /**
-   * Makes the target continue downloading the source's files; {@code MORE} if time ran out first.
-   */
+  /** Makes the target continue downloading the source's files; {@code MORE} if time ran out. */
   CompletionStage<StepResult> copyFiles(Transfer transfer);
 
   /**

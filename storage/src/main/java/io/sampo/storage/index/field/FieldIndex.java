@@ -278,7 +278,7 @@ final class FieldIndex {
     }
   }
 
-  /** Reads the output of {@link #write}; {@code hasCounts} if the format has value counts. */
+  /** Reads the output of {@link #write}, with value counts if {@code hasCounts} is true. */
   static FieldIndex read(
       JsonPath field, FieldSchema schema, boolean hasCounts, DataInput in, IndexMemory memory)
       throws IOException {

@@ -44,7 +44,12 @@ final class NumberIndex implements ValueIndex {
 
   private int keyCount;
 
-  /** Creates an index for exact matches ({@code lookup}), ranges and ordering ({@code range}). */
+  /**
+   * Creates an empty index.
+   *
+   * @param lookup true to support exact matches
+   * @param range true to support ranges and ordering
+   */
   NumberIndex(Kind kind, boolean lookup, boolean range, IndexMemory memory) {
     this(kind, lookup, range, memory, new OrderedRuns(memory), new RoaringBitmap());
   }

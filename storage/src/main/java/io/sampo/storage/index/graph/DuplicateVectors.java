@@ -99,9 +99,7 @@ record DuplicateVectors(MemorySegment memory) {
     };
   }
 
-  /**
-   * Returns a filter that accepts a graph node if {@code scope} accepts any row with its vector.
-   */
+  /** Returns a filter that accepts a node if {@code scope} accepts any row with its vector. */
   GraphSearchScope ofOriginals(GraphSearchScope scope, Links links) {
     var accepted = scope.accepted();
     var first = scope.first();

@@ -14,9 +14,7 @@ import io.sampo.storage.vector.VectorRows;
 record Graph(
     VectorRows rows, Links links, Links entries, CodeSpace space, DuplicateVectors copies) {
 
-  /**
-   * Creates a single-thread search that scores by 8-bit quantized vectors, if the graph has any.
-   */
+  /** Creates a single-thread search that scores by 8-bit quantized vectors, if there are any. */
   GraphWalk newWalk() {
     var own = InlineRowCodes.of(this);
     return newWalk(own == null ? new ExactQueryScorer(rows) : new QuantizedQueryScorer(own));
